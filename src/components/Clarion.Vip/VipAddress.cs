@@ -28,8 +28,7 @@ internal sealed class VipAddress(IpAddress address, bool ignoresConflicts, ILogg
     public IpAddress Address => address;
 
     /// <summary>Whether this agent or its predecessor has added the address.</summary>
-    public bool IsHeld { get; private set; } =
-        KernelAddressTable.Read().Any(entry => entry.Address == address && LoopbackAddresses.IsManaged(entry));
+    public bool IsHeld { get; private set; } = IsInKernel(address);
 
     /// <summary>The interface to which another program has added the address, or null.</summary>
     public string? ConflictingInterface { get; private set; }
@@ -39,6 +38,10 @@ internal sealed class VipAddress(IpAddress address, bool ignoresConflicts, ILogg
     /// count, because any tenant could then block the VIP with a Service.
     /// </summary>
     public bool IsBlocked => !IsHeld && ConflictingInterface is not (null or IpvsInterface);
+
+    /// <summary>Returns whether the kernel has an address that an agent added and that has not expired.</summary>
+    public static bool IsInKernel(IpAddress address) =>
+        KernelAddressTable.Read().Any(entry => entry.Address == address && LoopbackAddresses.IsManaged(entry));
 
     /// <summary>Checks whether another program has added the address to this node, which ARP cannot show.</summary>
     public void CheckLocalConflict(Instant now)

@@ -41,6 +41,7 @@ public sealed class VipAgent
     private readonly ConcurrentQueue<MembershipInput> inputs = new();
     private VipNodeSnapshot? sharedSnapshot;
     private bool hasCarrier = true;
+    private bool isStarting = true;
     private Errno lastHelloError;
 
     /// <summary>
@@ -204,6 +205,10 @@ public sealed class VipAgent
             throw new IOException($"This node no longer has {local.Address} on {local.Interface}. Restart the agent.");
         if (readyz.State is not { } state || ReferenceEquals(announcer.View, AnnouncerView.Empty))
             return;
+
+        if (isStarting && !options.Addresses.All(VipAddress.IsInKernel))
+            protocol.OnInheritedAddressExpired();
+        isStarting = false;
 
         var now = Instant.Now(time);
         holder.CheckLocalConflicts(now);

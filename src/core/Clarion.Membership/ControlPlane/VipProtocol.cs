@@ -133,6 +133,10 @@ public sealed class VipProtocol(GossipEndpoint local, ulong seed, bool isOwner, 
         discovery.Send(Status, now, Hellos);
     }
 
+    /// <summary>Gives up the previous agent's ownership, because a peer may have taken over.</summary>
+    public void OnInheritedAddressExpired() =>
+        Ownership.Release($"the address expired while the agent on node {self} was starting");
+
     /// <summary>Hands the VIP over before the agent stops. A sole member keeps it for its own successor.</summary>
     /// <param name="failure">The error that ends the agent, or null if it was stopped deliberately.</param>
     public void Leave(string? failure = null)

@@ -68,6 +68,25 @@ public sealed class VipRestartTests(SharedControlPlane shared) : VipFaultTest(sh
     }
 
     [Fact]
+    public async Task An_agent_that_starts_slowly_does_not_restore_an_address_that_has_expired()
+    {
+        var first = await StartAsync();
+
+        // The agent finds the address, and then waits for its first check of the API server.
+        Lan.ApiServers[first].Pause();
+        await Lan.KillAsync(Lan.Agents[first]);
+        var agent = Lan.StartAgent(first);
+        await agent.WaitForLineAsync(line => line.Contains("This node is", StringComparison.Ordinal));
+        agent.Pause();
+        Lan.ApiServers[first].Resume();
+        var second = await Lan.WaitForOwnerAsync(except: first);
+        agent.Resume();
+
+        Assert.Equal(second, await WaitForRecoveryAsync());
+        Assert.Equal(0, agent.CountLines("Took"));
+    }
+
+    [Fact]
     public async Task After_all_nodes_restart_the_first_API_server_gets_the_VIP()
     {
         await StartAsync();
