@@ -3,8 +3,8 @@
 # LOST: CiliumL2AnnouncementPolicy/lan spec.externalIPs: Clarion does not announce the addresses in a Service's spec.externalIPs. Use type LoadBalancer, and request each address with the annotation metallb.io/loadBalancerIPs.
 # LOST: ConfigMap/kube-system/kubevip data.range-global: "192.0.2.100-192.0.2.150" overlaps another key, and an address can be in only one pool. Check that the remaining addresses are sufficient.
 # LOST: ConfigMap/kube-system/kubevip data.allow-share-dev: Clarion does not put new Services on a shared IP automatically. Give the Services the same value in the annotation metallb.io/allow-shared-ip.
-# LOST: FRRConfiguration/frr-k8s-system/tor spec.bgp.routers[0].neighbors[0].toReceive: Clarion does not install the routes that it receives. Add static routes to the nodes, or keep FRR-K8s; see docs/guides/bgp-peers.md#other-daemons.
-# LOST: FRRConfiguration/frr-k8s-system/tor spec.bgp.routers[0].neighbors[0].toAdvertise: Prefix "10.244.0.0/16" contains no whole IPAddressPool, and Clarion advertises only load balancer IPs. Keep FRR-K8s for this setting; see docs/guides/bgp-peers.md#other-daemons.
+# LOST: FRRConfiguration/frr-k8s-system/tor spec.bgp.routers[0].neighbors[0].toReceive: Clarion does not install the routes that it receives. Add static routes to the nodes, or keep FRR-K8s; see https://clarion-lb.dev/guides/bgp-peers/#other-daemons.
+# LOST: FRRConfiguration/frr-k8s-system/tor spec.bgp.routers[0].neighbors[0].toAdvertise: Prefix "10.244.0.0/16" contains no whole IPAddressPool, and Clarion advertises only load balancer IPs. Keep FRR-K8s for this setting; see https://clarion-lb.dev/guides/bgp-peers/#other-daemons.
 ---
 apiVersion: metallb.io/v1beta1
 kind: IPAddressPool
