@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.IO.Pipelines;
 using System.Security.Cryptography;
 using System.Text;
 using Clarion.Api.Gateways;
@@ -152,9 +153,28 @@ public sealed class FailureCauseTests
     public async Task Http1_endpoint_behind_an_h2c_port_is_reported()
     {
         await using var rig = new UpstreamRig(UpstreamProtocol.H2c);
-        await using var backend = await TestBackend.StartAsync();
+
+        // If the endpoint declines before HttpClient has sent the request, HttpClient drops the error code.
+        await using var backend = await TestBackend.StartAsync(
+            configure: listener => listener.Use(next => async connection =>
+            {
+                await WaitForAuthorityAsync(connection.Transport.Input);
+                await next(connection);
+            }));
         await rig.SetEndpointsAsync(backend.Endpoint);
         await rig.AssertFailureAsync(rig.GetAsync(), 502, "Http2NotSupported");
+
+        static async Task WaitForAuthorityAsync(PipeReader input)
+        {
+            var result = await input.ReadAsync();
+            while (!result.IsCompleted && result.Buffer.ToArray().AsSpan().IndexOf("127.0.0.1"u8) < 0)
+            {
+                input.AdvanceTo(result.Buffer.Start, result.Buffer.End);
+                result = await input.ReadAsync();
+            }
+
+            input.AdvanceTo(result.Buffer.Start);
+        }
     }
 
     [Fact]
