@@ -24,7 +24,8 @@ namespace Clarion.Proxy;
 internal sealed class ProxyServer : IAsyncDisposable
 {
     /// <summary>
-    /// The time without a new TCP connection that ends <see cref="DrainAsync"/>. kube-proxy syncs once per second.
+    /// The time without a new TCP connection or UDP session that ends <see cref="DrainAsync"/>. kube-proxy syncs once
+    /// per second.
     /// </summary>
     public static readonly TimeSpan QuietPeriod = TimeSpan.FromSeconds(3);
 
@@ -194,7 +195,7 @@ internal sealed class ProxyServer : IAsyncDisposable
     }
 
     private DatagramProxy OpenUdpPort(int port) =>
-        new DatagramProxy(port, GetSnapshot, Capacity, statistics, time, logger);
+        new DatagramProxy(port, GetSnapshot, () => hasNewConnection = true, Capacity, statistics, time, logger);
 
     // File descriptors can run out below the connection limit, because one HTTP/2 connection can need many upstream
     // connections. The listener then evicts idle connections.

@@ -1,4 +1,7 @@
+using System.Net;
+using System.Net.Sockets;
 using Clarion.Proxy;
+using Clarion.Routing.Snapshots;
 
 namespace Clarion.Tests.Integration.Proxy;
 
@@ -16,6 +19,27 @@ public sealed class DrainTests : ManualTimeProxyTest
             await ConnectAndEndQuietPeriodAsync();
             await WaitForNextQuietPeriodAsync(drain);
         }
+
+        Time.Advance(ProxyServer.QuietPeriod);
+        await drain.WaitAsync(TimeSpan.FromMinutes(1), Cancellation);
+    }
+
+    [Fact]
+    public async Task New_UDP_session_extends_the_drain()
+    {
+        using var endpoint = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
+        var rule = new StreamRule("a/dns", [""], [new WeightedBackend("dns", 1, [])]);
+        var listener = new GatewayListener("udp", "", []) { Streams = [rule] };
+        await Proxy.ApplySnapshotAsync(new RoutingSnapshot(
+            [new GatewayPort("a/front", Port, Port, [listener], PortProtocol.Udp)],
+            new Dictionary<string, IReadOnlyList<string>> { ["dns"] = [$"{endpoint.Client.LocalEndPoint}"] }));
+        var drain = Proxy.DrainAsync();
+
+        using var client = new UdpClient();
+        await client.SendAsync(new byte[1], new IPEndPoint(IPAddress.Loopback, Port), Cancellation);
+        await endpoint.ReceiveAsync(Cancellation);
+        Time.Advance(ProxyServer.QuietPeriod);
+        await WaitForNextQuietPeriodAsync(drain);
 
         Time.Advance(ProxyServer.QuietPeriod);
         await drain.WaitAsync(TimeSpan.FromMinutes(1), Cancellation);

@@ -34,6 +34,7 @@ internal sealed class DatagramProxy : IAsyncDisposable
 
     private readonly int port;
     private readonly Func<ServedSnapshot> getSnapshot;
+    private readonly Action onSessionOpened;
     private readonly CancellationTokenSource stopSource = new();
     private readonly Socket socket = new(AddressFamily.InterNetworkV6, SocketType.Dgram, ProtocolType.Udp);
     private readonly ConcurrentDictionary<SocketAddress, DatagramSession> sessions = new();
@@ -47,18 +48,21 @@ internal sealed class DatagramProxy : IAsyncDisposable
     private readonly Task loops;
 
     /// <param name="getSnapshot">Returns the active snapshot.</param>
+    /// <param name="onSessionOpened">Runs before the first datagram of a session is forwarded.</param>
     /// <param name="capacity">The capacity that the sessions share with other ports. Each uses one socket.</param>
     /// <param name="statistics">The metrics for evicted and rejected sessions, and for failed endpoints.</param>
     /// <exception cref="SocketException">The port is in use.</exception>
     public DatagramProxy(
         int port,
         Func<ServedSnapshot> getSnapshot,
+        Action onSessionOpened,
         ProxyCapacity capacity,
         RequestStatistics statistics,
         TimeProvider time, ILogger logger)
     {
         this.port = port;
         this.getSnapshot = getSnapshot;
+        this.onSessionOpened = onSessionOpened;
         this.capacity = capacity;
         maxSessions = capacity.Limits.MaxConnections / ConnectionsPerSession;
         this.statistics = statistics;
@@ -195,6 +199,7 @@ internal sealed class DatagramProxy : IAsyncDisposable
         }
 
         sessions[client] = session;
+        onSessionOpened();
         evictionCandidates.Enqueue(session);
         if (evictionCandidates.Count > maxSessions)
             evictionCandidates.Dequeue();
