@@ -10,7 +10,8 @@ public sealed class ReasonCatalog<TReason>(Func<TReason, (string Sentence, strin
         reason =>
         {
             var (sentence, remedy) = describe(reason);
-            return new ReasonText($"{reason}", sentence, remedy, $"reference/reasons.md#{ToLowercase($"{reason}")}");
+            var link = $"https://clarion-lb.dev/reference/reasons/#{ToLowercase($"{reason}")}";
+            return new ReasonText($"{reason}", sentence, remedy, link);
         });
 
     /// <summary>All entries, in enum order.</summary>
@@ -24,12 +25,10 @@ public sealed class ReasonCatalog<TReason>(Func<TReason, (string Sentence, strin
 
 /// <summary>The user-facing text for one reason. The catalog is the single source of this text.</summary>
 /// <param name="Code">The stable CamelCase reason code. Conditions, metrics and scripts depend on it.</param>
-/// <param name="Anchor">
-/// The documentation link, relative to docs/, for example <c>reference/reasons.md#emptypool</c>.
-/// </param>
 /// <param name="Sentence">A generic description of the reason, used when no specific detail is available.</param>
 /// <param name="Remedy">The action that fixes the problem.</param>
-public sealed record ReasonText(string Code, string Sentence, string Remedy, string Anchor)
+/// <param name="Link">The URL of the reason's section on the documentation site.</param>
+public sealed record ReasonText(string Code, string Sentence, string Remedy, string Link)
 {
     /// <summary>
     /// Returns the specific detail formatted as a sentence, or the generic <see cref="Sentence"/> if there is no

@@ -86,7 +86,7 @@ public sealed partial class LinkTests
     [GeneratedRegex(@"https://clarion-lb\.dev/(?<page>[\w/-]*\w)/?(#(?<anchor>[\w-]+))?")]
     private static partial Regex SiteLink();
 
-    [GeneratedRegex(@"\bdocs/\S+\.md")]
+    [GeneratedRegex(@"\w/[\w-]+\.md\b")]
     private static partial Regex PagePath();
 
     [GeneratedRegex("runbook_url: RUNBOOK#(.+)")]

@@ -126,7 +126,7 @@ internal static class DecisionSections
         {
             ["message"] = message,
             ["remedy"] = text.Remedy,
-            ["docs"] = text.Anchor,
+            ["docs"] = text.Link,
         });
     }
 }

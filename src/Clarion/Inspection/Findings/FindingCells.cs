@@ -38,7 +38,7 @@ internal static class FindingCells
             ["detail"] = diagnostic.Message,
             ["fix"] = diagnostic.Fix,
             ["effect"] = diagnostic.Effect.ToString(),
-            ["docs"] = diagnostic.Reason.Anchor,
+            ["docs"] = diagnostic.Reason.Link,
         };
         return Cell.FromDiagnostic(diagnostic, GetPrefix(diagnostic), value);
     }

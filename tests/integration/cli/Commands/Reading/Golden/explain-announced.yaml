@@ -23,25 +23,25 @@ pools:
   explanation:
     message: The pool is reserved for namespace bank.
     remedy: Make the Service's namespace and labels match the pool's serviceAllocation, or use another pool.
-    docs: reference/reasons.md#poolnotallowed
+    docs: https://clarion-lb.dev/reference/reasons/#poolnotallowed
 - pool: first
   reason: Selected
   explanation:
     message: The Service's address is from this pool.
     remedy: No action needed.
-    docs: reference/reasons.md#selected
+    docs: https://clarion-lb.dev/reference/reasons/#selected
 - pool: manual
   reason: AutoAssignDisabled
   explanation:
     message: "The pool assigns addresses only on request (autoAssign: false)."
     remedy: Request the pool with the metallb.io/address-pool annotation, or set its autoAssign to true.
-    docs: reference/reasons.md#autoassigndisabled
+    docs: https://clarion-lb.dev/reference/reasons/#autoassigndisabled
 - pool: broken
   reason: PoolInvalid
   explanation:
     message: The pool is invalid and assigns no new addresses.
     remedy: Run "clarion warnings" to see the validation error, and fix the pool.
-    docs: reference/reasons.md#poolinvalid
+    docs: https://clarion-lb.dev/reference/reasons/#poolinvalid
 announcement:
   announcedBy:
   - n1
@@ -59,7 +59,7 @@ nodes:
   explanation:
     message: The node announces the Service.
     remedy: No action needed.
-    docs: reference/reasons.md#owner
+    docs: https://clarion-lb.dev/reference/reasons/#owner
 - node: n2
   reason: Successor
   weight: 0
@@ -67,7 +67,7 @@ nodes:
   explanation:
     message: The node is a standby that takes over if the nodes ranked above it fail.
     remedy: No action needed. To prefer this node, give it a weight in the L2Advertisement's preferredNodeSelectors.
-    docs: reference/reasons.md#successor
+    docs: https://clarion-lb.dev/reference/reasons/#successor
 - node: n3
   reason: SpeakerNotReady
   weight: 0
@@ -75,7 +75,7 @@ nodes:
   explanation:
     message: The node or its speaker pod is not Ready.
     remedy: "Check the node's speaker pod: kubectl -n metallb-system get pods -l component=speaker -o wide."
-    docs: reference/reasons.md#speakernotready
+    docs: https://clarion-lb.dev/reference/reasons/#speakernotready
 - node: n4
   reason: Excluded
   weight: 0
@@ -83,20 +83,20 @@ nodes:
   explanation:
     message: The node is excluded by label.
     remedy: Remove the label node.kubernetes.io/exclude-from-external-load-balancers from the node, or start the speakers with --ignore-exclude-lb.
-    docs: reference/reasons.md#excluded
+    docs: https://clarion-lb.dev/reference/reasons/#excluded
 l2Advertisements:
 - name: gold
   reason: ServiceNotSelected
   explanation:
     message: The advertisement's serviceSelectors do not match the Service's labels.
     remedy: Fix the advertisement's serviceSelectors or the Service's labels.
-    docs: reference/reasons.md#servicenotselected
+    docs: https://clarion-lb.dev/reference/reasons/#servicenotselected
 - name: lan
   reason: Applies
   explanation:
     message: The advertisement applies to the Service.
     remedy: No action needed.
-    docs: reference/reasons.md#applies
+    docs: https://clarion-lb.dev/reference/reasons/#applies
 bgpNodes:
 - node: n1
   reason: Owner
@@ -106,28 +106,28 @@ bgpNodes:
   explanation:
     message: The node announces the Service.
     remedy: No action needed.
-    docs: reference/reasons.md#owner
+    docs: https://clarion-lb.dev/reference/reasons/#owner
 - node: n2
   reason: Owner
   sessions: []
   explanation:
     message: The node announces the Service.
     remedy: No action needed.
-    docs: reference/reasons.md#owner
+    docs: https://clarion-lb.dev/reference/reasons/#owner
 - node: n3
   reason: SpeakerNotReady
   sessions: []
   explanation:
     message: The node or its speaker pod is not Ready.
     remedy: "Check the node's speaker pod: kubectl -n metallb-system get pods -l component=speaker -o wide."
-    docs: reference/reasons.md#speakernotready
+    docs: https://clarion-lb.dev/reference/reasons/#speakernotready
 - node: n4
   reason: Excluded
   sessions: []
   explanation:
     message: The node is excluded by label.
     remedy: Remove the label node.kubernetes.io/exclude-from-external-load-balancers from the node, or start the speakers with --ignore-exclude-lb.
-    docs: reference/reasons.md#excluded
+    docs: https://clarion-lb.dev/reference/reasons/#excluded
 routes:
 - prefix: 192.0.2.10/32
   services:
@@ -152,7 +152,7 @@ bgpAdvertisements:
   explanation:
     message: The advertisement applies to the Service.
     remedy: No action needed.
-    docs: reference/reasons.md#applies
+    docs: https://clarion-lb.dev/reference/reasons/#applies
 announced:
 - node: n1
   address: 192.0.2.10

@@ -21,7 +21,7 @@ pools:
   explanation:
     message: The Service's address is from this pool.
     remedy: No action needed.
-    docs: reference/reasons.md#selected
+    docs: https://clarion-lb.dev/reference/reasons/#selected
 announcement:
   announcedBy:
   - n1
@@ -36,14 +36,14 @@ nodes:
   explanation:
     message: The node announces the Service.
     remedy: No action needed.
-    docs: reference/reasons.md#owner
+    docs: https://clarion-lb.dev/reference/reasons/#owner
 l2Advertisements:
 - name: all
   reason: Applies
   explanation:
     message: The advertisement applies to the Service.
     remedy: No action needed.
-    docs: reference/reasons.md#applies
+    docs: https://clarion-lb.dev/reference/reasons/#applies
 bgpNodes: []
 routes: []
 bgpAdvertisements: []

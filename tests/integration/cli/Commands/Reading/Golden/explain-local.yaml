@@ -20,25 +20,25 @@ pools:
   explanation:
     message: The pool is reserved for namespace bank.
     remedy: Make the Service's namespace and labels match the pool's serviceAllocation, or use another pool.
-    docs: reference/reasons.md#poolnotallowed
+    docs: https://clarion-lb.dev/reference/reasons/#poolnotallowed
 - pool: first
   reason: Selected
   explanation:
     message: The Service's address is from this pool.
     remedy: No action needed.
-    docs: reference/reasons.md#selected
+    docs: https://clarion-lb.dev/reference/reasons/#selected
 - pool: manual
   reason: AutoAssignDisabled
   explanation:
     message: "The pool assigns addresses only on request (autoAssign: false)."
     remedy: Request the pool with the metallb.io/address-pool annotation, or set its autoAssign to true.
-    docs: reference/reasons.md#autoassigndisabled
+    docs: https://clarion-lb.dev/reference/reasons/#autoassigndisabled
 - pool: broken
   reason: PoolInvalid
   explanation:
     message: The pool is invalid and assigns no new addresses.
     remedy: Run "clarion warnings" to see the validation error, and fix the pool.
-    docs: reference/reasons.md#poolinvalid
+    docs: https://clarion-lb.dev/reference/reasons/#poolinvalid
 announcement:
   announcedBy: []
   owner: null
@@ -51,7 +51,7 @@ nodes:
   explanation:
     message: externalTrafficPolicy is Local, and the node has no ready endpoint.
     remedy: Run one of the Service's pods on the node, or set externalTrafficPolicy to Cluster.
-    docs: reference/reasons.md#nolocalendpoint
+    docs: https://clarion-lb.dev/reference/reasons/#nolocalendpoint
 - node: n2
   reason: NoLocalEndpoint
   weight: 0
@@ -59,7 +59,7 @@ nodes:
   explanation:
     message: externalTrafficPolicy is Local, and the node has no ready endpoint.
     remedy: Run one of the Service's pods on the node, or set externalTrafficPolicy to Cluster.
-    docs: reference/reasons.md#nolocalendpoint
+    docs: https://clarion-lb.dev/reference/reasons/#nolocalendpoint
 - node: n3
   reason: NoLocalEndpoint
   weight: 0
@@ -67,7 +67,7 @@ nodes:
   explanation:
     message: externalTrafficPolicy is Local, and the node has no ready endpoint.
     remedy: Run one of the Service's pods on the node, or set externalTrafficPolicy to Cluster.
-    docs: reference/reasons.md#nolocalendpoint
+    docs: https://clarion-lb.dev/reference/reasons/#nolocalendpoint
 - node: n4
   reason: Excluded
   weight: 0
@@ -75,20 +75,20 @@ nodes:
   explanation:
     message: The node is excluded by label.
     remedy: Remove the label node.kubernetes.io/exclude-from-external-load-balancers from the node, or start the speakers with --ignore-exclude-lb.
-    docs: reference/reasons.md#excluded
+    docs: https://clarion-lb.dev/reference/reasons/#excluded
 l2Advertisements:
 - name: gold
   reason: ServiceNotSelected
   explanation:
     message: The advertisement's serviceSelectors do not match the Service's labels.
     remedy: Fix the advertisement's serviceSelectors or the Service's labels.
-    docs: reference/reasons.md#servicenotselected
+    docs: https://clarion-lb.dev/reference/reasons/#servicenotselected
 - name: lan
   reason: Applies
   explanation:
     message: The advertisement applies to the Service.
     remedy: No action needed.
-    docs: reference/reasons.md#applies
+    docs: https://clarion-lb.dev/reference/reasons/#applies
 bgpNodes:
 - node: n1
   reason: NoLocalEndpoint
@@ -96,28 +96,28 @@ bgpNodes:
   explanation:
     message: externalTrafficPolicy is Local, and the node has no ready endpoint.
     remedy: Run one of the Service's pods on the node, or set externalTrafficPolicy to Cluster.
-    docs: reference/reasons.md#nolocalendpoint
+    docs: https://clarion-lb.dev/reference/reasons/#nolocalendpoint
 - node: n2
   reason: NoLocalEndpoint
   sessions: []
   explanation:
     message: externalTrafficPolicy is Local, and the node has no ready endpoint.
     remedy: Run one of the Service's pods on the node, or set externalTrafficPolicy to Cluster.
-    docs: reference/reasons.md#nolocalendpoint
+    docs: https://clarion-lb.dev/reference/reasons/#nolocalendpoint
 - node: n3
   reason: NoLocalEndpoint
   sessions: []
   explanation:
     message: externalTrafficPolicy is Local, and the node has no ready endpoint.
     remedy: Run one of the Service's pods on the node, or set externalTrafficPolicy to Cluster.
-    docs: reference/reasons.md#nolocalendpoint
+    docs: https://clarion-lb.dev/reference/reasons/#nolocalendpoint
 - node: n4
   reason: Excluded
   sessions: []
   explanation:
     message: The node is excluded by label.
     remedy: Remove the label node.kubernetes.io/exclude-from-external-load-balancers from the node, or start the speakers with --ignore-exclude-lb.
-    docs: reference/reasons.md#excluded
+    docs: https://clarion-lb.dev/reference/reasons/#excluded
 routes: []
 bgpAdvertisements:
 - name: fabric
@@ -125,7 +125,7 @@ bgpAdvertisements:
   explanation:
     message: The advertisement applies to the Service.
     remedy: No action needed.
-    docs: reference/reasons.md#applies
+    docs: https://clarion-lb.dev/reference/reasons/#applies
 announced: []
 decisions: []
 traffic:

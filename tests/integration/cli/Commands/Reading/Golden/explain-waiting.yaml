@@ -14,25 +14,25 @@ pools:
   explanation:
     message: The pool is reserved for namespace bank.
     remedy: Make the Service's namespace and labels match the pool's serviceAllocation, or use another pool.
-    docs: reference/reasons.md#poolnotallowed
+    docs: https://clarion-lb.dev/reference/reasons/#poolnotallowed
 - pool: first
   reason: PoolExhausted
   explanation:
     message: The pool has no free IPv4 address (4 in use).
     remedy: Add addresses to the pool, or delete unused Services.
-    docs: reference/reasons.md#poolexhausted
+    docs: https://clarion-lb.dev/reference/reasons/#poolexhausted
 - pool: manual
   reason: AutoAssignDisabled
   explanation:
     message: "The pool assigns addresses only on request (autoAssign: false)."
     remedy: Request the pool with the metallb.io/address-pool annotation, or set its autoAssign to true.
-    docs: reference/reasons.md#autoassigndisabled
+    docs: https://clarion-lb.dev/reference/reasons/#autoassigndisabled
 - pool: broken
   reason: PoolInvalid
   explanation:
     message: The pool is invalid and assigns no new addresses.
     remedy: Run "clarion warnings" to see the validation error, and fix the pool.
-    docs: reference/reasons.md#poolinvalid
+    docs: https://clarion-lb.dev/reference/reasons/#poolinvalid
 announcement: {}
 nodes: []
 l2Advertisements: []

@@ -65,7 +65,7 @@ warnings:
     detail: Pool "first" is full.
     fix: Add addresses to a pool or delete unused Services. An address is assigned as soon as one is free.
     effect: Down
-    docs: reference/reasons.md#poolexhausted
+    docs: https://clarion-lb.dev/reference/reasons/#poolexhausted
 - severity: error
   object:
     kind: Gateway
@@ -77,7 +77,7 @@ warnings:
     detail: Gateway shop/back has no address yet. Run 'clarion explain gateway/back -n shop' to see why.
     fix: ""
     effect: None
-    docs: reference/reasons.md#addressnotassigned
+    docs: https://clarion-lb.dev/reference/reasons/#addressnotassigned
 - severity: error
   object:
     kind: Gateway
@@ -89,7 +89,7 @@ warnings:
     detail: "Listener https: Secret shop/site not found. Create a kubernetes.io/tls Secret or correct tls.certificateRefs."
     fix: ""
     effect: None
-    docs: reference/reasons.md#invalidcertificateref
+    docs: https://clarion-lb.dev/reference/reasons/#invalidcertificateref
 - severity: error
   object:
     kind: HTTPRoute
@@ -101,7 +101,7 @@ warnings:
     detail: Gateway shop/front has no listener that allows HTTPRoutes from namespace bank.
     fix: Allow the route's kind and namespace in the listener's allowedRoutes.
     effect: Rejected
-    docs: reference/reasons.md#notallowedbylisteners
+    docs: https://clarion-lb.dev/reference/reasons/#notallowedbylisteners
 - severity: error
   object:
     kind: HTTPRoute
@@ -113,7 +113,7 @@ warnings:
     detail: Service bank/web not found.
     fix: Create the Service or correct the route's backendRefs.
     effect: Degraded
-    docs: reference/reasons.md#backendnotfound
+    docs: https://clarion-lb.dev/reference/reasons/#backendnotfound
 - severity: error
   object:
     kind: HTTPRoute
@@ -125,7 +125,7 @@ warnings:
     detail: Parent Gateway "fornt" not found.
     fix: Correct the name and namespace in spec.parentRefs. The namespace defaults to that of the route.
     effect: None
-    docs: reference/reasons.md#parentnotfound
+    docs: https://clarion-lb.dev/reference/reasons/#parentnotfound
 - severity: error
   object:
     kind: HTTPRoute
@@ -137,7 +137,7 @@ warnings:
     detail: Gateway shop/front has no listener named "https" on port 8443.
     fix: Correct sectionName or port in the route's parentRefs, or omit both to use all listeners.
     effect: Rejected
-    docs: reference/reasons.md#nomatchingparent
+    docs: https://clarion-lb.dev/reference/reasons/#nomatchingparent
 - severity: error
   object:
     kind: HTTPRoute
@@ -149,7 +149,7 @@ warnings:
     detail: Service shop/old not found.
     fix: Create the Service or correct the route's backendRefs.
     effect: Degraded
-    docs: reference/reasons.md#backendnotfound
+    docs: https://clarion-lb.dev/reference/reasons/#backendnotfound
 - severity: error
   object:
     kind: HTTPRoute
@@ -161,7 +161,7 @@ warnings:
     detail: Service shop/older not found.
     fix: Create the Service or correct the route's backendRefs.
     effect: Degraded
-    docs: reference/reasons.md#backendnotfound
+    docs: https://clarion-lb.dev/reference/reasons/#backendnotfound
 - severity: error
   object:
     kind: HTTPRoute
@@ -173,6 +173,6 @@ warnings:
     detail: Backend Service shop/cart:80 has no ready endpoints.
     fix: Check the Service's selector and pods with kubectl get endpointslices.
     effect: None
-    docs: reference/reasons.md#backendunavailable
+    docs: https://clarion-lb.dev/reference/reasons/#backendunavailable
 notChecked: []
 exit 1

@@ -116,7 +116,7 @@ warnings:
     detail: The speaker on node n3 is not Ready (CrashLoopBackOff).
     fix: Run kubectl -n metallb-system describe pod, and check the speaker's log and /readyz endpoint.
     effect: None
-    docs: reference/reasons.md#speakerdown
+    docs: https://clarion-lb.dev/reference/reasons/#speakerdown
 - severity: error
   object:
     kind: IPAddressPool
@@ -128,7 +128,7 @@ warnings:
     detail: "\"192.0.2.90-192.0.2.80\" is reversed."
     fix: Use 192.0.2.80-192.0.2.90.
     effect: Rejected
-    docs: reference/reasons.md#invalidaddresses
+    docs: https://clarion-lb.dev/reference/reasons/#invalidaddresses
 - severity: error
   object:
     kind: Service
@@ -140,7 +140,7 @@ warnings:
     detail: "Pool \"first\" is full; pool \"bank\" is reserved for other Services; pool \"manual\" assigns addresses only on request (autoAssign: false); pool \"broken\" is invalid."
     fix: Add addresses to a pool or delete unused Services. An address is assigned as soon as one is free.
     effect: Down
-    docs: reference/reasons.md#poolexhausted
+    docs: https://clarion-lb.dev/reference/reasons/#poolexhausted
 - severity: error
   object:
     kind: Service
@@ -152,7 +152,7 @@ warnings:
     detail: externalTrafficPolicy is Local, and no eligible node has a ready endpoint.
     fix: Run the Service's pods on eligible nodes, or set externalTrafficPolicy to Cluster.
     effect: Down
-    docs: reference/reasons.md#nolocalendpoints
+    docs: https://clarion-lb.dev/reference/reasons/#nolocalendpoints
 - severity: error
   object:
     kind: Service
@@ -164,7 +164,7 @@ warnings:
     detail: Service shop/empty has no ready IPv4 endpoints.
     fix: Add a selector, or create an IPv4 EndpointSlice with the label kubernetes.io/service-name=empty.
     effect: Down
-    docs: reference/reasons.md#noendpoints
+    docs: https://clarion-lb.dev/reference/reasons/#noendpoints
 - severity: error
   object:
     kind: Service
@@ -176,7 +176,7 @@ warnings:
     detail: Service shop/twin has no ready IPv4 endpoints.
     fix: Add a selector, or create an IPv4 EndpointSlice with the label kubernetes.io/service-name=twin.
     effect: Down
-    docs: reference/reasons.md#noendpoints
+    docs: https://clarion-lb.dev/reference/reasons/#noendpoints
 - severity: error
   object:
     kind: Service
@@ -188,7 +188,7 @@ warnings:
     detail: "192.0.2.10 is already allocated to the older Service shop/web."
     fix: Give one of them another address, or let them share it with the metallb.io/allow-shared-ip annotation.
     effect: Degraded
-    docs: reference/reasons.md#duplicateallocation
+    docs: https://clarion-lb.dev/reference/reasons/#duplicateallocation
 - severity: error
   object:
     kind: BGPPeer
@@ -200,7 +200,7 @@ warnings:
     detail: "The BGP session with BGPPeer spare on node n1 is down: the peer refused the connection; check that it runs BGP on this port and has this node as a neighbor."
     fix: Run clarion bgp neighbors, and see https://clarion-lb.dev/operations/troubleshooting/.
     effect: Degraded
-    docs: reference/reasons.md#sessiondown
+    docs: https://clarion-lb.dev/reference/reasons/#sessiondown
 - severity: warning
   object:
     kind: Namespace
@@ -212,7 +212,7 @@ warnings:
     detail: "Clarion's pods run different versions: 0.0.9 and 0.1.0."
     fix: Wait for the rollout to finish. If it hangs, run kubectl -n metallb-system rollout status ds/speaker.
     effect: None
-    docs: reference/reasons.md#versionmismatch
+    docs: https://clarion-lb.dev/reference/reasons/#versionmismatch
 - severity: warning
   object:
     kind: ConfigMap
@@ -224,7 +224,7 @@ warnings:
     detail: ConfigMap "config" is ignored because IPAddressPool "bank" exists.
     fix: Delete one or the other.
     effect: Ignored
-    docs: reference/reasons.md#legacyconfigmapignored
+    docs: https://clarion-lb.dev/reference/reasons/#legacyconfigmapignored
 - severity: warning
   object:
     kind: Service
@@ -236,7 +236,7 @@ warnings:
     detail: Node n1 cannot announce 192.0.2.10 on eth9 (Missing).
     fix: Correct the L2Advertisement's spec.interfaces, or bring the interface up on that node. If this is intended, add InterfaceUnusable to the annotation clarion-lb.dev/acknowledge of IPAddressPool "first".
     effect: None
-    docs: reference/reasons.md#interfaceunusable
+    docs: https://clarion-lb.dev/reference/reasons/#interfaceunusable
 notChecked:
 - "The announcements of node n3 were not checked: the Node is not Ready."
 exit 1
