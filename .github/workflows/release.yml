@@ -3,6 +3,8 @@ name: Release
 on:
   push:
     tags: ["v*"]
+  # A manual run on a branch only builds and tests.
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -35,7 +37,9 @@ jobs:
       - name: Build and test the release
         run: |
           tests/tools/packages release
-          build/release "${GITHUB_REF_NAME#v}" build test
+          version=$(sed -n 's/^version: //p' deploy/chart/Chart.yaml)
+          [ "$GITHUB_REF_TYPE" != tag ] || version=${GITHUB_REF_NAME#v}
+          build/release "$version" build test
       - uses: actions/upload-artifact@v6
         with:
           name: release
@@ -49,6 +53,7 @@ jobs:
 
   publish:
     needs: build
+    if: github.ref_type == 'tag'
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:

@@ -62,7 +62,7 @@ class RehearsalTests(LifecycleTestCase):
         self.run_as_maintainer("cosign generate-key-pair --output-key-prefix artifacts/test")
         push = f"build/release {VERSION} push --test-key {CLONE}/artifacts/test.key"
 
-        with self.assertRaisesRegex(system.ClusterError, "without credentials. Make the package public"):
+        with self.assertRaisesRegex(system.ClusterError, "without credentials. If access was denied"):
             self.run_as_maintainer(push)
         github.make_packages_public()
         self.run_as_maintainer(push)
