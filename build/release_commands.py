@@ -9,12 +9,15 @@ from pathlib import Path
 CHART_FILE = Path(__file__).resolve().parents[1] / "deploy/chart/Chart.yaml"
 VERSION = re.search(r"^version: (.+)$", CHART_FILE.read_text(), re.MULTILINE)[1]
 CHART = f"oci://ghcr.io/clarion-lb/charts/clarion --version {VERSION}"
-DOWNLOADS = f"https://github.com/clarion-lb/clarion/releases/download/v{VERSION}"
+REPOSITORY = "https://github.com/clarion-lb/clarion"
+DOWNLOADS = f"{REPOSITORY}/releases/download/v{VERSION}"
 
 
 def convert(text):
     text = re.sub(r"(helm (?:install|upgrade|template) \w+) deploy/chart(?= )", rf"\1 {CHART}", text)
     text = re.sub(r"(sed '[^']*') deploy/manifests/(\S+)", rf"curl -fsSL {DOWNLOADS}/\2 | \1", text)
+    text = re.sub(r"`deploy/(?:manifests/([\w-]+\.yaml)|chart/(clarion-crds\.yaml))`", rf"<{DOWNLOADS}/\1\2>", text)
+    text = re.sub(r"(?<!\[)`(deploy/[\w./-]+)`", rf"[`\1`]({REPOSITORY}/tree/v{VERSION}/\1)", text)
     return re.sub(r"-f deploy/(?:manifests|chart)/([\w-]+\.yaml)", rf"-f {DOWNLOADS}/\1", text)
 
 
