@@ -35,7 +35,10 @@ internal sealed class FaultyService(LabCluster cluster, ServiceSetup setup, int 
         var lines = WarningsOutput.Parse(await CreateCommand("clarion warnings -o json").RunAsync(cancellation));
 
         // Trials have numbers with three digits, unlike the Services that always exist.
-        return [.. lines.Where(line => !Regex.IsMatch(line, $@"^fault-(?!{number})\d\d\d"))];
+        var otherTrial = $@"^fault-(?!{number})\d\d\d";
+
+        // The faults of several trials can make packets loop for minutes. That notice belongs to no single trial.
+        return [.. lines.Where(line => !Regex.IsMatch(line, $"{otherTrial}|packets looped"))];
     }
 
     private async Task<CheckOutput> CheckAsync(string location, string command, CancellationToken cancellation) =>
