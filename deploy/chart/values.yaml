@@ -237,40 +237,38 @@ gateway:
     podAnnotations: {}
 
 # Ingress support. It runs in the gateway controller and the proxies, so the `gateway` values also apply.
+# An upgrade fails if it omits a value whose default is `null` and that is in use. The error shows how to reset it.
 ingress:
   # Install the gateway controller, the proxies and an IngressClass. The Gateway API CRDs are not required.
-  # To disable it again, set it to `false`. An upgrade that only omits the value fails.
   enabled: null
-  # Name of the IngressClass. If unset, it is `clarion`. An upgrade that only omits another name fails.
+  # Name of the IngressClass. If unset, it is `clarion`.
   className: null
   # Make the class the cluster's default, which serves the Ingresses that name no class.
-  defaultClass: false
+  defaultClass: null
   # The TLS Secret for hosts without a certificate, as `NAMESPACE/NAME`. Without it, their TLS handshakes fail.
-  defaultCertificate: ""
+  defaultCertificate: null
   # The TrafficPolicy for all hosts of the class, as `NAMESPACE/NAME`. While it is missing, all requests are rejected.
-  # To remove it again, set it to `""`. An upgrade that only omits the value fails.
   defaultPolicy: null
-  # The Services that the Ingresses of every namespace can use in `auth-url`, each as `NAMESPACE/NAME`.
-  authServices: []
-  # The hosts that you assign to namespaces, each as `HOST=OWNER` or `HOST=OWNER+GUEST`. Any other host belongs to the
-  # namespace for which it is first served.
-  hostOwners: []
+  # A list of the Services that the Ingresses of every namespace can use in `auth-url`, each as `NAMESPACE/NAME`.
+  authServices: null
+  # A list of the hosts that you assign to namespaces, each as `HOST=OWNER` or `HOST=OWNER+GUEST`. Any other host
+  # belongs to the namespace for which it is first served.
+  hostOwners: null
   # Whether namespaces can add paths to each other's hosts without consent: `true`, `false`, or `nginx` for only the
-  # hosts of class `nginx`. `true` also allows new names below the wildcards of other namespaces.
-  shareHosts: nginx
+  # hosts of class `nginx`. If unset, it is `nginx`. `true` also allows new names below other namespaces' wildcards.
+  shareHosts: null
   # The time for which a namespace keeps a host after its last Ingress for the host is removed.
   hostGracePeriod: 1h
   # The Ingresses of ingress-nginx.
   nginx:
     # Also serve the Ingresses of class `nginx`, on the same IP. The IngressClass `nginx` does not need to exist.
-    # To disable it again, set it to `false`. An upgrade that only omits the value fails.
     enabled: null
     # Write Clarion's IP to the status of those Ingresses. Disable this while ingress-nginx is still running.
     writeStatus: true
   # The load balancer Service of the class.
   service:
     # Annotations for the Service, such as `{metallb.io/address-pool: public}`.
-    annotations: {}
+    annotations: null
     # The IPs to request, at most one for each IP family. By default, the Service gets any free IP.
     loadBalancerIPs: []
     # `Local` preserves the client's IP address. `Cluster` also lets nodes without a proxy accept traffic.

@@ -10,7 +10,7 @@ metadata:
   labels:
     app: metallb
   annotations:
-    ingressclass.kubernetes.io/is-default-class: {{ .Values.ingress.defaultClass | quote }}
+    ingressclass.kubernetes.io/is-default-class: {{ .Values.ingress.defaultClass | default false | quote }}
     ingress.clarion-lb.dev/serve-nginx-class: {{ .Values.ingress.nginx.enabled | default false | quote }}
     ingress.clarion-lb.dev/write-nginx-status: {{ .Values.ingress.nginx.writeStatus | quote }}
     ingress.clarion-lb.dev/external-traffic-policy: {{ .Values.ingress.service.externalTrafficPolicy }}
@@ -18,7 +18,7 @@ metadata:
     ingress.clarion-lb.dev/default-certificate: {{ quote . }}
     {{- end }}
     ingress.clarion-lb.dev/host-grace-period: {{ .Values.ingress.hostGracePeriod | quote }}
-    {{- if ne (toString .Values.ingress.shareHosts) "nginx" }}
+    {{- if kindIs "bool" .Values.ingress.shareHosts }}
     ingress.clarion-lb.dev/share-hosts: {{ .Values.ingress.shareHosts | quote }}
     {{- end }}
     {{- with .Values.ingress.hostOwners }}

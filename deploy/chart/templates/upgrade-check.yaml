@@ -5,6 +5,22 @@ The same applies to the values without which the IngressClass would lose sites o
 
 This is the only template that reads from the cluster. It renders nothing, so GitOps tools get the same objects.
 */}}
+
+{{- /* Returns whether an IngressClass uses each of those values, and the value's default. Takes the IngressClass. */}}
+{{- define "clarion.ingressSettings" }}
+{{- $annotations := .metadata.annotations }}
+{{- $prefix := "ingress.clarion-lb.dev/" }}
+className: {default: clarion, isInUse: {{ ne .metadata.name "clarion" }}}
+defaultPolicy: {default: "", isInUse: {{ hasKey .spec "parameters" }}}
+defaultClass: {default: false, isInUse: {{ eq "true" (get $annotations "ingressclass.kubernetes.io/is-default-class") }}}
+nginx.enabled: {default: false, isInUse: {{ eq "true" (get $annotations (print $prefix "serve-nginx-class")) }}}
+defaultCertificate: {default: "", isInUse: {{ hasKey $annotations (print $prefix "default-certificate") }}}
+authServices: {default: [], isInUse: {{ hasKey $annotations (print $prefix "auth-services") }}}
+hostOwners: {default: [], isInUse: {{ hasKey $annotations (print $prefix "host-owners") }}}
+shareHosts: {default: nginx, isInUse: {{ hasKey $annotations (print $prefix "share-hosts") }}}
+service.annotations: {default: {}, isInUse: {{ hasKey $annotations (print $prefix "service-annotations") }}}
+{{- end }}
+
 {{- if and .Release.IsUpgrade (lookup "rbac.authorization.k8s.io/v1" "ClusterRole" "" "metallb-system:gateway-controller") }}
 {{- $apiVersions := dict "gateway" "gateway.networking.k8s.io/v1" "ingress" "networking.k8s.io/v1" }}
 {{- range $section, $apiVersion := $apiVersions }}
@@ -19,12 +35,9 @@ This is the only template that reads from the cluster. It renders nothing, so Gi
 {{- fail (printf "This upgrade would remove %s %q and take its sites down, because %s.enabled is no longer set. Add --reset-then-reuse-values to keep the release's values, or set %[3]s.enabled=false to remove the class." $kind .metadata.name $section) }}
 {{- else if and (eq $section "ingress") $.Values.ingress.enabled }}
 {{- $class := .metadata.name }}
-{{- $servesNginx := eq "true" (dig "annotations" "ingress.clarion-lb.dev/serve-nginx-class" "" .metadata) }}
-{{- $inUse := dict "className" (ne $class "clarion") "defaultPolicy" .spec.parameters "nginx.enabled" $servesNginx }}
-{{- $defaults := dict "className" "clarion" "defaultPolicy" `""` "nginx.enabled" "false" }}
-{{- range $name, $default := $defaults }}
-{{- if and (index $inUse $name) (eq "null" (include "clarion.getValue" (list $.Values.ingress $name))) }}
-{{- fail (printf "This upgrade would change how IngressClass %q serves or protects its sites, because ingress.%s is no longer set. Add --reset-then-reuse-values to keep the release's values, or set ingress.%[2]s=%s to accept the change." $class $name $default) }}
+{{- range $name, $setting := include "clarion.ingressSettings" . | fromYaml }}
+{{- if and $setting.isInUse (eq "null" (include "clarion.getValue" (list $.Values.ingress $name))) }}
+{{- fail (printf "This upgrade would change how IngressClass %q serves or protects its sites, because ingress.%s is no longer set. Add --reset-then-reuse-values to keep the release's values, or --set-json 'ingress.%[2]s=%s' to accept the change." $class $name (toJson $setting.default)) }}
 {{- end }}
 {{- end }}
 {{- end }}

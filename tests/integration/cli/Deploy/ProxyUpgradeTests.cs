@@ -41,32 +41,47 @@ public sealed class ProxyUpgradeTests(DeployServer server) : IClassFixture<Deplo
     private async Task AssertClassKeepsItsSettingsAsync()
     {
         const string Enabled = "ingress.enabled=true,gateway.enabled=true";
-        const string Name = "ingress.className=edge";
-        const string Policy = "ingress.defaultPolicy=auth/login";
-        const string Nginx = "ingress.nginx.enabled=true";
-        await UpgradeAsync($"{Enabled},{Name},{Policy},{Nginx}");
+        string[] settings =
+        [
+            "className=edge", "defaultPolicy=auth/login", "defaultClass=true", "nginx.enabled=true",
+            "defaultCertificate=shop/site", "authServices={auth/login}", "hostOwners={a.example=shop}",
+            "shareHosts=false", "service.annotations.owner=shop",
+        ];
+        await UpgradeAsync(CreateValues(settings));
         await server.RunKubectlAsync(
             "patch", "gatewayclass/clarion", "--type=merge", "--patch=spec: {parametersRef: {name: login}}");
 
-        await AssertUpgradeFailsAsync($"{Enabled},{Policy},{Nginx}", "ingress.className is no longer set");
-        await AssertUpgradeFailsAsync($"{Enabled},{Name},{Nginx}", "ingress.defaultPolicy is no longer set");
-        await AssertUpgradeFailsAsync($"{Enabled},{Name},{Policy}", "ingress.nginx.enabled is no longer set");
+        var overrides = new List<string>();
+        foreach (var omitted in settings)
+        {
+            var message = await AssertUpgradeFailsAsync(CreateValues(settings.Except([omitted])), "no longer set");
+            overrides.Add(message.Split("--set-json '")[1].Split('\'')[0]);
+        }
 
-        await UpgradeAsync($"{Enabled},ingress.className=clarion,ingress.defaultPolicy=,ingress.nginx.enabled=false");
+        await UpgradeAsync(Enabled, $"--set-json={string.Join(',', overrides)}");
+        await UpgradeAsync(Enabled);
         // The chart has no value for the parameters of its GatewayClass, so Helm does not change them.
         Assert.Equal("login", await server.RunKubectlAsync(
             "get", "gatewayclass/clarion", "-o", "jsonpath={.spec.parametersRef.name}"));
         await UpgradeAsync("ingress.enabled=false,gateway.enabled=false");
+
+        static string CreateValues(IEnumerable<string> values) =>
+            string.Join(',', values.Select(value => $"ingress.{value}").Prepend(Enabled));
     }
 
-    private async Task AssertUpgradeFailsAsync(string values, string message)
+    /// <returns>Helm's error.</returns>
+    private async Task<string> AssertUpgradeFailsAsync(string values, string message)
     {
         var exception = await Assert.ThrowsAsync<CommandFailedException>(() => UpgradeAsync(values));
         Assert.Contains(message, exception.Message, StringComparison.Ordinal);
+        return exception.Message;
     }
 
-    private Task<string> UpgradeAsync(string values) => server.RunHelmAsync(
-        "upgrade", "--install", "--create-namespace", "clarion", "deploy/chart", $"--set=crds.enabled=false,{values}");
+    private Task<string> UpgradeAsync(string values, params string[] options) => server.RunHelmAsync(
+    [
+        "upgrade", "--install", "--create-namespace", "clarion", "deploy/chart", $"--set=crds.enabled=false,{values}",
+        .. options,
+    ]);
 
     private Task<string> ListProxyObjectsAsync() => server.RunKubectlAsync(
         "get", "-n", "clarion-gateway", "daemonsets,ingressclasses,gatewayclasses", "-o", "jsonpath={.items[*].kind}");
