@@ -81,19 +81,11 @@ internal static class IngressReport
     {
         var selector = new IngressClassSelector(view.AllIngresses.Classes);
         var name = selector.GetRequestedName(ingress);
-        var fix = view.IsIngressEnabled
-            ? $"To serve the Ingress with Clarion, set spec.ingressClassName to {selector.Managed[^1].Metadata.Name}."
-            : "Ingress is disabled in Clarion. To enable it, set the Helm value ingress.enabled=true.";
+        var fix = MissingClassFindings.DescribeHowToServe(view, selector, name);
         if (name is null)
-        {
-            fix += " The Helm value ingress.defaultClass makes Clarion's class the default.";
             return Create("The Ingress names no class, and the cluster has no default IngressClass.");
-        }
-
         if (selector.Find(name) is not null)
             return Create("The gateway controller runs without --ingress.");
-        if (name == IngressClassSelector.NginxClassName)
-            fix += " The Helm value ingress.nginx.enabled makes Clarion serve all Ingresses of class nginx.";
         return view.AllIngresses.Classes.FirstOrDefault(item => item.Metadata.Name == name) is { } other
             ? Create(
                 $"IngressClass \"{name}\" belongs to another controller, {other.Spec.Controller}.",

@@ -24,8 +24,8 @@ internal static class MissingClassFindings
     }
 
     /// <summary>
-    /// Checks the Ingresses that Clarion does not serve. Some controllers work without an IngressClass, so a missing
-    /// class is only a notice unless the class or a stale address points to Clarion.
+    /// Checks the Ingresses that Clarion does not serve. Some controllers work without an IngressClass or write no
+    /// address, so either is only a notice unless the class or a stale address points to Clarion.
     /// </summary>
     public static IEnumerable<Diagnostic> FindForIngresses(
         DryRun dryRun, GatewayView view, IEnumerable<Ingress> ingresses)
@@ -47,12 +47,15 @@ internal static class MissingClassFindings
             var wasClarions = name == DefaultClassName || staleAddresses.Count > 0;
             if (isClassMissing && (wasClarions || !hasAddress || ingress.Spec.IngressClassName is not null))
             {
-                yield return Finding.Create(
+                var finding = Finding.Create(
                     wasClarions ? DiagnosticSeverity.Error : DiagnosticSeverity.Warning,
                     FindingReason.IngressClassNotFound, subject,
                     name is null
                         ? "The Ingress names no class, and the cluster has no default IngressClass"
                         : $"IngressClass \"{name}\" does not exist, so Clarion does not serve the Ingress");
+                yield return view.IsIngressEnabled
+                    ? finding with { Fix = DescribeHowToServe(view, selector, name) }
+                    : finding;
             }
             else if (staleAddresses is [var address, ..])
             {
@@ -60,10 +63,34 @@ internal static class MissingClassFindings
                     DiagnosticSeverity.Error, FindingReason.IngressAddressStale, subject,
                     $"The Ingress of class \"{name}\" shows the address {address}, which no Service has");
             }
+            else if (!hasAddress && view.IsIngressEnabled)
+            {
+                // Clarion clears the address when it stops serving a class, for example after a rollback.
+                var finding = Finding.Create(
+                    DiagnosticSeverity.Warning, FindingReason.IngressNotServed, subject,
+                    $"Clarion does not serve class \"{name}\", and no other controller has assigned an address");
+                yield return finding with { Fix = DescribeHowToServe(view, selector, name) };
+            }
         }
 
         bool IsStale(IpAddress address) => !heldAddresses.Contains(address) && dryRun.FindHost(address) is null
             && dryRun.Configuration.Pools.Any(pool => pool.Contains(address));
+    }
+
+    /// <summary>Returns the fix for an Ingress that Clarion does not serve.</summary>
+    /// <param name="className">The class that the Ingress requests, or null if there is no default class.</param>
+    public static string DescribeHowToServe(GatewayView view, IngressClassSelector selector, string? className)
+    {
+        var fix = view.IsIngressEnabled
+            ? $"To serve the Ingress with Clarion, set spec.ingressClassName to {selector.Managed[^1].Metadata.Name}."
+            : "Ingress is disabled in Clarion. To enable it, set the Helm value ingress.enabled=true.";
+        return className switch
+        {
+            null => $"{fix} The Helm value ingress.defaultClass makes Clarion's class the default.",
+            IngressClassSelector.NginxClassName =>
+                $"{fix} The Helm value ingress.nginx.enabled makes Clarion serve all Ingresses of class nginx.",
+            _ => fix,
+        };
     }
 
     private static ImmutableArray<IpAddress> GetIps(Api.Core.LoadBalancerStatus status) =>

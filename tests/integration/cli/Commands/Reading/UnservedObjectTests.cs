@@ -46,6 +46,24 @@ public sealed class UnservedObjectTests
     }
 
     [Theory]
+    [InlineData("nginx", "IngressNotServed", "ingress.nginx.enabled")]
+    [InlineData("null", "IngressClassNotFound", "ingress.defaultClass")]
+    public async Task Ingress_without_an_address_names_the_value_that_serves_it_again(
+        string className, string code, string value)
+    {
+        await using var api = await RecordedApiServer.StartAsync("ingresses");
+        api.Modify("IngressClass", "clarion", item => item["metadata"]!["annotations"] = new JsonObject());
+        api.Add("{kind: IngressClass, metadata: {name: nginx}, spec: {controller: k8s.io/ingress-nginx}}");
+        api.Add($$"""
+            kind: Ingress
+            metadata: {name: site, namespace: shop}
+            spec: {ingressClassName: {{className}} }
+            """);
+        Assert.Contains($"{code} Ingress/shop/site", await ListFindingsAsync(api));
+        Assert.Contains(value, (await RecordedCli.RunAsync(api, "warnings")).Output, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("gateways", "gatewayclasses", "Gateways")]
     [InlineData("ingresses", "ingressclasses", "Ingresses")]
     public async Task Class_that_cannot_be_read_is_not_reported_as_missing(string cluster, string resource, string fact)
