@@ -54,7 +54,9 @@ public sealed class ProxyUpgradeTests(DeployServer server) : IClassFixture<Deplo
         var overrides = new List<string>();
         foreach (var omitted in settings)
         {
-            var message = await AssertUpgradeFailsAsync(CreateValues(settings.Except([omitted])), "no longer set");
+            var name = omitted.Split('=')[0].Replace(".owner", "", StringComparison.Ordinal);
+            var message = await AssertUpgradeFailsAsync(
+                CreateValues(settings.Except([omitted])), $"ingress.{name} is no longer set");
             overrides.Add(message.Split("--set-json '")[1].Split('\'')[0]);
         }
 
