@@ -150,6 +150,10 @@ public sealed class GatewayGuideTests(ClusterFixture fixture) : InstalledCluster
     }
 
     /// <summary>Replaces all proxies while some clients reuse their connections and others open new ones.</summary>
+    /// <remarks>
+    /// The clients use HTTP/1.1, because curl 7.88 does not repeat an HTTP/2 request that crosses a GOAWAY frame
+    /// (https://github.com/curl/curl/pull/12054). The proxy's DrainTests cover HTTP/2.
+    /// </remarks>
     private async Task RestartUnderLoad(string address)
     {
         var restart = RunShell("old=$(kubectl get pod -n clarion-gateway -l component=gateway-proxy -o name) "
@@ -164,9 +168,10 @@ public sealed class GatewayGuideTests(ClusterFixture fixture) : InstalledCluster
             while (!restart.IsCompleted)
             {
                 await Client.CreateCommand(
-                    "curl", "-sSf", "--fail-early", "-m", "10", "--rate", "50/s", "-H", $"Connection: {connection}",
-                    "--cacert", $"{certificateFolder}/tls.crt", "--connect-to", $"::{address}:",
-                    $"{scheme}://www.company-a.example/[1-200]").RunOrThrowAsync(Cancellation);
+                    "curl", "-sSf", "--http1.1", "--fail-early", "-m", "10", "--rate", "50/s", "-o", "/dev/null",
+                    "-H", $"Connection: {connection}", "--cacert", $"{certificateFolder}/tls.crt",
+                    "--connect-to", $"::{address}:", $"{scheme}://www.company-a.example/[1-200]")
+                    .RunOrThrowAsync(Cancellation);
             }
         }
     }

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
@@ -126,7 +125,8 @@ public sealed class HostileClientTests : ProxyTest
         await ServeAsync(CreateRule());
         byte[] fields = [.. RequestHeaderBlock, .. EncodeField(name, value), .. EncodeField("x-action", "later")];
         var body = "0\r\n\r\nGET /evil HTTP/1.1\r\nHost: a.example\r\n\r\n"u8.ToArray();
-        var received = await SendHttp2FramesAsync([.. EncodeFrame(1, 4, 1, fields), .. EncodeFrame(0, 1, 1, body)]);
+        var received = await SendHttp2FramesAsync(
+            [.. Http2Frames.Encode(1, 4, 1, fields), .. Http2Frames.Encode(0, 1, 1, body)]);
         // The backend echoes every request that it receives, line by line.
         Assert.DoesNotContain("\nGET /evil\n", received, StringComparison.Ordinal);
         Assert.DoesNotContain("evil: c", received, StringComparison.OrdinalIgnoreCase);
@@ -149,7 +149,7 @@ public sealed class HostileClientTests : ProxyTest
         await ServeAsync(CreatePort(CreateRule(), rule));
 
         var received = await SendHttp2FramesAsync(
-            EncodeFrame(1, 5, 1, [.. RequestHeaderBlock, .. EncodeField("env", value)]));
+            Http2Frames.Encode(1, 5, 1, [.. RequestHeaderBlock, .. EncodeField("env", value)]));
 
         Assert.Contains("X-Rule: admin", received, StringComparison.Ordinal);
     }
@@ -163,13 +163,13 @@ public sealed class HostileClientTests : ProxyTest
         var received = await SendHttp2FramesAsync(flood switch
         {
             // An HPACK bomb: a large header is added to the dynamic table and then referenced with one byte each time.
-            "bomb" => EncodeFrame(1, 5, 1,
+            "bomb" => Http2Frames.Encode(1, 5, 1,
             [
                 .. RequestHeaderBlock, 0x40, .. EncodeField("x", new string('y', 4_000))[1..],
                 .. Enumerable.Repeat((byte)0xbe, 9_000),
             ]),
-            _ => [.. EncodeFrame(1, 1, 1, RequestHeaderBlock), .. Enumerable.Repeat(
-                EncodeFrame(9, 0, 1, EncodeField("x", new string('y', 10_000))), 20).SelectMany(frame => frame)],
+            _ => [.. Http2Frames.Encode(1, 1, 1, RequestHeaderBlock), .. Enumerable.Repeat(
+                Http2Frames.Encode(9, 0, 1, EncodeField("x", new string('y', 10_000))), 20).SelectMany(frame => frame)],
         });
         Assert.DoesNotContain("GET /", received, StringComparison.Ordinal);
         Assert.Equal(HttpStatusCode.OK, (await GetAsync("/")).StatusCode);
@@ -202,8 +202,8 @@ public sealed class HostileClientTests : ProxyTest
     [
         .. Enumerable.Range(0, 1_000).SelectMany(number => (byte[])
         [
-            .. EncodeFrame(1, 5, (2 * number) + 1, RequestHeaderBlock),
-            .. EncodeFrame(3, 0, (2 * number) + 1, [0, 0, 0, 8]),
+            .. Http2Frames.Encode(1, 5, (2 * number) + 1, RequestHeaderBlock),
+            .. Http2Frames.Encode(3, 0, (2 * number) + 1, [0, 0, 0, 8]),
         ]),
     ];
 
@@ -218,8 +218,7 @@ public sealed class HostileClientTests : ProxyTest
         {
             // The final frame is a GOAWAY, which signals that no more requests follow.
             await socket.SendAsync(
-                (byte[])[.. "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8, .. EncodeFrame(4, 0, 0, []), .. frames,
-                    .. EncodeFrame(7, 0, 0, new byte[8])], Cancellation);
+                (byte[])[.. Http2Frames.Preface, .. frames, .. Http2Frames.Encode(7, 0, 0, new byte[8])], Cancellation);
             while (await socket.ReceiveAsync(buffer, Cancellation) is var length and > 0)
                 received.Append(Encoding.Latin1.GetString(buffer, 0, length));
         }
@@ -241,16 +240,4 @@ public sealed class HostileClientTests : ProxyTest
     /// <summary>Encodes a string length as an HPACK integer (RFC 7541, section 5.1), in one or three bytes.</summary>
     private static byte[] EncodeLength(string text) => text.Length < 127 ? [(byte)text.Length]
         : [127, (byte)(((text.Length - 127) & 127) | 128), (byte)((text.Length - 127) >> 7)];
-
-    /// <summary>Encodes an HTTP/2 frame (RFC 9113, section 4.1).</summary>
-    private static byte[] EncodeFrame(byte type, byte flags, int stream, byte[] payload)
-    {
-        var frame = new byte[9 + payload.Length];
-        BinaryPrimitives.WriteInt32BigEndian(frame, payload.Length << 8);
-        frame[3] = type;
-        frame[4] = flags;
-        BinaryPrimitives.WriteInt32BigEndian(frame.AsSpan(5), stream);
-        payload.CopyTo(frame, 9);
-        return frame;
-    }
 }

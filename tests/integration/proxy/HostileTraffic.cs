@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Net.Sockets;
 using System.Text;
 
@@ -34,7 +33,6 @@ internal sealed class HostileTraffic : IDisposable
 {
     private const byte DataFrame = 0;
     private const byte HeadersFrame = 1;
-    private const byte SettingsFrame = 4;
     private const byte EndStreamFlag = 1;
     private const byte EndHeadersFlag = 4;
 
@@ -82,8 +80,7 @@ internal sealed class HostileTraffic : IDisposable
         }
 
         using var output = new MemoryStream();
-        output.Write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8);
-        WriteFrame(output, SettingsFrame, 0, 0, []);
+        output.Write(Http2Frames.Preface);
         var streamCount = attack == Attack.IncompleteHeaderBlock ? 1 : 100;
         for (var i = 0; i < streamCount; i++)
             WriteStream(output, attack, 1 + (2 * i), host);
@@ -119,13 +116,6 @@ internal sealed class HostileTraffic : IDisposable
         }
     }
 
-    private static void WriteFrame(MemoryStream output, byte type, byte flags, int stream, byte[] payload)
-    {
-        Span<byte> header = stackalloc byte[9];
-        BinaryPrimitives.WriteInt32BigEndian(header, (payload.Length << 8) | type);
-        header[4] = flags;
-        BinaryPrimitives.WriteInt32BigEndian(header[5..], stream);
-        output.Write(header);
-        output.Write(payload);
-    }
+    private static void WriteFrame(MemoryStream output, byte type, byte flags, int stream, byte[] payload) =>
+        output.Write(Http2Frames.Encode(type, flags, stream, payload));
 }
