@@ -43,18 +43,21 @@ def run_proxy(recorder):
 
 
 def run_routes(recorder):
+    """Starts each proxy after the existing Ingresses are loaded, because only single changes are measured."""
     recorder.add_version("Traefik", TOOLS / "traefik", "version")
     for product, configure in {"Clarion": products.configure_clarion, "Traefik": products.configure_traefik}.items():
         with _open_cluster(recorder, product) as api:
-            start_process("proxy", products.HOST, configure(api))
+            command = configure(api)
             existing_count = 0
             for count in recorder.choose([100, 5_000], quick=[10, 100]):
                 hosts = [f"site-{index}.example.com" for index in range(existing_count, count)]
                 existing_count = count
                 api.load(INGRESSES, map(_create_ingress, hosts))
+                start_process("proxy", products.HOST, command)
                 for host in hosts:
                     _wait_until_served(host)
                 _measure_new_ingresses(recorder, product, api, count)
+                _stop_proxy()
 
 
 @contextlib.contextmanager
