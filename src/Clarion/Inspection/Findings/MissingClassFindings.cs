@@ -42,10 +42,10 @@ internal static class MissingClassFindings
                 continue;
             var subject = ingress.Metadata.Key.ToObjectId("Ingress");
             var staleAddresses = GetIps(ingress.Status.LoadBalancer).Where(IsStale).ToList();
-            var isClassMissing = !view.AllIngresses.Classes.Any(item => item.Metadata.Name == name);
+            var otherClass = view.AllIngresses.Classes.FirstOrDefault(item => item.Metadata.Name == name);
             var hasAddress = ingress.Status.LoadBalancer.Ingress is { Count: > 0 };
             var wasClarions = name == DefaultClassName || staleAddresses.Count > 0;
-            if (isClassMissing && (wasClarions || !hasAddress || ingress.Spec.IngressClassName is not null))
+            if (otherClass is null && (wasClarions || !hasAddress || ingress.Spec.IngressClassName is not null))
             {
                 var finding = Finding.Create(
                     wasClarions ? DiagnosticSeverity.Error : DiagnosticSeverity.Warning,
@@ -63,12 +63,13 @@ internal static class MissingClassFindings
                     DiagnosticSeverity.Error, FindingReason.IngressAddressStale, subject,
                     $"The Ingress of class \"{name}\" shows the address {address}, which no Service has");
             }
-            else if (!hasAddress && view.IsIngressEnabled)
+            else if (otherClass is not null && !hasAddress && view.IsIngressEnabled)
             {
                 // Clarion clears the address when it stops serving a class, for example after a rollback.
                 var finding = Finding.Create(
                     DiagnosticSeverity.Warning, FindingReason.IngressNotServed, subject,
-                    $"Clarion does not serve class \"{name}\", and no other controller has assigned an address");
+                    $"IngressClass \"{name}\" belongs to another controller, {otherClass.Spec.Controller}, "
+                    + "which has not assigned an address");
                 yield return finding with { Fix = DescribeHowToServe(view, selector, name) };
             }
         }
