@@ -30,6 +30,7 @@ public sealed class ProxyUpgradeTests(DeployServer server) : IClassFixture<Deplo
         Assert.Equal("", await ListProxyObjectsAsync());
 
         await AssertClassKeepsItsSettingsAsync();
+        await AssertManualSettingCanBeKeptAsync();
 
         // Proxies that do not belong to the release do not block its upgrades.
         await server.RunKubectlAsync("apply", "-f", "deploy/manifests/clarion-ingress.yaml");
@@ -69,6 +70,20 @@ public sealed class ProxyUpgradeTests(DeployServer server) : IClassFixture<Deplo
 
         static string CreateValues(IEnumerable<string> values) =>
             string.Join(',', values.Select(value => $"ingress.{value}").Prepend(Enabled));
+    }
+
+    /// <summary>The chart mistakes an annotation that was added by hand for one of its own.</summary>
+    private async Task AssertManualSettingCanBeKeptAsync()
+    {
+        const string Annotation = "ingress.clarion-lb.dev/default-certificate";
+        await UpgradeAsync("ingress.enabled=true");
+        await server.RunKubectlAsync("annotate", "ingressclass/clarion", $"{Annotation}=shop/site");
+
+        await AssertUpgradeFailsAsync("ingress.enabled=true", "--set-json 'ingress.defaultCertificate=\"\"'");
+        await UpgradeAsync("ingress.enabled=true", "--set-json=ingress.defaultCertificate=\"\"");
+        var ingressClass = await server.GetAsync("/apis/networking.k8s.io/v1/ingressclasses/clarion");
+        Assert.Equal("shop/site", (string?)ingressClass["metadata"]!["annotations"]![Annotation]);
+        await UpgradeAsync("ingress.enabled=false");
     }
 
     /// <returns>Helm's error.</returns>
