@@ -274,6 +274,12 @@ join_dmz() {
     done
 }
 
+# Another node can take the IP before it has learned of the node's new interface. It hands the IP over 30 s later.
+wait_for_owner() {
+    retry prints "^$1\$" \
+        system get servicel2status -l "metallb.io/service-name=$NAME" -o 'jsonpath={.items[*].status.node}'
+}
+
 # A speaker notices only the loss of beacons that it has received. They are sent every 2 s, and no status shows them.
 wait_for_beacons() { sleep 7; }
 

@@ -47,7 +47,7 @@ internal static class SecondLanFaults
         {
             Setup = Dmz,
             Prepare = "join_dmz n1 n2",
-            Inject = "unplug dmz-n1",
+            Inject = "wait_for_owner n1; unplug dmz-n1",
         },
         new Fault("only node on the subnet loses the carrier", Outage.Both, "SubnetInterfaceDown|OwnerNotOnSubnet")
         {
@@ -73,13 +73,13 @@ internal static class SecondLanFaults
         {
             Setup = OnEth1,
             Prepare = "join_dmz n1 n2 n3",
-            Inject = "wait_for_beacons; isolate_port dmz-n1 br1",
+            Inject = "wait_for_owner n1; wait_for_beacons; isolate_port dmz-n1 br1",
         },
         new Fault("wrong VLAN with two nodes on the subnet", Outage.Both, "ServedNetworkUnreachable.*eth1 of node n1")
         {
             Setup = OnEth1,
             Prepare = "join_dmz n1 n2",
-            Inject = "wait_for_beacons; isolate_port dmz-n1 br1",
+            Inject = "wait_for_owner n1; wait_for_beacons; isolate_port dmz-n1 br1",
         },
         new Fault("switch starts to drop the beacons of the only owner", Outage.None, "ServedNetworkUnreachable.*n1")
         {
