@@ -59,16 +59,28 @@ public sealed partial class GatewayProxy(
             new ControllerConnector(controller, credentialsDirectory, time), Environment.MachineName, time, logger);
         if (await cache.RestoreAsync(cancellationToken) is { } savedSnapshot)
             await TryApplyAsync(server, client, () => ActivateAsync(server, savedSnapshot));
-        await Supervisor.RunAsync(
-            "snapshots", token => client.RunAsync(change => OnMessageAsync(server, client, change), token), time,
-            logger, cancellationToken);
-        using var drainSource = new CancellationTokenSource(DrainTimeout, time);
-        await server.DrainAsync();
-        await server.StopAsync(drainSource.Token);
+
+        // Snapshots apply until the last connection has ended, so that a terminating proxy enforces new policies.
+        await Supervisor.RunTogetherAsync(
+            CancellationToken.None,
+            token => Supervisor.RunAsync("snapshots", ReceiveSnapshotsAsync, time, logger, token),
+            _ => ShutDownOnRequestAsync(server, cancellationToken));
+
+        Task ReceiveSnapshotsAsync(CancellationToken token) =>
+            client.RunAsync(change => OnMessageAsync(server, client, change), token);
     }
 
     [LoggerMessage(1500, LogLevel.Information, "Loaded the first snapshot: {Ports} Gateway ports")]
     private static partial void LogFirstSnapshotLoaded(ILogger logger, int ports);
+
+    private async Task ShutDownOnRequestAsync(ProxyServer server, CancellationToken shutdown)
+    {
+        await Task.Delay(Timeout.InfiniteTimeSpan, time, shutdown)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        using var drainSource = new CancellationTokenSource(DrainTimeout, time);
+        await server.DrainAsync();
+        await server.StopAsync(drainSource.Token);
+    }
 
     /// <param name="change">The change, or null for a heartbeat, which retries the ports that failed to open.</param>
     private Task<bool> OnMessageAsync(ProxyServer server, SnapshotClient client, SnapshotChange? change) =>

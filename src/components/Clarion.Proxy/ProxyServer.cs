@@ -19,7 +19,7 @@ namespace Clarion.Proxy;
 
 /// <summary>
 /// Serves the active routing snapshot, and opens and closes ports as the snapshot changes. The loop that receives
-/// snapshots owns this object.
+/// snapshots owns this object. Only <see cref="DrainAsync"/> and <see cref="StopAsync"/> can run next to that loop.
 /// </summary>
 internal sealed class ProxyServer : IAsyncDisposable
 {
@@ -40,7 +40,7 @@ internal sealed class ProxyServer : IAsyncDisposable
     private readonly CertificateCache certificates = new();
     private readonly BackendCache backends;
     private readonly HealthChecker healthChecker;
-    private readonly Dictionary<(int Port, bool IsUdp), IAsyncDisposable> listeners = [];
+    private readonly ConcurrentDictionary<(int Port, bool IsUdp), IAsyncDisposable> listeners = [];
     private readonly List<ProxyError> listenErrors = [];
     private readonly StreamProxy streams;
     private readonly RequestStatistics statistics;
@@ -54,7 +54,11 @@ internal sealed class ProxyServer : IAsyncDisposable
     /// <summary>One server per header size limit, because Kestrel cannot apply that limit per connection.</summary>
     private readonly ConcurrentDictionary<int, HttpServer> servers = new();
 
+    /// <summary>Protects <see cref="isStopped"/>, so that no port is opened after the stop.</summary>
+    private readonly Lock stopLock = new();
+
     private ServedSnapshot currentSnapshot;
+    private bool isStopped;
     private volatile bool hasNewConnection;
 
     /// <param name="statistics">The metrics to update.</param>
@@ -113,30 +117,20 @@ internal sealed class ProxyServer : IAsyncDisposable
         await ReconcilePortsAsync();
     }
 
-    /// <summary>Opens the snapshot's ports that are not open yet, and closes the ports that it no longer has.</summary>
+    /// <summary>
+    /// Opens the snapshot's ports that are not open yet, and closes the ports that it no longer has. After
+    /// <see cref="StopAsync"/>, it opens none.
+    /// </summary>
     public async Task ReconcilePortsAsync()
     {
         listenErrors.Clear();
-        foreach (var port in currentSnapshot.ProxyPorts.Where(port => !listeners.ContainsKey(port)))
+        lock (stopLock)
         {
-            try
-            {
-                listeners[port] = port.IsUdp ? OpenUdpPort(port.Port) : OpenTcpPort(port.Port);
-            }
-            catch (SocketException exception)
-            {
-                var gatewayPort = currentSnapshot.FindPort(port.Port, port.IsUdp)!.Value.Port;
-                listenErrors.Add(new ProxyError(
-                    gatewayPort.Gateway,
-                    $"Cannot listen on port {port.Port} for Gateway port {gatewayPort.Port}: {exception.Message}."));
-            }
+            if (!isStopped)
+                OpenMissingPorts();
         }
 
-        foreach (var unusedPort in listeners.Keys.Except(currentSnapshot.ProxyPorts).ToList())
-        {
-            if (listeners.Remove(unusedPort, out var listener))
-                await listener.DisposeAsync();
-        }
+        await ClosePortsAsync(listeners.Keys.Except(currentSnapshot.ProxyPorts));
     }
 
     /// <summary>
@@ -163,8 +157,9 @@ internal sealed class ProxyServer : IAsyncDisposable
     /// <param name="cancellationToken">Ends the wait and aborts the remaining requests when canceled.</param>
     public async Task StopAsync(CancellationToken cancellationToken)
     {
-        await Task.WhenAll(listeners.Values.Select(listener => listener.DisposeAsync().AsTask()));
-        listeners.Clear();
+        lock (stopLock)
+            isStopped = true;
+        await ClosePortsAsync(listeners.Keys);
         await Task.WhenAll(servers.Values.Select(server => server.StopAsync(cancellationToken)));
         while (streams.ConnectionCount > 0 && !cancellationToken.IsCancellationRequested)
         {
@@ -184,6 +179,33 @@ internal sealed class ProxyServer : IAsyncDisposable
         access.Dispose();
         Capacity.Dispose();
         errorListener.Dispose();
+    }
+
+    private void OpenMissingPorts()
+    {
+        foreach (var port in currentSnapshot.ProxyPorts.Where(port => !listeners.ContainsKey(port)))
+        {
+            try
+            {
+                listeners[port] = port.IsUdp ? OpenUdpPort(port.Port) : OpenTcpPort(port.Port);
+            }
+            catch (SocketException exception)
+            {
+                var gatewayPort = currentSnapshot.FindPort(port.Port, port.IsUdp)!.Value.Port;
+                listenErrors.Add(new ProxyError(
+                    gatewayPort.Gateway,
+                    $"Cannot listen on port {port.Port} for Gateway port {gatewayPort.Port}: {exception.Message}."));
+            }
+        }
+    }
+
+    private async Task ClosePortsAsync(IEnumerable<(int Port, bool IsUdp)> ports)
+    {
+        foreach (var port in ports)
+        {
+            if (listeners.TryRemove(port, out var listener))
+                await listener.DisposeAsync();
+        }
     }
 
     /// <summary>Closes the connections, requests and UDP sessions that the active snapshot does not allow.</summary>

@@ -1,12 +1,14 @@
 using System.Collections.Concurrent;
 using System.IO.Pipelines;
 using System.Net;
+using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Clarion.Api.Gateways;
 using Clarion.Distribution;
 using Clarion.Distribution.Client;
 using Clarion.Distribution.Server;
+using Clarion.Primitives;
 using Clarion.Proxy;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
@@ -269,6 +271,48 @@ public sealed class DistributionTests : IAsyncDisposable
         using var http = new HttpClient();
         using var response = await http.GetAsync(new Uri($"http://127.0.0.1:{freePort}/"), Cancellation);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, response.StatusCode);
+    }
+
+    [Fact]
+    public async Task Terminating_proxy_applies_a_new_access_control_to_its_connections()
+    {
+        using var backend = new TcpBackend("a");
+        var port = FreePorts.Take(1)[0];
+        var rule = new StreamRule("a/tcp", [""], [new WeightedBackend("pod", 1, [])]) { Policies = ["a/policy"] };
+        var listener = new GatewayListener("tcp", "", []) { Streams = [rule] };
+        var routing = new RoutingSnapshot(
+            [new GatewayPort("a/front", port, port, [listener], PortProtocol.Tcp)],
+            new Dictionary<string, IReadOnlyList<string>> { ["pod"] = [backend.Endpoint] });
+        var leader = rig.StartReplica(isLeader: true);
+        using var shutdown = new CancellationTokenSource();
+        using var proxy = new GatewayProxy(
+            new DnsEndPoint("127.0.0.1", leader.Port), rig.Folder, null, false, TimeProvider.System, rig.Logs);
+        var run = proxy.RunAsync(shutdown.Token);
+        await PublishAndWaitAsync(leader, AllowOnly("127.0.0.0/8"));
+        using var client = await LoopbackClient.ConnectAsync("127.0.0.1", port);
+        Assert.Equal(1, await client.ReceiveAsync(new byte[1], Cancellation));
+        await shutdown.CancelAsync();
+        await WaitForAsync("the port to close", () => !IsListening());
+
+        await PublishAndWaitAsync(leader, AllowOnly("127.0.0.0/24"));
+        Assert.False(IsListening());
+        Assert.False(run.IsCompleted);
+        leader.Source.Publish(AllowOnly("192.0.2.0/24"));
+
+        // The proxy would otherwise wait five minutes for the connection.
+        await run.WaitAsync(TimeSpan.FromMinutes(1), Cancellation);
+        await Assert.ThrowsAsync<SocketException>(() => client.ReceiveAsync(new byte[1], Cancellation).AsTask());
+
+        bool IsListening() =>
+            IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(local => local.Port == port);
+
+        PartitionedSnapshot AllowOnly(string range)
+        {
+            Assert.True(Prefix.TryParse(range, out var prefix));
+            var policy = new ProxyPolicy { SourceRanges = new SourceRangeRule([prefix]) };
+            return PartitionedSnapshot.Create(
+                routing with { Policies = new Dictionary<string, ProxyPolicy> { ["a/policy"] = policy } });
+        }
     }
 
     [Fact]
