@@ -96,8 +96,8 @@ internal sealed class CanaryRouting
         if (Select(main, path) is not var (canary, canaryPath) || rule.Backends.Count == 0)
             return [rule];
 
-        // Only the solver may receive requests without a login.
-        if (main.Policies!.SkipsLogin(path))
+        // Only the solver may receive requests without a login or a client certificate.
+        if (path.LeadsToSolver)
             return [rule];
         var backend = canary.FindBackend(canaryPath);
         if (backend is not null)

@@ -39,7 +39,7 @@ internal sealed class ClassDefaults
     public string? InheritedAllowList { get; }
 
     /// <summary>Whether the class has a login from which the paths of cert-manager's solvers are exempt.</summary>
-    public bool ExemptsChallenges => policy?.Overridable.HasFlag(OverridableControls.ExternalAuth) == true;
+    private bool ExemptsChallenges => policy?.Overridable.HasFlag(OverridableControls.ExternalAuth) == true;
 
     /// <summary>Returns a warning for each exception that the Ingress needs and the class does not permit.</summary>
     public IEnumerable<Diagnostic> FindWarnings()

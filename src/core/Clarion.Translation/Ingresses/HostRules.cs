@@ -233,9 +233,8 @@ internal sealed class HostRules
     private HttpRule CreateRule(IngressState ingress, PathSpec path)
     {
         List<string> policies = [.. GetHttpsPolicy(ingress), .. ingress.Policies!.GetNames(path)];
-        var skipsLogin = ingress.Policies.SkipsLogin(path);
         if (hostPolicies.TryGetValue(ingress, out var hostPolicy)
-            && (!skipsLogin || hostPolicy == IngressNames.DenyAllPolicy))
+            && (!path.LeadsToSolver || hostPolicy == IngressNames.DenyAllPolicy))
             policies.Add(hostPolicy);
         var isEmptyRoot = ingress.DefaultBackend is null && path == ingress.Root;
         if (isEmptyRoot)
@@ -249,7 +248,7 @@ internal sealed class HostRules
         {
             Policies = policies.Count > 0 ? policies : null,
             Location = locations.GetValueOrDefault(path),
-            FallbackBackend = skipsLogin ? null : rule.FallbackBackend,
+            FallbackBackend = path.LeadsToSolver ? null : rule.FallbackBackend,
         };
     }
 }

@@ -14,7 +14,6 @@ internal sealed class IngressPolicies
 
     private readonly IngressState ingress;
     private readonly Dictionary<string, ProxyPolicy> byName = new(StringComparer.Ordinal);
-    private readonly bool hasLogin;
 
     /// <param name="secrets">The Secrets of the annotations, or null if the Ingress denies all requests.</param>
     public IngressPolicies(IngressState ingress, AnnotationSecrets? secrets)
@@ -35,9 +34,10 @@ internal sealed class IngressPolicies
             RequestHeaders = CreateRequestHeaders(settings),
             Overrides = ingress.Defaults.Overrides,
         });
-        hasLogin = settings.BasicAuth is not null || settings.ExternalAuth is not null
-            || ingress.Defaults.ExemptsChallenges;
-        if (ingress.Hosts.Any(spec => spec.Paths.Exists(SkipsLogin)))
+
+        // Only a solver is exempt from the login of the annotations or the class. ingress-nginx exempts all challenge
+        // paths (no-auth-locations), even those that lead to the protected application.
+        if (Errors.Count == 0 && ingress.Hosts.Any(spec => spec.Paths.Exists(path => path.LeadsToSolver)))
         {
             Add(ChallengeName, "permanent-redirect or temporal-redirect", settings.Policy with
             {
@@ -74,20 +74,15 @@ internal sealed class IngressPolicies
 
     private string ChallengeName => $"{ingress.Name}/acme-challenge";
 
-    /// <summary>
-    /// Returns whether a path is exempt from the login of the annotations or the class. ingress-nginx exempts all
-    /// challenge paths (<c>no-auth-locations</c>), even those that lead to the protected application.
-    /// </summary>
-    public bool SkipsLogin(PathSpec path) => hasLogin && path.LeadsToSolver;
-
     /// <summary>Returns the name of the policy that redirects to one of the Ingress's hosts.</summary>
     public string GetHostRedirectName(string host) => $"{ingress.Name}/redirect to {host}";
 
     /// <summary>Returns the names of the policies of a path, from the lowest precedence to the highest.</summary>
     public IEnumerable<string> GetNames(PathSpec path)
     {
-        var names =
-            new[] { SkipsLogin(path) ? ChallengeName : ingress.Name, GetRewriteName(path) }.Where(byName.ContainsKey);
+        // An Ingress that denies all requests has no policy for challenges.
+        var isExempt = path.LeadsToSolver && byName.ContainsKey(ChallengeName);
+        var names = new[] { isExempt ? ChallengeName : ingress.Name, GetRewriteName(path) }.Where(byName.ContainsKey);
 
         // The proxy detects near misses, such as /ADMIN for /admin, by comparing the policies that two rules name.
         return ingress.Defaults.InheritedAllowList is { } inherited ? names.Prepend(inherited) : names;

@@ -79,6 +79,24 @@ public sealed class TlsAnnotationTests : AnnotationTest
         Assert.Contains("421", (await SendWithServerNameAsync("blog", "shop.example"))[0], StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("auth-tls-secret=ca")]
+    [InlineData("custom-http-errors=500")]
+    public async Task Challenge_without_a_client_certificate_reaches_only_its_solver(string annotation)
+    {
+        const string Solver = "cm-acme-http-solver-x7k2p";
+        const string Challenge = ".well-known/acme-challenge/token";
+        await StartServiceAsync($"a/{Solver}");
+        PutTlsSite("auth-tls-secret=ca");
+        var rule = Rule("shop.example", $"Exact /{Challenge} {Solver}", "Prefix /app web");
+        Cluster.PutIngress("a/app", $"rules: [{rule}]", Nginx(annotation, "default-backend=web"));
+        Put("a/canary", $"Exact /{Challenge} api", "canary=true", "canary-weight=100");
+        await AssertOutcomesAsync($"{Shop}{Challenge} -> a/{Solver}");
+
+        Delete(Cluster.Informers.Services, $"a/{Solver}");
+        await AssertOutcomesAsync($"{Shop}{Challenge} -> 500");
+    }
+
     [Fact]
     public async Task Another_namespace_switches_client_validation_neither_on_nor_off()
     {
