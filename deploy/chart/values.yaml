@@ -130,7 +130,8 @@ speaker:
     rollingUpdate:
       # Maximum number of nodes that run the old and the new speaker at the same time.
       maxSurge: 1
-      # Maximum number of nodes without a ready speaker during an update.
+      # Maximum number of nodes without a ready speaker during an update. A value other than 0 disables the default
+      # surge, so each speaker stops before its replacement starts.
       maxUnavailable: 0
   # Log level of the speaker: `all`, `debug`, `info`, `warn`, `error` or `none`.
   logLevel: info

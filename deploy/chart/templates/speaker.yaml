@@ -155,6 +155,11 @@ spec:
   # No container may declare a port, because two pods with the same host port cannot run on one node.
   updateStrategy:
     {{- $strategy := pick (.Values.speaker.updateStrategy | default dict) "type" "rollingUpdate" }}
+    {{- /* A DaemonSet allows only one of the two settings, and MetalLB's values do not expect a default surge. */}}
+    {{- with $strategy.rollingUpdate }}
+    {{- $allowsUnavailable := not (has (toString (.maxUnavailable | default 0)) (list "0" "0%")) }}
+    {{- if and $allowsUnavailable (eq (toString .maxSurge) "1") }}{{ $_ := set . "maxSurge" 0 }}{{ end }}
+    {{- end }}
     {{- eq $strategy.type "OnDelete" | ternary (pick $strategy "type") $strategy | toYaml | nindent 4 }}
   selector:
     matchLabels:

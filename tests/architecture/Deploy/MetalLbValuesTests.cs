@@ -71,6 +71,19 @@ public sealed class MetalLbValuesTests
         Assert.Equal("RollingUpdate", (string?)controller["spec"]!["strategy"]!["type"]);
     }
 
+    [Theory]
+    [InlineData("1", 0)]
+    [InlineData("25%", 0)]
+    [InlineData("0", 1)]
+    [InlineData("0%", 1)]
+    [InlineData("null", 1)]
+    public void Unavailable_speakers_replace_the_default_surge(string maxUnavailable, int maxSurge)
+    {
+        var speaker = Render($"--set=speaker.updateStrategy.rollingUpdate.maxUnavailable={maxUnavailable}")
+            .Single(item => (string?)item["kind"] == "DaemonSet");
+        Assert.Equal($"{maxSurge}", $"{speaker["spec"]!["updateStrategy"]!["rollingUpdate"]!["maxSurge"]}");
+    }
+
     [Fact]
     public void Every_section_of_the_schema_rejects_unknown_keys_or_warns_about_them()
     {
