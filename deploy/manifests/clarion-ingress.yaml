@@ -472,11 +472,5 @@ metadata:
   name: clarion
   labels:
     app: metallb
-  annotations:
-    ingressclass.kubernetes.io/is-default-class: "false"
-    ingress.clarion-lb.dev/serve-nginx-class: "false"
-    ingress.clarion-lb.dev/write-nginx-status: "true"
-    ingress.clarion-lb.dev/external-traffic-policy: Local
-    ingress.clarion-lb.dev/host-grace-period: "1h"
 spec:
   controller: clarion-lb.dev/ingress

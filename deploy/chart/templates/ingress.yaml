@@ -1,3 +1,40 @@
+{{- /* Defaults are left out, so that applying the plain manifest again keeps the annotations that a user has set. */}}
+{{- define "clarion.ingressClassAnnotations" }}
+{{- if .Values.ingress.defaultClass }}
+ingressclass.kubernetes.io/is-default-class: "true"
+{{- end }}
+{{- if .Values.ingress.nginx.enabled }}
+ingress.clarion-lb.dev/serve-nginx-class: "true"
+{{- end }}
+{{- if not .Values.ingress.nginx.writeStatus }}
+ingress.clarion-lb.dev/write-nginx-status: "false"
+{{- end }}
+{{- if eq .Values.ingress.service.externalTrafficPolicy "Cluster" }}
+ingress.clarion-lb.dev/external-traffic-policy: Cluster
+{{- end }}
+{{- with .Values.ingress.defaultCertificate }}
+ingress.clarion-lb.dev/default-certificate: {{ quote . }}
+{{- end }}
+{{- if ne .Values.ingress.hostGracePeriod "1h" }}
+ingress.clarion-lb.dev/host-grace-period: {{ .Values.ingress.hostGracePeriod | quote }}
+{{- end }}
+{{- if kindIs "bool" .Values.ingress.shareHosts }}
+ingress.clarion-lb.dev/share-hosts: {{ .Values.ingress.shareHosts | quote }}
+{{- end }}
+{{- with .Values.ingress.hostOwners }}
+ingress.clarion-lb.dev/host-owners: {{ join "," . | quote }}
+{{- end }}
+{{- with .Values.ingress.authServices }}
+ingress.clarion-lb.dev/auth-services: {{ join "," . | quote }}
+{{- end }}
+{{- with .Values.ingress.service.loadBalancerIPs }}
+ingress.clarion-lb.dev/load-balancer-ips: {{ join "," . | quote }}
+{{- end }}
+{{- with .Values.ingress.service.annotations }}
+ingress.clarion-lb.dev/service-annotations: {{ toJson . | quote }}
+{{- end }}
+{{- end }}
+
 {{- if .Values.ingress.enabled }}
 {{- if .Values.gateway.external }}
 {{- fail "ingress.enabled cannot be combined with gateway.external: the release must own the gateway controller to enable Ingress in it. Replace gateway.external with gateway.enabled." }}
@@ -9,30 +46,10 @@ metadata:
   name: {{ .Values.ingress.className | default "clarion" | toYaml }}
   labels:
     app: metallb
+  {{- with include "clarion.ingressClassAnnotations" . | trim }}
   annotations:
-    ingressclass.kubernetes.io/is-default-class: {{ .Values.ingress.defaultClass | default false | quote }}
-    ingress.clarion-lb.dev/serve-nginx-class: {{ .Values.ingress.nginx.enabled | default false | quote }}
-    ingress.clarion-lb.dev/write-nginx-status: {{ .Values.ingress.nginx.writeStatus | quote }}
-    ingress.clarion-lb.dev/external-traffic-policy: {{ .Values.ingress.service.externalTrafficPolicy }}
-    {{- with .Values.ingress.defaultCertificate }}
-    ingress.clarion-lb.dev/default-certificate: {{ quote . }}
-    {{- end }}
-    ingress.clarion-lb.dev/host-grace-period: {{ .Values.ingress.hostGracePeriod | quote }}
-    {{- if kindIs "bool" .Values.ingress.shareHosts }}
-    ingress.clarion-lb.dev/share-hosts: {{ .Values.ingress.shareHosts | quote }}
-    {{- end }}
-    {{- with .Values.ingress.hostOwners }}
-    ingress.clarion-lb.dev/host-owners: {{ join "," . | quote }}
-    {{- end }}
-    {{- with .Values.ingress.authServices }}
-    ingress.clarion-lb.dev/auth-services: {{ join "," . | quote }}
-    {{- end }}
-    {{- with .Values.ingress.service.loadBalancerIPs }}
-    ingress.clarion-lb.dev/load-balancer-ips: {{ join "," . | quote }}
-    {{- end }}
-    {{- with .Values.ingress.service.annotations }}
-    ingress.clarion-lb.dev/service-annotations: {{ toJson . | quote }}
-    {{- end }}
+    {{- nindent 4 . }}
+  {{- end }}
 spec:
   controller: clarion-lb.dev/ingress
   {{- with .Values.ingress.defaultPolicy }}

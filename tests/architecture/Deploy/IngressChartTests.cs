@@ -44,6 +44,21 @@ public sealed class IngressChartTests
         Assert.Contains("egress: [{}]", lines);
     }
 
+    /// <summary>Applying the plain manifest again would reset every annotation that it contains.</summary>
+    [Theory]
+    [InlineData("defaultClass=true", "is-default-class")]
+    [InlineData("nginx.enabled=true", "serve-nginx-class")]
+    [InlineData("nginx.writeStatus=false", "write-nginx-status")]
+    [InlineData("service.externalTrafficPolicy=Cluster", "external-traffic-policy")]
+    [InlineData("hostGracePeriod=2h", "host-grace-period")]
+    public void Class_has_an_annotation_only_if_its_value_is_not_the_default(string value, string annotation)
+    {
+        Assert.DoesNotContain(Render("--set=ingress.enabled=true"), HasAnnotation);
+        Assert.Contains(Render($"--set=ingress.enabled=true,ingress.{value}"), HasAnnotation);
+
+        bool HasAnnotation(string line) => line.Contains($"/{annotation}: ", StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("ingress.enabled=true")]
     [InlineData("gateway.enabled=true")]
