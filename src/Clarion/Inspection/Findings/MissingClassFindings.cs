@@ -42,7 +42,8 @@ internal static class MissingClassFindings
                 continue;
             var subject = ingress.Metadata.Key.ToObjectId("Ingress");
             var staleAddresses = GetIps(ingress.Status.LoadBalancer).Where(IsStale).ToList();
-            var otherClass = view.AllIngresses.Classes.FirstOrDefault(item => item.Metadata.Name == name);
+            var otherClass = view.AllIngresses.Classes.FirstOrDefault(
+                item => item.Metadata.Name == name && item.Metadata.DeletionTimestamp is null);
             var hasAddress = ingress.Status.LoadBalancer.Ingress is { Count: > 0 };
             var wasClarions = name == DefaultClassName || staleAddresses.Count > 0;
             if (otherClass is null && (wasClarions || !hasAddress || ingress.Spec.IngressClassName is not null))
