@@ -111,7 +111,7 @@ internal static class FindingReasons
     {
         FindingReason.GatewayPodsNotReady => (
             "Pods of the gateway controller or the proxy are missing or not Ready. Gateways need the controller to "
-                + "apply changes and at least one proxy to serve traffic.",
+                + "apply changes and to steer traffic away from a lost proxy, and at least one proxy to serve traffic.",
             "Run kubectl -n clarion-gateway describe pods. If there are none, reinstall the components "
                 + "(https://clarion-lb.dev/getting-started/installation/)."),
         FindingReason.GatewayNotReconciled => (
