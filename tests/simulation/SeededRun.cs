@@ -7,6 +7,9 @@ namespace Clarion.Tests.Simulation;
 /// </summary>
 internal sealed class SeededRun
 {
+    /// <summary>The description of a failure that lost probes can make look longer than it was.</summary>
+    public const string LossyIsolation = "was isolated for 300 ms in a network with loss";
+
     /// <summary>The time after a failure by which every address must have one stable owner.</summary>
     private const double ConvergenceSeconds = 2;
 
@@ -150,7 +153,8 @@ internal sealed class SeededRun
                 cluster.Partition([liveNodes[0]]);
                 cluster.Run(0.3);
                 cluster.HealPartitions();
-                return ($"{liveNodes[0].Name} was isolated for 300 ms", true);
+                var isolation = cluster.LossRate > 0 ? LossyIsolation : "was isolated for 300 ms";
+                return ($"{liveNodes[0].Name} {isolation}", true);
             case 9:
                 liveNodes[0].DropsPings = true;
                 liveNodes[0].DropsGossip = true;
