@@ -30,10 +30,16 @@ internal sealed class RunningInformer<T> : IAsyncDisposable
 
     public InformerFeed<T> Feed { get; }
 
-    public async ValueTask DisposeAsync()
+    /// <summary>Stops the informer, so that its store and its subscriptions no longer change.</summary>
+    public async Task StopAsync()
     {
         await stop.CancelAsync();
         await runTask;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync();
         Feed.Dispose();
         await Client.DisposeAsync();
         stop.Dispose();

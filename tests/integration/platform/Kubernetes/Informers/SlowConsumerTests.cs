@@ -38,6 +38,8 @@ public sealed class SlowConsumerTests(ApiServerFixture api)
         await TakeUntilAsync(fastSubscription, signal, EventCount);
         var growthBytes = GC.GetTotalMemory(forceFullCollection: true) - heapBytesBefore;
 
+        // The API server ends a watch that falls behind. A relist can then deliver the last object before the others.
+        await watcher.StopAsync();
         Assert.Equal(ObjectCount, slowSubscription.Count);
         Assert.True(growthBytes < 8_000_000, $"The heap grew by {growthBytes:n0} bytes after {EventCount:n0} events.");
         while (slowSubscription.TryTake(out var change))
