@@ -16,6 +16,12 @@ internal sealed class PathSelection(SharedHost shared, Func<string, SharedHost> 
     /// </summary>
     public Dictionary<string, Diagnostic> ClosedNamespaces { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>
+    /// The protected prefixes that lose against another spelling in their namespace, as <c>/a/</c> does against
+    /// <c>/a</c>. ingress-nginx serves both if any namespace makes the paths of the host regular expressions.
+    /// </summary>
+    public List<(IngressState Ingress, PathSpec Path)> LostSpellings { get; } = [];
+
     /// <summary>Returns the match for a result of <see cref="SelectPaths"/>.</summary>
     public HttpPathMatch GetMatch(IngressState ingress, PathSpec path)
     {
@@ -31,7 +37,7 @@ internal sealed class PathSelection(SharedHost shared, Func<string, SharedHost> 
         var selected = new List<(IngressState, PathSpec)>();
         var firstByStem = new Dictionary<string, IngressState>(StringComparer.Ordinal);
         var firstByIdentity = new Dictionary<(bool, string), IngressState>();
-        var expressions = new HashSet<(bool, string)>();
+        var spellings = new HashSet<(bool, string)>();
         foreach (var (ingress, spec) in shared.All)
         {
             foreach (var path in spec.Paths)
@@ -41,8 +47,8 @@ internal sealed class PathSelection(SharedHost shared, Func<string, SharedHost> 
                 var isStemFree = firstByStem[path.Stem].Key.Namespace == ingress.Key.Namespace;
 
                 // The prefixes /a and /a/ have one identity, but are different regular expressions.
-                var isNewExpression =
-                    isStemFree && shared.UsesRegex(ingress) && expressions.Add((path.Identity.IsExact, path.Pattern));
+                var isNewSpelling = isStemFree && spellings.Add((path.Identity.IsExact, path.Pattern));
+                var isNewExpression = isNewSpelling && shared.UsesRegex(ingress);
                 if (isStemFree && (firstByIdentity.TryAdd(path.Identity, ingress) || isNewExpression))
                 {
                     selected.Add((ingress, path));
@@ -66,6 +72,8 @@ internal sealed class PathSelection(SharedHost shared, Func<string, SharedHost> 
 
                 if (isTaken)
                     CheckLostPath(ingress, path, receiver!);
+                else if (isNewSpelling && ingress is { IsNginxClass: true, ControlsAccess: true })
+                    LostSpellings.Add((ingress, path));
                 ReportLostPath(ingress, path, isStemFree ? firstByIdentity[path.Identity] : firstByStem[path.Stem]);
             }
         }
@@ -79,7 +87,9 @@ internal sealed class PathSelection(SharedHost shared, Func<string, SharedHost> 
     /// </summary>
     private void CheckLostPath(IngressState ingress, PathSpec path, IngressState winner)
     {
-        if (!ingress.ControlsAccess || !(shared.UsesRegex(ingress) || shared.UsesRegex(winner)))
+        var isRegex = shared.UsesRegex(ingress) || shared.UsesRegex(winner)
+            || (ingress.IsNginxClass && shared.HasRegexNamespace);
+        if (!ingress.ControlsAccess || !isRegex)
             return;
         ClosedNamespaces.TryAdd(ingress.Key.Namespace, RoutingReason.IngressConflict.ToDiagnostic(
             $"The Ingress could receive the requests for the protected path {UserText.Quote(path.Path)} of Ingress "

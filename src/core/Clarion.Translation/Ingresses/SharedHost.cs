@@ -71,6 +71,9 @@ internal sealed class SharedHost
     /// <summary>The indexes for the Ingresses that search the host.</summary>
     public HostPaths Paths => field ??= new HostPaths(this);
 
+    /// <summary>Whether the paths of at least one namespace are regular expressions.</summary>
+    public bool HasRegexNamespace => regexNamespaces.Count > 0;
+
     public string Description => Describe(Host);
 
     /// <summary>The oldest Ingress of the owner's namespace that requests client certificates, or null.</summary>

@@ -24,6 +24,36 @@ public sealed class SharedNginxHostTests : AnnotationTest
             $"{Shop}cart -> a/web", $"{Shop}blog -> b/web");
     }
 
+    [Theory]
+    [InlineData("/api", "/api/", "api/users")]
+    [InlineData("/api/", "/api", "api-keys")]
+    public async Task Protected_prefix_stays_closed_if_only_an_expression_distinguishes_it_from_an_open_prefix(
+        string openPrefix, string protectedPrefix, string target)
+    {
+        PutSite();
+        Put("a/older", $"Prefix {openPrefix} web");
+        Put("a/staff", $"Prefix {protectedPrefix} web", Private);
+        await AssertOutcomesAsync($"{Shop}{target} -> a/web");
+
+        Put("b/blog", "Prefix /blog web", UseRegex);
+
+        await AssertOutcomesAsync($"{Shop}{target} -> 400", $"{Shop}cart -> a/web", $"{Shop}blog -> b/web");
+    }
+
+    [Fact]
+    public async Task Namespace_that_loses_a_protected_prefix_fails_closed_if_a_third_namespace_uses_expressions()
+    {
+        Put("a/api", "Prefix /api/ api");
+        Put("b/site", "Prefix / web");
+        Put("b/staff", "Prefix /api web", Private);
+        await AssertOutcomesAsync($"{Shop}api-keys -> b/web");
+
+        Put("c/blog", "Prefix /blog web", UseRegex);
+
+        await AssertOutcomesAsync($"{Shop}api-keys -> 500", $"{Shop}api/users -> a/api");
+        AssertProblem("b/site", "could receive the requests for the protected path");
+    }
+
     [Fact]
     public async Task Requests_for_a_protected_expression_of_a_guest_do_not_reach_the_owner()
     {
