@@ -31,7 +31,7 @@ internal sealed class HostRules
         var root = defaultBackend.Count > 0 ? defaultBackend : selection.SelectEmptyRoot(paths);
         var canaryGuards = CanaryGuards.Create(shared, paths, selection.ClosedNamespaces);
         precedences = new RegexPrecedences(shared, paths.Concat(defaultBackend));
-        locations = NginxLocations.CreateShared(shared, [.. paths, .. root, .. selection.LostSpellings]);
+        locations = NginxLocations.CreateShared(shared, [.. paths, .. root]);
         foreach (var ingress in paths.Concat(root).Select(entry => entry.Ingress).Distinct())
             CheckAccessControls(ingress);
 
@@ -44,7 +44,6 @@ internal sealed class HostRules
             .. precedences.Sort(paths).SelectMany(entry => CreatePathRules(entry.Ingress, entry.Path, exactRivals)),
             .. CreateSlashRedirects(paths),
             .. canaryGuards,
-            .. CreateSpellingGuards(),
             .. root.SelectMany(entry => CreateDefaultRules(entry.Ingress, entry.Path)),
         ];
         Canaries.ReportUnused();
@@ -220,16 +219,6 @@ internal sealed class HostRules
                 Filters = [new HttpRouteFilter("RequestRedirect", RequestRedirect: redirect)],
                 Backends = [],
             };
-        }
-    }
-
-    /// <summary>Creates rules that lose every tie, so that only their locations have an effect.</summary>
-    private IEnumerable<HttpRule> CreateSpellingGuards()
-    {
-        foreach (var (ingress, path) in selection.LostSpellings)
-        {
-            if (locations.TryGetValue(path, out var location))
-                yield return PathRules.CreateGuard(shared, ingress, path, isRegex: false) with { Location = location };
         }
     }
 

@@ -64,7 +64,7 @@ internal static class NginxLocations
     }
 
     /// <summary>
-    /// Returns the location of each path. The result is empty unless the isolation of namespaces could take
+    /// Returns the location of each served path. The result is empty unless the isolation of namespaces could take
     /// requests away from a protected path.
     /// </summary>
     public static Dictionary<PathSpec, SharedLocation> CreateShared(

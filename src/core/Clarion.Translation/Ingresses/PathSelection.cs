@@ -16,12 +16,6 @@ internal sealed class PathSelection(SharedHost shared, Func<string, SharedHost> 
     /// </summary>
     public Dictionary<string, Diagnostic> ClosedNamespaces { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>
-    /// The protected prefixes that lose against another spelling in their namespace, as <c>/a/</c> does against
-    /// <c>/a</c>. ingress-nginx serves both if any namespace makes the paths of the host regular expressions.
-    /// </summary>
-    public List<(IngressState Ingress, PathSpec Path)> LostSpellings { get; } = [];
-
     /// <summary>Returns the match for a result of <see cref="SelectPaths"/>.</summary>
     public HttpPathMatch GetMatch(IngressState ingress, PathSpec path)
     {
@@ -31,13 +25,16 @@ internal sealed class PathSelection(SharedHost shared, Func<string, SharedHost> 
         return needsSlash ? match with { Value = $"{path.Pattern}/" } : match;
     }
 
-    /// <summary>Returns the paths that no preceding path conflicts with.</summary>
+    /// <summary>
+    /// Returns the paths that no preceding path conflicts with, and the protected paths that are needed for their
+    /// <see cref="NginxLocations.CreateShared">locations</see>.
+    /// </summary>
     public List<(IngressState Ingress, PathSpec Path)> SelectPaths()
     {
         var selected = new List<(IngressState, PathSpec)>();
         var firstByStem = new Dictionary<string, IngressState>(StringComparer.Ordinal);
         var firstByIdentity = new Dictionary<(bool, string), IngressState>();
-        var spellings = new HashSet<(bool, string)>();
+        var patterns = new HashSet<(string Namespace, bool IsExact, string Pattern)>();
         foreach (var (ingress, spec) in shared.All)
         {
             foreach (var path in spec.Paths)
@@ -47,8 +44,8 @@ internal sealed class PathSelection(SharedHost shared, Func<string, SharedHost> 
                 var isStemFree = firstByStem[path.Stem].Key.Namespace == ingress.Key.Namespace;
 
                 // The prefixes /a and /a/ have one identity, but are different regular expressions.
-                var isNewSpelling = isStemFree && spellings.Add((path.Identity.IsExact, path.Pattern));
-                var isNewExpression = isNewSpelling && shared.UsesRegex(ingress);
+                var isNewPattern = patterns.Add((ingress.Key.Namespace, path.Identity.IsExact, path.Pattern));
+                var isNewExpression = isNewPattern && shared.UsesRegex(ingress);
                 if (isStemFree && (firstByIdentity.TryAdd(path.Identity, ingress) || isNewExpression))
                 {
                     selected.Add((ingress, path));
@@ -59,7 +56,7 @@ internal sealed class PathSelection(SharedHost shared, Func<string, SharedHost> 
                 var receiver = path.CoveringIdentities.Select(firstByIdentity.GetValueOrDefault)
                     .FirstOrDefault(state => state is not null);
                 var isTaken = receiver is not null && receiver.Key.Namespace != ingress.Key.Namespace;
-                if (!isTaken && firstByIdentity.TryAdd(path.Identity, ingress))
+                if (!isTaken && (firstByIdentity.TryAdd(path.Identity, ingress) || isNewExpression))
                 {
                     selected.Add((ingress, path));
                     shared.Report(
@@ -71,9 +68,16 @@ internal sealed class PathSelection(SharedHost shared, Func<string, SharedHost> 
                 }
 
                 if (isTaken)
-                    CheckLostPath(ingress, path, receiver!);
-                else if (isNewSpelling && ingress is { IsNginxClass: true, ControlsAccess: true })
-                    LostSpellings.Add((ingress, path));
+                {
+                    var isRepeated = patterns.Contains((receiver!.Key.Namespace, path.Identity.IsExact, path.Pattern));
+                    CheckLostPath(ingress, path, receiver, needsLocation: !isRepeated && NeedsLocation(ingress));
+                }
+                else if (isNewPattern && NeedsLocation(ingress))
+                {
+                    // The earlier path wins the tie. The location rejects the requests that avoid the access controls.
+                    selected.Add((ingress, path));
+                }
+
                 ReportLostPath(ingress, path, isStemFree ? firstByIdentity[path.Identity] : firstByStem[path.Stem]);
             }
         }
@@ -82,14 +86,19 @@ internal sealed class PathSelection(SharedHost shared, Func<string, SharedHost> 
     }
 
     /// <summary>
+    /// Returns whether ingress-nginx would apply the access controls of an Ingress to its paths as regular expressions.
+    /// There, one namespace turns the paths of all namespaces into expressions.
+    /// </summary>
+    private bool NeedsLocation(IngressState ingress) =>
+        ingress is { IsNginxClass: true, ControlsAccess: true } && shared.HasRegexNamespace;
+
+    /// <summary>
     /// Closes a namespace that loses a protected path. With regular expressions, equal paths can differ in their
     /// requests or precedence, so some requests could reach another path of the namespace without the access controls.
     /// </summary>
-    private void CheckLostPath(IngressState ingress, PathSpec path, IngressState winner)
+    private void CheckLostPath(IngressState ingress, PathSpec path, IngressState winner, bool needsLocation)
     {
-        var isRegex = shared.UsesRegex(ingress) || shared.UsesRegex(winner)
-            || (ingress.IsNginxClass && shared.HasRegexNamespace);
-        if (!ingress.ControlsAccess || !isRegex)
+        if (!ingress.ControlsAccess || !(needsLocation || shared.UsesRegex(ingress) || shared.UsesRegex(winner)))
             return;
         ClosedNamespaces.TryAdd(ingress.Key.Namespace, RoutingReason.IngressConflict.ToDiagnostic(
             $"The Ingress could receive the requests for the protected path {UserText.Quote(path.Path)} of Ingress "

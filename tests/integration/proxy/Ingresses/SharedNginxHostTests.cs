@@ -1,3 +1,5 @@
+using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
+
 namespace Clarion.Tests.Integration.Proxy.Ingresses;
 
 /// <summary>Tests that isolating the namespaces of a host neither loses a login nor lets a guest take a path.</summary>
@@ -38,6 +40,52 @@ public sealed class SharedNginxHostTests : AnnotationTest
         Put("b/blog", "Prefix /blog web", UseRegex);
 
         await AssertOutcomesAsync($"{Shop}{target} -> 400", $"{Shop}cart -> a/web", $"{Shop}blog -> b/web");
+    }
+
+    [Fact]
+    public async Task Younger_exact_path_does_not_open_a_protected_prefix_that_has_lost_a_conflict()
+    {
+        Put("a/first", "Prefix /api web");
+        Put("a/second", "Prefix /api/ web", Private);
+        Put("a/third", "Exact /api/ web");
+        Put("b/blog", "Prefix /blog web", UseRegex);
+
+        await AssertOutcomesAsync($"{Shop}api/users -> 400");
+    }
+
+    [Theory]
+    [InlineData("b", 403)]
+    [InlineData("c", 400)]
+    public async Task Exact_path_of_another_namespace_does_not_open_a_protected_prefix(string regexUser, int status)
+    {
+        Put("a/api", "Exact /api api");
+        Put("b/older", "Prefix /api web");
+        Put("b/staff", "Prefix /api/ web", Private);
+        Put($"{regexUser}/blog", "Prefix /blog web", UseRegex);
+
+        await AssertOutcomesAsync($"{Shop}api/users -> {status}", $"{Shop}api -> a/api");
+    }
+
+    [Fact]
+    public async Task Conflicting_prefixes_with_the_same_access_control_stay_available()
+    {
+        const string Allowed = "allowlist-source-range=127.0.0.0/8";
+        var rule = Rule("shop.example", "Prefix /api web", "Prefix /api/ api");
+        Cluster.PutIngress("a/site", $"rules: [{rule}]", Nginx([Allowed]));
+        Put("b/blog", "Prefix /blog web", UseRegex);
+
+        await AssertOutcomesAsync($"{Shop}api/users -> a/web");
+    }
+
+    [Fact]
+    public async Task Third_namespace_cannot_close_a_namespace_whose_protected_path_nginx_also_ignores()
+    {
+        Put("a/api", "Prefix /api api");
+        Put("b/site", "Prefix / web");
+        Put("b/staff", "Prefix /api web", Private);
+        Put("c/blog", "Prefix /blog web", UseRegex);
+
+        await AssertOutcomesAsync($"{Shop}cart -> b/web", $"{Shop}api/users -> a/api");
     }
 
     [Fact]
