@@ -6,9 +6,13 @@ using Clarion.Testing.Processes;
 namespace Clarion.Tests.E2E.Images;
 
 /// <summary>Checks the image that deploy/image/build creates for the platform of the host.</summary>
+/// <remarks>The archive of a release also has an image for another platform.</remarks>
 public sealed class ImageTests : IAsyncLifetime
 {
     private ImageArchive archive = null!;
+
+    private static string Platform =>
+        RuntimeInformation.OSArchitecture == Architecture.Arm64 ? "linux/arm64" : "linux/amd64";
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -18,7 +22,7 @@ public sealed class ImageTests : IAsyncLifetime
     public void Image_has_the_name_used_in_the_manifests_and_runs_clarion_as_an_unprivileged_user()
     {
         Assert.Equal(Installation.Image, archive.Name);
-        var settings = archive.Read(Assert.Single(archive.Platforms).Value["config"]!)["config"]!;
+        var settings = archive.Read(archive.Platforms[Platform]["config"]!)["config"]!;
         Assert.Equal("65534:65534", (string?)settings["User"]);
         Assert.Equal("/usr/bin/clarion", (string?)Assert.Single(settings["Entrypoint"]!.AsArray()));
     }
@@ -97,6 +101,5 @@ public sealed class ImageTests : IAsyncLifetime
     private static Task<string> GetInstalledVersionAsync(string package) =>
         RunAsync($"dpkg-query -W -f '${{Version}}\\n' {package} | sort -u");
 
-    private Task<string> UnpackRootFileSystemAsync() =>
-        archive.UnpackAsync(archive.Platforms.Keys.Single(), Cancellation);
+    private Task<string> UnpackRootFileSystemAsync() => archive.UnpackAsync(Platform, Cancellation);
 }
