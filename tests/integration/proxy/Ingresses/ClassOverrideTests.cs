@@ -31,6 +31,18 @@ public sealed class ClassOverrideTests : AnnotationTest
     }
 
     [Fact]
+    public async Task Conflicting_prefixes_with_only_the_default_list_stay_available_on_a_shared_host()
+    {
+        PutClassPolicy(
+            "sourceRanges: {allow: [127.0.0.0/8]}, ingressOverrides: {allowList: true}", isNginxCompatible: true);
+        Put("a/first", "Prefix /api web");
+        Put("a/second", "Prefix /api/ api");
+        Put("b/blog", "Prefix /blog web", "use-regex=true");
+
+        await AssertOutcomesAsync($"{Shop}api/users -> a/web", $"{Shop}blog -> b/web");
+    }
+
+    [Fact]
     public async Task Annotation_does_not_override_a_policy_of_the_Ingress()
     {
         PutClassPolicy(DefaultList);
@@ -156,11 +168,12 @@ public sealed class ClassOverrideTests : AnnotationTest
             AssertProblem("a/site", warning);
     }
 
-    private void PutClassPolicy(string spec)
+    private void PutClassPolicy(string spec, bool isNginxCompatible = false)
     {
+        var compatibility = isNginxCompatible ? ", ingress.clarion-lb.dev/nginx-compatible: 'true'" : "";
         Cluster.PutPolicy("edge/defaults", null, spec);
         Cluster.PutClass(
-            "clarion", "ingressclass.kubernetes.io/is-default-class: 'true'",
+            "clarion", $"ingressclass.kubernetes.io/is-default-class: 'true'{compatibility}",
             "controller: clarion-lb.dev/ingress, parameters: "
                 + "{apiGroup: clarion-lb.dev, kind: TrafficPolicy, scope: Namespace, namespace: edge, name: defaults}");
     }

@@ -1,5 +1,3 @@
-using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
-
 namespace Clarion.Tests.Integration.Proxy.Ingresses;
 
 /// <summary>Tests that isolating the namespaces of a host neither loses a login nor lets a guest take a path.</summary>
@@ -64,17 +62,6 @@ public sealed class SharedNginxHostTests : AnnotationTest
         Put($"{regexUser}/blog", "Prefix /blog web", UseRegex);
 
         await AssertOutcomesAsync($"{Shop}api/users -> {status}", $"{Shop}api -> a/api");
-    }
-
-    [Fact]
-    public async Task Conflicting_prefixes_with_the_same_access_control_stay_available()
-    {
-        const string Allowed = "allowlist-source-range=127.0.0.0/8";
-        var rule = Rule("shop.example", "Prefix /api web", "Prefix /api/ api");
-        Cluster.PutIngress("a/site", $"rules: [{rule}]", Nginx([Allowed]));
-        Put("b/blog", "Prefix /blog web", UseRegex);
-
-        await AssertOutcomesAsync($"{Shop}api/users -> a/web");
     }
 
     [Fact]
