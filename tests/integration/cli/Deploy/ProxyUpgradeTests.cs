@@ -72,7 +72,7 @@ public sealed class ProxyUpgradeTests(DeployServer server) : IClassFixture<Deplo
             string.Join(',', values.Select(value => $"ingress.{value}").Prepend(Enabled));
     }
 
-    /// <summary>The chart mistakes an annotation that was added manually for one of its own.</summary>
+    /// <summary>The chart mistakes a manually added annotation for one that Helm has set.</summary>
     private async Task AssertManualSettingCanBeKeptAsync()
     {
         const string Annotation = "ingress.clarion-lb.dev/default-certificate";
