@@ -41,6 +41,13 @@ internal sealed class CanaryRouting
     /// <summary>The backends of the canaries, with the TLS settings of their main Ingresses.</summary>
     public List<Backend> Backends { get; } = [];
 
+    /// <summary>The main Ingresses that have an access control, by path, even if the path is not served.</summary>
+    private ILookup<PathId, IngressState> ProtectedMains => field ??= shared.All
+        .Where(entry => entry.Ingress.ControlsAccess && entry.Spec.HasRule)
+        .SelectMany(entry => entry.Ingress.GetPaths(entry.Spec), (entry, path) => (entry.Ingress, Path: path))
+        .DistinctBy(entry => (entry.Ingress, GetId(shared, entry.Ingress, entry.Path)))
+        .ToLookup(entry => GetId(shared, entry.Ingress, entry.Path), entry => entry.Ingress);
+
     /// <summary>Returns the headers that decide before the weight does, in the order of their precedence.</summary>
     public static IEnumerable<(HttpValueMatch Match, bool SelectsCanary)> GetConditions(NginxCanary canary)
     {
@@ -147,6 +154,15 @@ internal sealed class CanaryRouting
                     $"Canary path {UserText.Quote(path.Path)} is not served for {shared.Description}, because the "
                         + $"older canary {winner.Key} uses it.",
                     "Use one canary for each path.");
+            }
+            else if (ProtectedMains[id].FirstOrDefault(other => other != main) is { } rival)
+            {
+                // The canary may belong to the rival, and its requests would not pass the rival's access controls.
+                shared.Report(
+                    entry.Ingress, RoutingReason.IngressConflict,
+                    $"Canary path {UserText.Quote(entry.Path.Path)} is not served for {shared.Description}, because "
+                        + $"it matches both Ingress {main.Key} and the protected Ingress {rival.Key}.",
+                    "Remove that path from one of the two Ingresses.");
             }
             else if (CheckOwnSettings(entry.Ingress, main))
             {

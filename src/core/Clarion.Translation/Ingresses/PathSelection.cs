@@ -70,7 +70,7 @@ internal sealed class PathSelection(SharedHost shared, Func<string, SharedHost> 
                 if (isTaken)
                 {
                     var isRepeated = patterns.Contains((receiver!.Key.Namespace, path.Identity.IsExact, path.Pattern));
-                    CheckLostPath(ingress, path, receiver, needsLocation: !isRepeated && NeedsLocation(ingress));
+                    CheckLostPath(ingress, path, receiver, isRegexInNginx: !isRepeated && NeedsLocation(ingress));
                 }
                 else if (isNewPattern && NeedsLocation(ingress))
                 {
@@ -96,9 +96,10 @@ internal sealed class PathSelection(SharedHost shared, Func<string, SharedHost> 
     /// Closes a namespace that loses a protected path. With regular expressions, equal paths can differ in their
     /// requests or precedence, so some requests could reach another path of the namespace without the access controls.
     /// </summary>
-    private void CheckLostPath(IngressState ingress, PathSpec path, IngressState winner, bool needsLocation)
+    /// <param name="isRegexInNginx">Whether ingress-nginx would serve the lost path as a regular expression.</param>
+    private void CheckLostPath(IngressState ingress, PathSpec path, IngressState winner, bool isRegexInNginx)
     {
-        if (!ingress.ControlsAccess || !(needsLocation || shared.UsesRegex(ingress) || shared.UsesRegex(winner)))
+        if (!ingress.ControlsAccess || !(isRegexInNginx || shared.UsesRegex(ingress) || shared.UsesRegex(winner)))
             return;
         ClosedNamespaces.TryAdd(ingress.Key.Namespace, RoutingReason.IngressConflict.ToDiagnostic(
             $"The Ingress could receive the requests for the protected path {UserText.Quote(path.Path)} of Ingress "

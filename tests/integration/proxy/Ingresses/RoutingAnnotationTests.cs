@@ -220,6 +220,35 @@ public sealed class RoutingAnnotationTests : AnnotationTest
         AssertProblem("a/canary", "receives no requests");
     }
 
+    [Theory]
+    [InlineData("Prefix /api", "Prefix /api", "false")]
+    [InlineData("Prefix /api/", "Prefix /api", "false")]
+    [InlineData("Prefix /api", "Prefix /api/", "false")]
+    [InlineData("Prefix /%61pi", "Prefix /api", "false")]
+    [InlineData("ImplementationSpecific /api/", "Prefix /api/", "false")]
+    [InlineData("Prefix /api", "Prefix /api", "true")]
+    public async Task Canary_of_a_protected_path_that_has_lost_a_conflict_does_not_join_the_open_path(
+        string openPath, string protectedPath, string usesRegex)
+    {
+        Put("a/older", $"{openPath} web", $"use-regex={usesRegex}");
+        Put("a/staff", $"{protectedPath} api", "auth-type=basic", "auth-secret=users");
+        Put("a/canary", $"{protectedPath} api", "canary=true", "canary-weight=100");
+
+        await AssertOutcomesAsync($"{Shop}api/users -> a/web");
+        AssertProblem("a/canary", "the protected Ingress a/staff");
+    }
+
+    [Fact]
+    public async Task Canary_joins_a_protected_path_that_has_won_a_conflict()
+    {
+        Put("a/older", "Prefix /api web", "auth-type=basic", "auth-secret=users");
+        Put("a/open", "Prefix /api/ web");
+        Put("a/canary", "Prefix /api api", "canary=true", "canary-weight=100");
+
+        await AssertOutcomesAsync($"{Shop}api/users -> 401");
+        Assert.Equal("a/api", await GetOutcomeAsync($"{Shop}api/users", LogIn));
+    }
+
     [Fact]
     [Covers("enable-cors cors-allow-origin cors-allow-methods cors-allow-headers cors-allow-credentials "
         + "cors-expose-headers cors-max-age")]
