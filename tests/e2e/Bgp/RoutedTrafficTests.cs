@@ -150,8 +150,9 @@ public sealed class RoutedTrafficTests(ClusterFixture fixture) : RoutedTest(fixt
         await ExposeWebServer(trafficPolicy);
         await ApplyPeer("enableGracefulRestart: true, bfdProfile: standard");
         await WaitForNextHopsAndBfd(nodes);
-        // Connections are refused until kube-proxy has programmed the endpoint.
-        foreach (var node in Cluster.Nodes)
+        // Connections are refused until kube-proxy has programmed the endpoint. With the policy Local, kube-proxy 1.31
+        // drops the requests of a node that is no next hop (https://github.com/kubernetes/kubernetes/issues/131765).
+        foreach (var node in Cluster.Nodes.Where(node => nodes.Split(' ').Contains(node.Name)))
             await WaitForResponse(node, ServiceAddress);
     }
 
