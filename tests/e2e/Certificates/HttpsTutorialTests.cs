@@ -71,7 +71,7 @@ public sealed partial class HttpsTutorialTests(ClusterFixture fixture) : Cluster
 
     protected override async Task PrepareAsync()
     {
-        NeedsNewClusterAfterwards = true;
+        RequestNewClusterAfterwards();
         await Clarion.UninstallAsync(Cancellation);
         await ScriptImage.PushAsync("nginx", "Clusters/whoami.pl", Cancellation);
         await ScriptImage.PushAsync("acme-solver", "Certificates/acme-solver.pl", Cancellation);

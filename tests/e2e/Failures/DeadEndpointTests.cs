@@ -23,7 +23,7 @@ public sealed class DeadEndpointTests(ClusterFixture fixture) : InstalledCluster
     [Fact]
     public async Task Standby_controller_removes_the_pods_of_the_leaders_node_while_the_Node_is_still_Ready()
     {
-        NeedsNewClusterAfterwards = true;
+        RequestNewClusterAfterwards();
         await RunShell(
             "helm template clarion deploy/chart -n metallb-system --set controller.removeDeadEndpoints=true "
             + "-s templates/controller.yaml -s templates/dead-endpoints.yaml | kubectl apply -f -");

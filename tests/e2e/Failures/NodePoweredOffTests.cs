@@ -30,7 +30,7 @@ public sealed class NodePoweredOffTests(ClusterFixture fixture) : InstalledClust
     [Fact]
     public async Task Speakers_authenticate_with_the_memberlist_Secret_from_MetalLB_tutorials()
     {
-        NeedsNewClusterAfterwards = true;
+        RequestNewClusterAfterwards();
         await RunShell("kubectl scale -n metallb-system deploy/controller --replicas=0");
         await RunShell("kubectl wait --for=delete pod -n metallb-system -l component=controller --timeout=60s");
         await RunShell(

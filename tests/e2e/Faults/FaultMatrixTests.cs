@@ -66,7 +66,7 @@ public sealed class FaultMatrixTests(ClusterFixture fixture) : ClusterTest(fixtu
     [Fact]
     public async Task Check_agrees_with_a_real_client_for_each_fault_and_for_a_sample_of_pairs()
     {
-        NeedsNewClusterAfterwards = true;
+        RequestNewClusterAfterwards();
         var seed = ReadNumber("CLARION_FAULT_SEED") ?? Random.Shared.Next(100_000);
         var pattern = Environment.GetEnvironmentVariable("CLARION_FAULTS") ?? "";
         var trials = FaultCatalog.All.Select(fault => new[] { fault })

@@ -68,7 +68,7 @@ public sealed partial class ConformanceTests(ClusterFixture fixture) : Installed
     protected override Task CleanUpAsync()
     {
         // Starting a new cluster is faster than deleting the suite's namespaces and CRDs.
-        NeedsNewClusterAfterwards = true;
+        RequestNewClusterAfterwards();
         Directory.Delete(folder, recursive: true);
         return Task.CompletedTask;
     }

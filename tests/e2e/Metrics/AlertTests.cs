@@ -54,7 +54,7 @@ public sealed partial class AlertTests(ClusterFixture fixture) : InstalledCluste
 
     protected override async Task PrepareAsync()
     {
-        NeedsNewClusterAfterwards = true;
+        RequestNewClusterAfterwards();
         await base.PrepareAsync();
         await router.StartAsync(Router.ReadFrrExampleForCluster(), Cancellation);
         await Apply(

@@ -44,11 +44,6 @@ public abstract class ClusterTest(ClusterFixture fixture) : IAsyncLifetime
     /// </summary>
     protected virtual bool UsesSharedObjects => false;
 
-    /// <summary>
-    /// Whether the test makes changes that cannot be undone, so that the next test needs a new cluster.
-    /// </summary>
-    protected bool NeedsNewClusterAfterwards { get; set; }
-
     private static string TestName => TestContext.Current.TestMethod!.MethodName;
 
     public async ValueTask InitializeAsync()
@@ -73,8 +68,6 @@ public abstract class ClusterTest(ClusterFixture fixture) : IAsyncLifetime
         GC.SuppressFinalize(this);
         if (TestContext.Current.TestState?.Result == TestResult.Failed)
             await SaveDiagnosticsAsync();
-        if (NeedsNewClusterAfterwards)
-            fixture.RequestReplacement();
         await RunWithDiagnosticsAsync(CleanUpAsync);
     }
 
@@ -182,6 +175,9 @@ public abstract class ClusterTest(ClusterFixture fixture) : IAsyncLifetime
             await WaitForOutput("1", $"zcat {file} | grep -c {marker}", seconds: 30);
         }
     }
+
+    /// <summary>Gives the next test a new cluster, because this test makes changes that cannot be undone.</summary>
+    protected void RequestNewClusterAfterwards() => fixture.RequestReplacement();
 
     /// <summary>Records that this test may release an IP, which the controller then holds for five minutes.</summary>
     protected void ExpectHeldAddresses() => fixture.MayHaveHeldAddresses = true;
