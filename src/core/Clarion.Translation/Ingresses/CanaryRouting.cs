@@ -44,6 +44,7 @@ internal sealed class CanaryRouting
     /// <summary>The main Ingresses that have an access control, by path, even if the path is not served.</summary>
     private ILookup<PathId, IngressState> ProtectedMains => field ??= shared.All
         .Where(entry => entry.Ingress.ControlsAccess && entry.Spec.HasRule)
+        .OrderByDescending(entry => entry.Ingress.ControlsAccessItself)
         .SelectMany(entry => entry.Ingress.GetPaths(entry.Spec), (entry, path) => (entry.Ingress, Path: path))
         .DistinctBy(entry => (entry.Ingress, GetId(shared, entry.Ingress, entry.Path)))
         .ToLookup(entry => GetId(shared, entry.Ingress, entry.Path), entry => entry.Ingress);
@@ -155,14 +156,14 @@ internal sealed class CanaryRouting
                         + $"older canary {winner.Key} uses it.",
                     "Use one canary for each path.");
             }
-            else if (ProtectedMains[id].FirstOrDefault(other => other != main) is { } rival)
+            else if (FindProtectedRival(main, id) is { } rival)
             {
                 // The canary may belong to the rival, and its requests would not pass the rival's access controls.
                 shared.Report(
                     entry.Ingress, RoutingReason.IngressConflict,
                     $"Canary path {UserText.Quote(entry.Path.Path)} is not served for {shared.Description}, because "
                         + $"it matches both Ingress {main.Key} and the protected Ingress {rival.Key}.",
-                    "Remove that path from one of the two Ingresses.");
+                    "Remove that path or default backend from one of the two Ingresses.");
             }
             else if (CheckOwnSettings(entry.Ingress, main))
             {
@@ -171,6 +172,15 @@ internal sealed class CanaryRouting
         }
 
         return selected;
+    }
+
+    /// <summary>Returns another Ingress with the same path whose access controls the main Ingress may lack.</summary>
+    private IngressState? FindProtectedRival(IngressState main, PathId id)
+    {
+        var rival = ProtectedMains[id].FirstOrDefault(other => other != main);
+
+        // The default allow list of the class does not count if both Ingresses have it.
+        return rival?.ControlsAccessItself == true || main.Defaults.OverridesAllowList ? rival : null;
     }
 
     /// <summary>Reports the settings of a canary that its main Ingress does not have.</summary>

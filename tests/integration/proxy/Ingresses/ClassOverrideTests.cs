@@ -42,6 +42,20 @@ public sealed class ClassOverrideTests : AnnotationTest
         await AssertOutcomesAsync($"{Shop}api/users -> a/web", $"{Shop}blog -> b/web");
     }
 
+    [Theory]
+    [InlineData("ssl-redirect=false", "a/api")]
+    [InlineData("allowlist-source-range=0.0.0.0/0", "a/web")]
+    public async Task Canary_of_conflicting_paths_is_served_unless_the_winner_overrides_the_default_list(
+        string annotation, string outcome)
+    {
+        PutClassPolicy("sourceRanges: {allow: [127.0.0.0/8]}, ingressOverrides: {allowList: true}");
+        Put("a/first", "Prefix /api web", annotation);
+        Put("a/second", "Prefix /api web");
+        Put("a/canary", "Prefix /api api", "canary=true", "canary-weight=100");
+
+        await AssertOutcomesAsync($"{Shop}api -> {outcome}");
+    }
+
     [Fact]
     public async Task Annotation_does_not_override_a_policy_of_the_Ingress()
     {
