@@ -153,6 +153,12 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// <summary>Whether the status and the headers of the response came from an endpoint.</summary>
     public bool HasEndpointResponse { get; set; }
 
+    /// <summary>Whether the response's writer may hold body bytes. Clearing the response does not drop them.</summary>
+    public bool HasResponseBody { get; set; }
+
+    /// <summary>Whether it is too late to replace the response with a local reply or with another attempt.</summary>
+    public bool IsResponseCommitted => HasResponseBody || Context.Response.HasStarted;
+
     /// <summary>
     /// The <see cref="LocalReplyReason"/> for a local reply, or null if the response came from an endpoint.
     /// </summary>

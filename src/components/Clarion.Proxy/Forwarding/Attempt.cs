@@ -99,15 +99,14 @@ internal sealed class Attempt(Exchange exchange)
 
     /// <summary>Ends a failed attempt. The rules are the same for all upstream protocols.</summary>
     /// <param name="body">The request body, or null if the request has none or it has not been opened.</param>
-    /// <param name="isCommitted">Whether a part of the response may already be on its way to the client.</param>
     /// <param name="isConnectFailure">Whether the endpoint has certainly not received the request.</param>
-    public AttemptResult Fail(Failure failure, RequestBody? body, bool isCommitted, bool isConnectFailure = false)
+    public AttemptResult Fail(Failure failure, RequestBody? body, bool isConnectFailure = false)
     {
         // The client's body also fails when the client disconnects, which can happen before the token is canceled.
         var isClientGone = ClientDisconnected.IsCancellationRequested || body?.IsAbandoned == true;
         if (failure == Failure.Silent && !isClientGone && body?.Fault is null)
             Endpoint.MarkSilent();
-        if (isCommitted || isClientGone)
+        if (exchange.IsResponseCommitted || isClientGone)
         {
             Failure = isClientGone || body?.Fault is not null ? null : failure;
             // Abort, so that the client cannot mistake a truncated response for a complete one.

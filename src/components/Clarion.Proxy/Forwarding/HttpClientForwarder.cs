@@ -23,7 +23,6 @@ internal static class HttpClientForwarder
     [SuppressMessage("Reliability", "CA2000", Justification = "The message owns its content.")]
     public static async ValueTask<AttemptResult> ForwardAsync(Attempt attempt)
     {
-        var context = attempt.Context;
         var hasTimeout = attempt.Deadline != long.MaxValue || attempt.HasTransferTimeouts;
         using var deadlineSource = hasTimeout ? attempt.CreateDeadlineSource() : null;
         using var timer = attempt.StartTimer(deadlineSource);
@@ -50,7 +49,7 @@ internal static class HttpClientForwarder
             var failure = deadlineToken.IsCancellationRequested
                 ? timer?.Failure ?? Failure.RouteTimeout
                 : Failure.FromException(exception);
-            return attempt.Fail(failure, body, context.Response.HasStarted, IsConnectFailure(exception));
+            return attempt.Fail(failure, body, IsConnectFailure(exception));
         }
         finally
         {
@@ -173,6 +172,7 @@ internal static class HttpClientForwarder
         while (await body.ReadAsync(output.GetMemory(BufferLength), deadlineToken) is var bytesRead and > 0)
         {
             output.Advance(bytesRead);
+            exchange.HasResponseBody = true;
             await output.FlushAsync(deadlineToken);
         }
 

@@ -59,6 +59,18 @@ internal sealed class ScriptedHttp2Connection(Socket socket, Stream stream) : Sc
         Headers, status < 200 ? EndHeaders : EndHeaders | EndStream,
         [.. Encode($":status: {status}"), .. Encode(header)]);
 
+    /// <summary>Sends a whole response in one write, so that the body arrives together with the headers.</summary>
+    public async Task SendResponseAsync(int status, string body)
+    {
+        byte[] headers = [.. Encode($":status: {status}"), .. Encode($"content-length: {body.Length}")];
+        byte[] frames =
+        [
+            .. CreateFrame(Headers, EndHeaders, headers),
+            .. CreateFrame(Data, EndStream, Encoding.Latin1.GetBytes(body)),
+        ];
+        await Stream.WriteAsync(frames);
+    }
+
     public override Task StartBodyAsync() => SendFrameAsync(Headers, EndHeaders, Encode(":status: 200"));
 
     public override Task SendDataAsync(string text) => SendFrameAsync(Data, 0, Encoding.Latin1.GetBytes(text));
@@ -108,13 +120,16 @@ internal sealed class ScriptedHttp2Connection(Socket socket, Stream stream) : Sc
         }
     }
 
-    private async Task SendFrameAsync(byte type, int flags, byte[] payload)
+    private async Task SendFrameAsync(byte type, int flags, byte[] payload) =>
+        await Stream.WriteAsync(CreateFrame(type, flags, payload));
+
+    private byte[] CreateFrame(byte type, int flags, byte[] payload)
     {
         var frame = new byte[FrameHeaderLength + payload.Length];
         BinaryPrimitives.WriteInt32BigEndian(frame, (payload.Length << 8) | type);
         frame[4] = (byte)flags;
         BinaryPrimitives.WriteInt32BigEndian(frame.AsSpan(5), type == Ping ? 0 : streamId);
         payload.CopyTo(frame, FrameHeaderLength);
-        await Stream.WriteAsync(frame);
+        return frame;
     }
 }

@@ -107,6 +107,27 @@ public sealed class UpstreamBehaviorTests
         Assert.Null(await ReadLineAsync(body));
     }
 
+    [Fact]
+    public async Task Local_reply_has_no_part_of_the_body_of_a_response_that_failed_before_it_started()
+    {
+        await using var rig = new UpstreamRig(UpstreamProtocol.H2c);
+        // Kestrel cannot start a 205 response with a body. A timeout can end any response at the same point.
+        await rig.ServeAsync(connection => ((ScriptedHttp2Connection)connection).SendResponseAsync(205, "stale"));
+
+        // The proxy responds with 502 if it has not read the body yet, and otherwise aborts the response.
+        for (var i = 0; i < 20; i++)
+        {
+            var body = "";
+            var error = await Record.ExceptionAsync(async () =>
+            {
+                using var response = await rig.GetAsync();
+                body = await response.Content.ReadAsStringAsync(Cancellation);
+            });
+            Assert.True(error is null or HttpRequestException, $"{error}");
+            Assert.Equal("", body);
+        }
+    }
+
     [Theory]
     [MemberData(nameof(UpstreamRig.Protocols), MemberType = typeof(UpstreamRig))]
     public async Task Reset_in_the_body_aborts_the_response(UpstreamProtocol protocol)

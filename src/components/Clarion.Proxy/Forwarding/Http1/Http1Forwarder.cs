@@ -43,7 +43,7 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
         catch (Exception exception) when (exception is UpstreamException or OperationCanceledException)
         {
             var failure = (exception as UpstreamException)?.Failure ?? Failure.RouteTimeout;
-            return attempt.Fail(failure, body: null, isCommitted: false, isConnectFailure: true);
+            return attempt.Fail(failure, body: null, isConnectFailure: true);
         }
 
         reaper.Add(connection);
@@ -63,7 +63,6 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
         connection.Timer = timer;
         var body = attempt.OpenBody(timer);
         var isReusable = false;
-        var hasResponseBody = false;
         var bodyUpload = Task.CompletedTask;
         var isLastRequest = IsLastRequest(attempt);
         if (isLastRequest && attempt.Upgrade is null)
@@ -89,7 +88,7 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
             attempt.Exchange.HasEndpointResponse = true;
             if (statusLine.Status == StatusCodes.Status101SwitchingProtocols)
                 return await RelayUpgradeAsync(attempt.Upgrade!, connection);
-            hasResponseBody = framing.Length != 0;
+            attempt.Exchange.HasResponseBody = framing.Length != 0;
             if (!attempt.Exchange.HasErrorPage)
                 await ResponseBody.CopyAsync(context, connection, framing);
             else if (!ResponseBody.TrySkip(connection, framing))
@@ -101,7 +100,7 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
         catch (Exception exception) when (exception is SocketException or IOException or InvalidOperationException
             or OperationCanceledException)
         {
-            return Fail(attempt, connection, exception, body, context.Response.HasStarted || hasResponseBody);
+            return Fail(attempt, connection, exception, body);
         }
         finally
         {
@@ -130,7 +129,7 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
         && !(attempt.Login is not null && response.Status == StatusCodes.Status401Unauthorized);
 
     private static AttemptResult Fail(
-        Attempt attempt, Http1Connection connection, Exception exception, RequestBody? body, bool isCommitted)
+        Attempt attempt, Http1Connection connection, Exception exception, RequestBody? body)
     {
         if (exception is OperationCanceledException)
         {
@@ -139,7 +138,7 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
             return AttemptResult.Completed;
         }
 
-        var result = attempt.Fail(connection.Classify(exception), body, isCommitted);
+        var result = attempt.Fail(connection.Classify(exception), body);
         var isSafeToResend = !connection.HasReceivedData
             && HttpClientForwarder.IsIdempotent(attempt.Context.Request.Method);
         return result == AttemptResult.Failed && isSafeToResend ? AttemptResult.StaleConnection : result;

@@ -105,7 +105,7 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
         catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException or IOException
             or InvalidOperationException)
         {
-            if (context.Response.HasStarted || context.RequestAborted.IsCancellationRequested)
+            if (exchange.IsResponseCommitted || context.RequestAborted.IsCancellationRequested)
             {
                 // Abort, so that the client cannot mistake a truncated response for a complete one.
                 context.Abort();

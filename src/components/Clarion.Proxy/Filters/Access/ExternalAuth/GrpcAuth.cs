@@ -58,8 +58,10 @@ internal sealed class GrpcAuth : IAuthProtocol
             context.Response.StatusCode = verdict.Status;
             foreach (var header in verdict.Headers.Where(header => HeaderRules.IsAccessibleToAuthServer(header.Name)))
                 context.Response.Headers.Append(header.Name, header.Value);
-            if (!exchange.HasErrorPage)
-                await context.Response.BodyWriter.WriteAsync(verdict.Body, cancellationToken);
+            if (exchange.HasErrorPage)
+                return false;
+            exchange.HasResponseBody = true;
+            await context.Response.BodyWriter.WriteAsync(verdict.Body, cancellationToken);
             return false;
         }
 
