@@ -42,7 +42,7 @@ internal sealed class HostRules
         [
             .. CreateAppRootRule(paths),
             .. precedences.Sort(paths).SelectMany(entry => CreatePathRules(entry.Ingress, entry.Path, exactRivals)),
-            .. CreateSlashRedirects(paths),
+            .. CreateSlashRedirects(paths.FindAll(entry => selection.IsServed(entry.Path))),
             .. canaryGuards,
             .. root.SelectMany(entry => CreateDefaultRules(entry.Ingress, entry.Path)),
         ];
@@ -126,6 +126,8 @@ internal sealed class HostRules
         if (ingress.HasForeignAccessControl && FindForeignPattern(ingress, path) is { } pattern)
             return [PathRules.CreateGuard(shared, ingress, path with { Expression = pattern }, isRegex: true)];
         var rule = CreateRule(ingress, path);
+        if (!selection.IsServed(path))
+            return [rule];
         var rivals = path.Identity.IsExact ? exactRivals[path.Pattern] : [];
         if (!shared.UsesRegex(ingress) || (!ingress.IsNginxClass && rivals.Contains(ingress.Key.Namespace)))
         {

@@ -11,10 +11,23 @@ internal sealed class PathSelection(SharedHost shared, Func<string, SharedHost> 
     /// <summary>The prefixes that leave the requests without a following slash to an exact path.</summary>
     private readonly HashSet<PathSpec> slashPrefixes = new(ReferenceEqualityComparer.Instance);
 
+    private readonly HashSet<PathSpec> locationOnlyPaths = new(ReferenceEqualityComparer.Instance);
+
     /// <summary>
     /// The error of each namespace whose Ingresses fail closed because a protected path is not served.
     /// </summary>
     public Dictionary<string, Diagnostic> ClosedNamespaces { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The namespaces in which an Ingress replaces the default allow list of the class.</summary>
+    private HashSet<string> OverridingNamespaces => field ??=
+    [
+        .. shared.All.Select(entry => entry.Ingress)
+            .Where(state => state.Defaults.OverridesAllowList && !shared.IsSolver(state))
+            .Select(state => state.Key.Namespace),
+    ];
+
+    /// <summary>Returns false for a result of <see cref="SelectPaths"/> that is needed only for its location.</summary>
+    public bool IsServed(PathSpec path) => !locationOnlyPaths.Contains(path);
 
     /// <summary>Returns the match for a result of <see cref="SelectPaths"/>.</summary>
     public HttpPathMatch GetMatch(IngressState ingress, PathSpec path)
@@ -76,6 +89,7 @@ internal sealed class PathSelection(SharedHost shared, Func<string, SharedHost> 
                 {
                     // The earlier path wins the tie. The location rejects the requests that avoid the access controls.
                     selected.Add((ingress, path));
+                    locationOnlyPaths.Add(path);
                 }
 
                 ReportLostPath(ingress, path, isStemFree ? firstByIdentity[path.Identity] : firstByStem[path.Stem]);
@@ -99,7 +113,10 @@ internal sealed class PathSelection(SharedHost shared, Func<string, SharedHost> 
     /// <param name="isRegexInNginx">Whether ingress-nginx would serve the lost path as a regular expression.</param>
     private void CheckLostPath(IngressState ingress, PathSpec path, IngressState winner, bool isRegexInNginx)
     {
-        if (!ingress.ControlsAccess || !(isRegexInNginx || shared.UsesRegex(ingress) || shared.UsesRegex(winner)))
+        // The default allow list of the class does not count if all Ingresses of the namespace have it.
+        var canBeBypassed = ingress.ControlsAccessItself
+            || (ingress.ControlsAccess && OverridingNamespaces.Contains(ingress.Key.Namespace));
+        if (!canBeBypassed || !(isRegexInNginx || shared.UsesRegex(ingress) || shared.UsesRegex(winner)))
             return;
         ClosedNamespaces.TryAdd(ingress.Key.Namespace, RoutingReason.IngressConflict.ToDiagnostic(
             $"The Ingress could receive the requests for the protected path {UserText.Quote(path.Path)} of Ingress "

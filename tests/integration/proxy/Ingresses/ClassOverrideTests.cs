@@ -43,6 +43,24 @@ public sealed class ClassOverrideTests : AnnotationTest
     }
 
     [Theory]
+    [InlineData("a", "ssl-redirect=false", "b/web")]
+    [InlineData("c", "ssl-redirect=false", "b/web")]
+    [InlineData("a", "allowlist-source-range=0.0.0.0/0", "500")]
+    [InlineData("c", "allowlist-source-range=0.0.0.0/0", "500")]
+    public async Task Namespace_that_loses_a_path_with_the_default_list_fails_closed_only_if_it_overrides_the_list(
+        string regexUser, string annotation, string outcome)
+    {
+        PutClassPolicy(
+            "sourceRanges: {allow: [127.0.0.0/8]}, ingressOverrides: {allowList: true}", isNginxCompatible: true);
+        Put("a/api", "Prefix /api/ api");
+        Put("b/site", "Prefix / web", annotation);
+        Put("b/staff", "Prefix /api web");
+        Put($"{regexUser}/blog", "Prefix /blog web", "use-regex=true");
+
+        await AssertOutcomesAsync($"{Shop}cart -> {outcome}", $"{Shop}api-keys -> {outcome}");
+    }
+
+    [Theory]
     [InlineData("ssl-redirect=false", "a/api")]
     [InlineData("allowlist-source-range=0.0.0.0/0", "a/web")]
     public async Task Canary_of_conflicting_paths_is_served_unless_the_winner_overrides_the_default_list(

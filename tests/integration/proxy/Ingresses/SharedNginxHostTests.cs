@@ -41,6 +41,31 @@ public sealed class SharedNginxHostTests : AnnotationTest
     }
 
     [Fact]
+    public async Task Protected_prefix_that_has_lost_a_conflict_does_not_remove_the_redirect_of_the_open_prefix()
+    {
+        Put("a/older", "Prefix /api/ web");
+        Put("a/staff", "Prefix /api web", Private);
+        var redirect = await GetOutcomeAsync($"{Shop}api");
+        Assert.StartsWith("301", redirect, StringComparison.Ordinal);
+
+        Put("b/blog", "Prefix /blog web", UseRegex);
+
+        await AssertOutcomesAsync($"{Shop}api -> {redirect}", $"{Shop}api/users -> a/web");
+    }
+
+    [Fact]
+    public async Task Canary_does_not_join_a_protected_prefix_that_has_lost_a_conflict()
+    {
+        Put("a/older", "Prefix /api web");
+        Put("a/staff", "Prefix /api/ web", "allowlist-source-range=127.0.0.0/8");
+        Put("a/canary", "Prefix /api api", "canary=true", "canary-by-header=Canary");
+        Put("b/blog", "Prefix /blog web", UseRegex);
+
+        Assert.Equal("a/web", await GetOutcomeAsync($"{Shop}api", request => request.Headers.Add("Canary", "always")));
+        AssertProblem("a/canary", "is not served");
+    }
+
+    [Fact]
     public async Task Younger_exact_path_does_not_open_a_protected_prefix_that_has_lost_a_conflict()
     {
         Put("a/first", "Prefix /api web");
