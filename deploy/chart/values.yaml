@@ -258,22 +258,24 @@ ingress:
   # Whether namespaces can add paths to each other's hosts without consent: `true`, `false`, or `nginx` for only the
   # hosts of class `nginx`. If unset, it is `nginx`. `true` also allows new names below other namespaces' wildcards.
   shareHosts: null
-  # The time for which a namespace keeps a host after its last Ingress for the host is removed.
-  hostGracePeriod: 1h
+  # The time for which a namespace keeps a host after its last Ingress for the host is removed. If unset, it is `1h`.
+  hostGracePeriod: null
   # The Ingresses of ingress-nginx.
   nginx:
     # Also serve the Ingresses of class `nginx`, on the same IP. The IngressClass `nginx` does not need to exist.
     enabled: null
-    # Write Clarion's IP to the status of those Ingresses. Disable this while ingress-nginx is still running.
-    writeStatus: true
+    # Write Clarion's IP to the status of those Ingresses. If unset, it is `true`. Set it to `false` while
+    # ingress-nginx is still running.
+    writeStatus: null
   # The load balancer Service of the class.
   service:
     # Annotations for the Service, such as `{metallb.io/address-pool: public}`.
     annotations: null
-    # The IPs to request, at most one for each IP family. By default, the Service gets any free IP.
-    loadBalancerIPs: []
+    # A list of the IPs to request, at most one for each IP family. If unset, the Service gets any free IP.
+    loadBalancerIPs: null
     # `Local` preserves the client's IP address. `Cluster` also lets nodes without a proxy accept traffic.
-    externalTrafficPolicy: Local
+    # If unset, it is `Local`.
+    externalTrafficPolicy: null
 
 # Clarion's custom resource definitions.
 crds:

@@ -6,16 +6,16 @@ ingressclass.kubernetes.io/is-default-class: "true"
 {{- if .Values.ingress.nginx.enabled }}
 ingress.clarion-lb.dev/serve-nginx-class: "true"
 {{- end }}
-{{- if not .Values.ingress.nginx.writeStatus }}
+{{- if eq (toString .Values.ingress.nginx.writeStatus) "false" }}
 ingress.clarion-lb.dev/write-nginx-status: "false"
 {{- end }}
-{{- if eq .Values.ingress.service.externalTrafficPolicy "Cluster" }}
+{{- if eq (toString .Values.ingress.service.externalTrafficPolicy) "Cluster" }}
 ingress.clarion-lb.dev/external-traffic-policy: Cluster
 {{- end }}
 {{- with .Values.ingress.defaultCertificate }}
 ingress.clarion-lb.dev/default-certificate: {{ quote . }}
 {{- end }}
-{{- if ne .Values.ingress.hostGracePeriod "1h" }}
+{{- if ne (.Values.ingress.hostGracePeriod | default "1h") "1h" }}
 ingress.clarion-lb.dev/host-grace-period: {{ .Values.ingress.hostGracePeriod | quote }}
 {{- end }}
 {{- if kindIs "bool" .Values.ingress.shareHosts }}

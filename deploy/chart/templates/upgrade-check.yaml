@@ -1,7 +1,7 @@
 {{- /*
 Helm discards a release's earlier values if an upgrade has --set or --values. That must not remove the proxies, so an
 upgrade removes a class of this release only if the value for the class is false, and fails if the value is unset.
-The same applies to the values without which the IngressClass would lose sites or an access control.
+The same applies to all other values under "ingress", which are therefore null in values.yaml.
 
 This is the only template that reads from the cluster. It renders nothing, so GitOps tools get the same objects.
 */}}
@@ -14,10 +14,14 @@ className: {default: clarion, isInUse: {{ ne .metadata.name "clarion" }}}
 defaultPolicy: {default: "", isInUse: {{ hasKey .spec "parameters" }}}
 defaultClass: {default: false, isInUse: {{ eq "true" (get $annotations "ingressclass.kubernetes.io/is-default-class") }}}
 nginx.enabled: {default: false, isInUse: {{ eq "true" (get $annotations (print $prefix "serve-nginx-class")) }}}
+nginx.writeStatus: {default: true, isInUse: {{ eq "false" (get $annotations (print $prefix "write-nginx-status")) }}}
 defaultCertificate: {default: "", isInUse: {{ hasKey $annotations (print $prefix "default-certificate") }}}
 authServices: {default: [], isInUse: {{ hasKey $annotations (print $prefix "auth-services") }}}
 hostOwners: {default: [], isInUse: {{ hasKey $annotations (print $prefix "host-owners") }}}
 shareHosts: {default: nginx, isInUse: {{ hasKey $annotations (print $prefix "share-hosts") }}}
+hostGracePeriod: {default: 1h, isInUse: {{ ne "1h" (get $annotations (print $prefix "host-grace-period") | default "1h") }}}
+service.loadBalancerIPs: {default: [], isInUse: {{ hasKey $annotations (print $prefix "load-balancer-ips") }}}
+service.externalTrafficPolicy: {default: Local, isInUse: {{ eq "Cluster" (get $annotations (print $prefix "external-traffic-policy")) }}}
 service.annotations: {default: {}, isInUse: {{ hasKey $annotations (print $prefix "service-annotations") }}}
 {{- end }}
 

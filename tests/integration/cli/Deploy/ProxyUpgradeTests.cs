@@ -46,7 +46,8 @@ public sealed class ProxyUpgradeTests(DeployServer server) : IClassFixture<Deplo
         [
             "className=edge", "defaultPolicy=auth/login", "defaultClass=true", "nginx.enabled=true",
             "defaultCertificate=shop/site", "authServices={auth/login}", "hostOwners={a.example=shop}",
-            "shareHosts=false", "service.annotations.owner=shop",
+            "shareHosts=false", "hostGracePeriod=2h", "nginx.writeStatus=false", "service.annotations.owner=shop",
+            "service.loadBalancerIPs={192.0.2.1}", "service.externalTrafficPolicy=Cluster",
         ];
         await UpgradeAsync(CreateValues(settings));
         await server.RunKubectlAsync(
