@@ -3,7 +3,7 @@ name: Release
 on:
   push:
     tags: ["v*"]
-  # A manual run on a branch only builds and tests.
+  # A manual run only builds and tests.
   workflow_dispatch:
 
 permissions:
@@ -53,7 +53,7 @@ jobs:
 
   publish:
     needs: build
-    if: github.ref_type == 'tag'
+    if: github.event_name == 'push'
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:
