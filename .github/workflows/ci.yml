@@ -19,7 +19,8 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 240
+    # ./test --all takes many hours. This is the limit of a hosted runner.
+    timeout-minutes: 360
     env:
       RUN_ALL: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
     steps:
