@@ -171,8 +171,9 @@ gateway:
   # The Gateway components already run in `gateway.namespace` and do not belong to this release, for example because
   # they were installed from `clarion-gateway.yaml`. `controller.removeDeadEndpoints` then covers them too.
   external: false
-  # Namespace of the gateway controller and the proxies. It must differ from the release's namespace.
-  namespace: clarion-gateway
+  # Namespace of the gateway controller and the proxies. It must differ from the release's namespace. If unset, it is
+  # `clarion-gateway`.
+  namespace: null
   # Create `gateway.namespace` with the `restricted` Pod Security Standard. Helm never deletes the namespace.
   createNamespace: true
   # Number of gateway controller replicas. All replicas serve the proxies, and the leader writes to the API server.

@@ -12,9 +12,14 @@ boolean or a number, and leaves all other names unquoted.
 {{- toJson $value }}
 {{- end }}
 
+{{/* Returns the namespace of the gateway controller and the proxies. Takes the root context. */}}
+{{- define "clarion.gatewayNamespace" -}}
+{{ .Values.gateway.namespace | default "clarion-gateway" }}
+{{- end }}
+
 {{/* Returns the namespaces that contain Clarion's pods, separated by commas. Takes the root context. */}}
 {{- define "clarion.namespaces" -}}
-{{ .Release.Namespace }}{{ if or .Values.gateway.enabled .Values.ingress.enabled }},{{ .Values.gateway.namespace }}{{ end }}
+{{ .Release.Namespace }}{{ if or .Values.gateway.enabled .Values.ingress.enabled }},{{ include "clarion.gatewayNamespace" . }}{{ end }}
 {{- end }}
 
 {{/* Returns the warnings about values without effect, each preceded by a line break. Takes the root context. */}}

@@ -205,7 +205,7 @@ spec:
             {{- if $removesDeadEndpoints }}
             - --remove-dead-endpoints
             {{- if or .Values.gateway.enabled .Values.gateway.external .Values.ingress.enabled }}
-            - --gateway-namespace={{ .Values.gateway.namespace }}
+            - --gateway-namespace={{ include "clarion.gatewayNamespace" . }}
             {{- end }}
             {{- if .Values.ingress.enabled }}
             - --ingress

@@ -75,7 +75,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: dead-endpoints
-  namespace: {{ toYaml .Values.gateway.namespace }}
+  namespace: {{ include "clarion.gatewayNamespace" . | toYaml }}
   labels:
     app: metallb
 rules:
@@ -87,7 +87,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: dead-endpoints
-  namespace: {{ toYaml .Values.gateway.namespace }}
+  namespace: {{ include "clarion.gatewayNamespace" . | toYaml }}
   labels:
     app: metallb
 roleRef:

@@ -1,8 +1,9 @@
 {{- if or .Values.gateway.enabled .Values.ingress.enabled }}
-{{- if eq .Values.gateway.namespace .Release.Namespace }}
+{{- $namespaceName := include "clarion.gatewayNamespace" . }}
+{{- if eq $namespaceName .Release.Namespace }}
 {{- fail (printf "gateway.namespace %q is the release's namespace, where the speakers could read the Gateway's credentials. Choose another namespace." .Release.Namespace) }}
 {{- end }}
-{{- $namespace := toYaml .Values.gateway.namespace }}
+{{- $namespace := toYaml $namespaceName }}
 {{- if .Values.gateway.createNamespace }}
 ---
 apiVersion: v1
@@ -16,9 +17,9 @@ metadata:
     # The namespace can contain the user's TrafficPolicies and certificates.
     helm.sh/resource-policy: keep
 {{- end }}
-{{ include "clarion.emptySecret" (list "clarion-gateway-authority" .Values.gateway.namespace) }}
-{{ include "clarion.emptySecret" (list "clarion-gateway-proxy" .Values.gateway.namespace) }}
-{{ include "clarion.emptySecret" (list "clarion-gateway-viewer" .Values.gateway.namespace) }}
+{{ include "clarion.emptySecret" (list "clarion-gateway-authority" $namespaceName) }}
+{{ include "clarion.emptySecret" (list "clarion-gateway-proxy" $namespaceName) }}
+{{ include "clarion.emptySecret" (list "clarion-gateway-viewer" $namespaceName) }}
 ---
 apiVersion: v1
 kind: ServiceAccount

@@ -4,12 +4,13 @@
 {{- fail "prometheus.serviceMonitor.enabled cannot be combined with prometheus.podMonitor.enabled: Prometheus would scrape every pod twice. Remove one of the two values." }}
 {{- end }}
 {{- $components := list "controller" "speaker" }}
-{{- if has .Values.gateway.namespace (include "clarion.namespaces" . | splitList "," | rest) }}
+{{- $gatewayNamespace := include "clarion.gatewayNamespace" . }}
+{{- if has $gatewayNamespace (include "clarion.namespaces" . | splitList "," | rest) }}
 {{- $components = concat $components (list "gateway-controller" "gateway-proxy") }}
 {{- end }}
 {{- range $component := $components }}
 {{- $settings := eq $component "speaker" | ternary $monitor.speaker $monitor.controller }}
-{{- $namespace := hasPrefix "gateway-" $component | ternary $.Values.gateway.namespace $.Release.Namespace }}
+{{- $namespace := hasPrefix "gateway-" $component | ternary $gatewayNamespace $.Release.Namespace }}
 {{- /* The proxies serve metrics over plain HTTP without authentication, so Prometheus must not send them a token. */}}
 {{- $isProxy := eq $component "gateway-proxy" }}
 ---

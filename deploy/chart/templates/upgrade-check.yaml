@@ -1,7 +1,7 @@
 {{- /*
 Helm discards a release's earlier values if an upgrade has --set or --values. That must not remove the proxies, so an
 upgrade removes a class of this release only if the value for the class is false, and fails if the value is unset.
-The same applies to all other values under "ingress", which are therefore null in values.yaml.
+The same applies to all other values under "ingress" and to gateway.namespace, which are therefore null in values.yaml.
 
 This is the only template that reads from the cluster. It renders nothing, so GitOps tools get the same objects.
 */}}
@@ -25,7 +25,10 @@ service.externalTrafficPolicy: {default: Local, isInUse: {{ eq "Cluster" (get $a
 service.annotations: {default: {}, isInUse: {{ hasKey $annotations (print $prefix "service-annotations") }}}
 {{- end }}
 
-{{- if and .Release.IsUpgrade (lookup "rbac.authorization.k8s.io/v1" "ClusterRole" "" "metallb-system:gateway-controller") }}
+{{- with and .Release.IsUpgrade (lookup "rbac.authorization.k8s.io/v1" "ClusterRoleBinding" "" "metallb-system:gateway-controller") }}
+{{- $currentNamespace := (first .subjects).namespace }}
+{{- $newNamespace := include "clarion.gatewayNamespace" $ }}
+{{- $movesByAccident := and (not $.Values.gateway.namespace) (ne $currentNamespace $newNamespace) }}
 {{- $apiVersions := dict "gateway" "gateway.networking.k8s.io/v1" "ingress" "networking.k8s.io/v1" }}
 {{- range $section, $apiVersion := $apiVersions }}
 {{- $kind := printf "%sClass" (title $section) }}
@@ -37,6 +40,8 @@ service.annotations: {default: {}, isInUse: {{ hasKey $annotations (print $prefi
 {{- if and (eq $release $.Release.Name) (hasPrefix "clarion-lb.dev/" $controller) }}
 {{- if $isUnset }}
 {{- fail (printf "This upgrade would remove %s %q and take its sites down, because %s.enabled is no longer set. Add --reset-then-reuse-values to keep the release's values, or set %[3]s.enabled=false to remove the class." $kind .metadata.name $section) }}
+{{- else if and $movesByAccident (index $.Values $section "enabled") }}
+{{- fail (printf "This upgrade would remove the proxies from namespace %q and interrupt their sites, because gateway.namespace is no longer set. Add --reset-then-reuse-values to keep the release's values, or set gateway.namespace=%s to move the proxies." $currentNamespace $newNamespace) }}
 {{- else if and (eq $section "ingress") $.Values.ingress.enabled }}
 {{- $class := .metadata.name }}
 {{- range $name, $setting := include "clarion.ingressSettings" . | fromYaml }}

@@ -31,6 +31,7 @@ public sealed class ProxyUpgradeTests(DeployServer server) : IClassFixture<Deplo
 
         await AssertClassKeepsItsSettingsAsync();
         await AssertManualSettingCanBeKeptAsync();
+        await AssertProxiesKeepTheirNamespaceAsync();
 
         // Proxies that do not belong to the release do not block its upgrades.
         await server.RunKubectlAsync("apply", "-f", "deploy/manifests/clarion-ingress.yaml");
@@ -85,6 +86,18 @@ public sealed class ProxyUpgradeTests(DeployServer server) : IClassFixture<Deplo
         var ingressClass = await server.GetAsync("/apis/networking.k8s.io/v1/ingressclasses/clarion");
         Assert.Equal("shop/site", (string?)ingressClass["metadata"]!["annotations"]![Annotation]);
         await UpgradeAsync("ingress.enabled=false");
+    }
+
+    private async Task AssertProxiesKeepTheirNamespaceAsync()
+    {
+        await UpgradeAsync("ingress.enabled=true,gateway.namespace=edge");
+        await AssertUpgradeFailsAsync("ingress.enabled=true", "set gateway.namespace=clarion-gateway");
+        await UpgradeAsync("ingress.enabled=true,gateway.namespace=clarion-gateway");
+        Assert.Equal("DaemonSet IngressClass", await ListProxyObjectsAsync());
+
+        await UpgradeAsync("ingress.enabled=false,gateway.enabled=true,gateway.namespace=edge");
+        await AssertUpgradeFailsAsync("gateway.enabled=true", "set gateway.namespace=clarion-gateway");
+        await UpgradeAsync("gateway.enabled=false");
     }
 
     /// <returns>Helm's error.</returns>
