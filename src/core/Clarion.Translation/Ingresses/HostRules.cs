@@ -208,7 +208,12 @@ internal sealed class HostRules
     /// <summary>Redirects <c>/path</c> to <c>/path/</c> if only the latter exists, as nginx does.</summary>
     private IEnumerable<HttpRule> CreateSlashRedirects(List<(IngressState Ingress, PathSpec Path)> paths)
     {
-        var existing = paths.Select(entry => entry.Path.Path).ToHashSet(StringComparer.Ordinal);
+        // The string prefix /path loses the tie with the segment prefix /path/, so it cannot replace the redirect.
+        var segmentStems = paths.Where(entry => entry.Path.Match.Type == "PathPrefix")
+            .Select(entry => entry.Path.Stem).ToHashSet(StringComparer.Ordinal);
+        var existing = paths.Select(entry => entry.Path)
+            .Where(path => path.Match.Type != MatchTypes.StringPrefix || !segmentStems.Contains(path.Path))
+            .Select(path => path.Path).ToHashSet(StringComparer.Ordinal);
         foreach (var (ingress, path) in paths)
         {
             if (!path.RedirectsToSlash || shared.UsesRegex(ingress) || !existing.Add(path.Stem))

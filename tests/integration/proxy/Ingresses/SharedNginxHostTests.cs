@@ -1,3 +1,5 @@
+using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
+
 namespace Clarion.Tests.Integration.Proxy.Ingresses;
 
 /// <summary>Tests that isolating the namespaces of a host neither loses a login nor lets a guest take a path.</summary>
@@ -51,6 +53,32 @@ public sealed class SharedNginxHostTests : AnnotationTest
         Put("b/blog", "Prefix /blog web", UseRegex);
 
         await AssertOutcomesAsync($"{Shop}api -> {redirect}", $"{Shop}api/users -> a/web");
+    }
+
+    [Theory]
+    [InlineData("nginx")]
+    [InlineData("clarion")]
+    public async Task Guest_cannot_remove_the_redirect_of_a_prefix_with_any_form_of_the_same_path(string guestClass)
+    {
+        Cluster.ShareHosts("serve-nginx-class=true");
+        PutInClass("nginx", "a/older", "Prefix /api/ web");
+        PutInClass("nginx", "a/staff", "Prefix /api web", Private);
+        var redirect = await GetOutcomeAsync($"{Shop}api");
+        Assert.StartsWith("301", redirect, StringComparison.Ordinal);
+
+        var guests =
+            from type in new[] { "Exact", "Prefix", "ImplementationSpecific" }
+            from path in new[] { "/api", "/api/" }
+            from annotation in new[] { "use-regex=false", UseRegex }
+            select (Path: $"{type} {path} web", Annotation: annotation);
+        foreach (var guest in guests)
+        {
+            PutInClass(guestClass, "b/guest", guest.Path, guest.Annotation);
+            Assert.Equal((guest, redirect), (guest, await GetOutcomeAsync($"{Shop}api")));
+        }
+
+        void PutInClass(string className, string name, string path, params string[] annotations) => Cluster.PutIngress(
+            name, $"ingressClassName: {className}, rules: [{Rule("shop.example", path)}]", Nginx(annotations));
     }
 
     [Fact]
