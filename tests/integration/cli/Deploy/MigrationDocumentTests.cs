@@ -29,9 +29,13 @@ public sealed class MigrationDocumentTests
         pending 192.168.1.240 True
         purelb-tcp 192.168.1.247 True
         purelb-udp 192.168.1.247 True
+        shared-dual 192.168.1.248 fd00:1::248 True
+        shared-ipv4 192.168.1.248 True
+        shared-ipv6 fd00:1::248 True
         vip-dual 192.168.1.245 fd00:1::245 True
         vip-http 192.168.1.246 True
         vip-https 192.168.1.246 True
+        vip-ipv6 fd00:1::245 True
         """;
 
     [Fact]

@@ -87,3 +87,27 @@ apiVersion: v1
 kind: Service
 metadata: {name: pending, namespace: shop}
 spec: {type: LoadBalancer, ports: [{port: 80}]}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: shared-dual, namespace: shop}
+spec: {type: LoadBalancer, ipFamilyPolicy: RequireDualStack, ports: [{port: 80}]}
+status: {loadBalancer: {ingress: [{ip: "192.168.1.248"}, {ip: "fd00:1::248"}]}}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: shared-ipv4, namespace: shop}
+spec: {type: LoadBalancer, ipFamilies: [IPv4], ports: [{port: 81}]}
+status: {loadBalancer: {ingress: [{ip: "192.168.1.248"}]}}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: shared-ipv6, namespace: shop}
+spec: {type: LoadBalancer, ipFamilies: [IPv6], ports: [{port: 82}]}
+status: {loadBalancer: {ingress: [{ip: "fd00:1::248"}]}}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: vip-ipv6, namespace: shop}
+spec: {type: LoadBalancer, ipFamilies: [IPv6], ports: [{port: 81}]}
+status: {loadBalancer: {ingress: [{ip: "fd00:1::245"}]}}
