@@ -5,8 +5,8 @@ using Clarion.Translation.Reasons;
 namespace Clarion.Translation.Ingresses;
 
 /// <summary>
-/// Warns about a protected path whose literal text selects an unprotected regular expression of another Ingress. As in
-/// nginx, the longer expression wins, so <c>/api(/|$)(.*)</c> receives the requests for <c>/api/admin</c>.
+/// Warns about a protected path whose literal text selects an unprotected path of another Ingress. As in nginx,
+/// the longer expression wins, so <c>/api(/|$)(.*)</c> receives the requests for <c>/api/admin</c>.
 /// </summary>
 internal static class ShadowedPaths
 {
@@ -35,21 +35,43 @@ internal static class ShadowedPaths
         {
             if (!protectedIngresses.TryGetValue(candidate.Rule.Route, out var ingress))
                 continue;
-            var path = GetPath(candidate.Rule);
-            var request = IsRegex(candidate.Rule) ? candidate.Expression?.SimplePrefix ?? path : path;
-            var meter = new MatchMeter(MaxStepsPerPath);
-            if (request is not ['/', ..] || !candidate.Matches(request, meter))
+            var winner = FindWinners(candidate, candidates)
+                .FirstOrDefault(rule => openIngresses.ContainsKey(rule.Route));
+            if (winner is null)
                 continue;
-            var first = candidates.Find(other => other.Matches(request, meter) || meter.IsExhausted);
-            if (meter.IsExhausted || first?.Rule is not { Backends.Count: > 0 } winner || !IsRegex(winner)
-                || !openIngresses.TryGetValue(winner.Route, out var rival))
-                continue;
+            var rival = openIngresses[winner.Route];
+            var kind = IsRegex(winner) ? "regular expression" : "prefix";
             shared.Report(
                 ingress, RoutingReason.IngressConflict,
-                $"Requests for the protected path {UserText.Quote(path)} on {shared.Description} go to the regular "
-                    + $"expression {UserText.Quote(GetPath(winner))} of Ingress {rival.Key}, which has no access "
-                    + "control.",
-                "Make the protected path the longer expression, or change the other path.");
+                $"Requests for the protected path {UserText.Quote(GetPath(candidate.Rule))} on {shared.Description} "
+                    + $"go to the {kind} {UserText.Quote(GetPath(winner))} of Ingress {rival.Key}, which has no "
+                    + "access control.",
+                shared.IsOfOwner(rival) && !shared.IsOfOwner(ingress)
+                    ? "Use another host or path."
+                    : "Make the protected path the longer expression, or change the other path.");
+        }
+    }
+
+    /// <summary>
+    /// Returns the expressions, and the prefixes with the same text, that receive the literal text of a path with or
+    /// without a final slash.
+    /// </summary>
+    private static IEnumerable<HttpRule> FindWinners(Candidate candidate, List<Candidate> candidates)
+    {
+        var path = GetPath(candidate.Rule);
+        var literal = IsRegex(candidate.Rule) ? candidate.Expression?.SimplePrefix ?? path : path;
+        if (literal is not ['/', ..])
+            yield break;
+        var stem = literal.TrimEnd('/');
+        var meter = new MatchMeter(MaxStepsPerPath);
+        foreach (var request in new[] { literal, $"{stem}/" }.Distinct().Where(text => candidate.Matches(text, meter)))
+        {
+            var first = candidates.Find(other => other.Matches(request, meter) || meter.IsExhausted);
+            if (meter.IsExhausted || first?.Rule is not { Backends.Count: > 0 } winner)
+                continue;
+            var isSamePrefix = winner.Matches[0].Path!.Type != "Exact" && GetPath(winner).TrimEnd('/') == stem;
+            if (IsRegex(winner) || (IsRegex(candidate.Rule) && isSamePrefix))
+                yield return winner;
         }
     }
 

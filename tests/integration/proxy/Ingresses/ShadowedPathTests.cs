@@ -20,4 +20,22 @@ public sealed class ShadowedPathTests : AnnotationTest
         if (isReported)
             AssertProblem("a/admin", "Ingress a/api, which has no access control");
     }
+
+    [Theory]
+    [InlineData("a/admin", "/api", true)]
+    [InlineData("a/admin", "/api(/|$)(.*)", false)]
+    [InlineData("b/admin", "/api(/|$)(.*)", true)]
+    [InlineData("b/admin", "/api/users(/|$)(.*)", false)]
+    public async Task Protected_expression_is_reported_if_an_open_prefix_receives_its_requests(
+        string name, string path, bool isShadowed)
+    {
+        Cluster.ConfigureClass("nginx-compatible=true");
+        Put("a/api", "Prefix /api/ api");
+        Put(name, $"Prefix {path} web", "use-regex=true", "allowlist-source-range=192.0.2.1");
+
+        Assert.Equal(isShadowed ? "a/api" : "403", await GetOutcomeAsync("http://shop.example/api/users"));
+        Assert.Equal(isShadowed ? 1 : 0, Cluster.GetProblems(name).Count);
+        if (isShadowed)
+            AssertProblem(name, "Ingress a/api, which has no access control");
+    }
 }

@@ -119,6 +119,11 @@ public static class NginxDifferences
             "With the value off, proxy-ssl-name is still sent as SNI.",
             "Make sure that the backend accepts that name."),
         Major(
+            "server-alias", use => use.Settings.ServerAliases.Any(alias => alias.StartsWith('*')),
+            "A wildcard matches one label. A name with more labels is an unknown host, to which the access controls "
+                + "of this Ingress do not apply.",
+            "Add an alias for each deeper domain that clients use."),
+        Major(
             "server-alias",
             use => use.Ingress.Spec.Tls.Count > 0 && use.Settings.ServerAliases.Any(alias => alias.StartsWith('*')),
             "A host without spec.tls gets neither the certificate nor the HTTPS redirect of a wildcard alias.",
