@@ -47,15 +47,18 @@ internal static class NewServiceCheck
         var deleted = report.Objects.Where(item => item.IsProxyService)
             .Select(item => new ObjectKey(item.Input.Namespace, item.Input.Name))
             .Concat(candidates.Select(item => item.TemporaryService?.Metadata.Key).OfType<ObjectKey>()).ToHashSet();
-        var remaining = snapshot.Services.Items.Where(service => !deleted.Contains(service.Metadata.Key)
-            && service.Metadata.OwnerReferences?.Any(owner => owner.Kind == "Gateway") != true);
+        bool IsReplaced(Service service) => deleted.Contains(service.Metadata.Key)
+            || service.Metadata.OwnerReferences?.Any(owner => owner.Kind == "Gateway") == true;
+
+        // Existing Services are in the snapshot if they come from a cluster, and are candidates otherwise.
+        candidates.RemoveAll(item => !IsForProxy(item) && IsReplaced(item.NewService!));
+        var remaining = snapshot.Services.Items.Where(service => !IsReplaced(service));
         var migrated = snapshot with { Services = snapshot.Services with { Items = [.. remaining] } };
         var services = candidates.ConvertAll(item => item.NewService!);
         var problems = AllocationValidator.Validate(migrated, services);
         foreach (var item in candidates)
         {
-            var isForProxy = item.IsProxyService || item.Input.Kind != "Service";
-            var prefix = isForProxy ? "Clarion creates a new Service for the sites. " : "";
+            var prefix = IsForProxy(item) ? "Clarion creates a new Service for the sites. " : "";
             foreach (var problem in problems[item.NewService!.Metadata.Key])
                 item.Lose(problem with { Field = "", Detail = prefix + problem.Message }, GetImpact(item, problem));
             if (item.TemporaryService is { } temporary && !problems.Contains(item.NewService.Metadata.Key))
@@ -75,6 +78,8 @@ internal static class NewServiceCheck
             item.Lose(problem with { Field = "", Detail = detail }, LossImpact.Invalid);
         }
     }
+
+    private static bool IsForProxy(ObjectReport item) => item.IsProxyService || item.Input.Kind != "Service";
 
     private static List<ObjectReport> GetCandidates(MigrationReport report) =>
     [

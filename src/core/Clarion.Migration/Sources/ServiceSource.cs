@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Clarion.Api;
+using Clarion.Api.Core;
 using Clarion.Api.Vocabulary;
 using Clarion.Migration.Sources.Ingresses;
 using Clarion.Migration.Sources.Proxies;
@@ -35,7 +36,7 @@ internal sealed class ServiceSource : IMigrationSource
                 CheckAnnotations(report, service.Annotations, "metadata.annotations");
                 CheckAddresses(report, pools, context.ArePoolsKnown, sharedAddresses);
                 if (!context.Input.IsCluster)
-                    report.NewService = IngressSimulation.Read(service.Json, Kinds.Service).Value;
+                    report.NewService = ReadWithAssignedIPs(service);
             }
             else if (service.Spec["type"] is null && ReadRequests(report).Count > 0)
             {
@@ -63,6 +64,15 @@ internal sealed class ServiceSource : IMigrationSource
                         : LossImpact.NotChecked);
             }
         }
+    }
+
+    /// <summary>Reads a Service for the allocator. In a dump, the status can be the only record of its IPs.</summary>
+    private static Service? ReadWithAssignedIPs(InputObject item)
+    {
+        if (IngressSimulation.Read(item.Json, Kinds.Service).Value is not { } service)
+            return null;
+        var assigned = item.GetStatusAddresses().Select(address => new LoadBalancerIngress(address));
+        return service with { Status = new ServiceStatus { LoadBalancer = new LoadBalancerStatus([.. assigned]) } };
     }
 
     private static void CheckClass(ObjectReport report)

@@ -93,7 +93,15 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
 
         report.NewService = BuildService(isSideBySide: false);
         if (Annotations.ContainsKey(IngressClassAnnotations.LoadBalancerIPs))
+        {
             report.TemporaryService = BuildService(isSideBySide: true);
+        }
+        else if (!context.Input.IsCluster && Installation is not null)
+        {
+            // An unknown IP opens no site, so it is reported after the decision to serve the old classes.
+            report.Lose("", "The IP of ingress-nginx is unknown, so the class may have a different IP.",
+                "Run the command against the cluster, or request the current IP in the input.", LossImpact.NotChecked);
+        }
     }
 
     private Service BuildService(bool isSideBySide)

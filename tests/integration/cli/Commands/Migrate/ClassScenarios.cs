@@ -13,7 +13,13 @@ namespace Clarion.Tests.Integration.Commands.Migrate;
 /// <summary>Creates ingress controllers for <c>clarion migrate</c>, and reads its JSON report.</summary>
 internal static class ClassScenarios
 {
-    public const string Values = "controller: {config: {}}";
+    /// <summary>Requests an IP of <see cref="Pool"/>. Without both, the IP of a controller is not checked.</summary>
+    public const string FixedIP = "loadBalancerIP: 203.0.113.5";
+
+    public const string Pool = "{apiVersion: metallb.io/v1beta1, kind: IPAddressPool, metadata: {name: sites}, "
+        + "spec: {addresses: [203.0.113.0/24]}}";
+
+    public const string Values = $"controller: {{config: {{}}, service: {{{FixedIP}}}}}\n---\n{Pool}";
     public const string Nginx = IngressAnnotationPrefixes.Nginx;
 
     public static async Task<RecordedApiServer> StartClusterAsync()
@@ -66,6 +72,14 @@ internal static class ClassScenarios
 
     public static Task<CliRun> MigrateAsync(params string[] documents) =>
         CliRun.RunAsync(["migrate", "-", "-o", "json"], string.Join("\n---\n", documents));
+
+    /// <summary>Returns the reports on all objects except <see cref="Pool"/>.</summary>
+    public static JsonArray GetReports(string report)
+    {
+        var reports = JsonNode.Parse(report)!["objects"]!.AsArray();
+        reports.RemoveAll(item => (string?)item!["object"] == "IPAddressPool/sites");
+        return reports;
+    }
 
     public static IEnumerable<JsonNode> GetOutput(string report, string kind) =>
         JsonNode.Parse(report)!["objects"]!.AsArray().SelectMany(item => item!["output"]!.AsArray())

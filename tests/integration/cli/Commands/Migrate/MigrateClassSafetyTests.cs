@@ -106,6 +106,41 @@ public sealed class MigrateClassSafetyTests
     }
 
     [Fact]
+    public async Task IP_that_the_files_lack_is_not_checked_but_does_not_block_the_class()
+    {
+        var run = await MigrateAsync("controller: {config: {}}", CreateIngress("nginx"));
+        Assert.Equal(ExitCode.Inconclusive, run.ExitCode);
+        Assert.Contains("IP of ingress-nginx is unknown", GetLosses(run.Output, "notChecked"));
+        Assert.Equal("nginx", FindAnnotation(Assert.Single(GetClasses(run.Output)), "serve-classes"));
+    }
+
+    [Theory]
+    [InlineData("203.0.113.5", true)]
+    [InlineData("203.0.113.255", true)]
+    [InlineData("203.0.113.9", false)]
+    public async Task Allocator_checks_an_IP_that_a_file_has_only_in_the_status(string address, bool isLost)
+    {
+        var run = await MigrateAsync(
+            "controller: {config: {}, service: {loadBalancerIP: 203.0.113.5}}",
+            CreateMetalLb("IPAddressPool", "addresses: [203.0.113.0/24], avoidBuggyIPs: true"),
+            CreateAssignedService("name: ssh", address));
+        Assert.Equal(isLost ? ExitCode.ProblemFound : ExitCode.Success, run.ExitCode);
+        Assert.Equal(isLost, GetLosses(run.Output, "fixedIP").Contains(address, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("", ExitCode.ProblemFound)]
+    [InlineData("{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, name: old, uid: a}", ExitCode.Success)]
+    public async Task Replaced_Service_in_a_dump_neither_hides_nor_causes_a_conflict(string owner, int exitCode)
+    {
+        var run = await MigrateAsync(
+            Values,
+            CreateAssignedService("name: ingress-clarion-nginx, namespace: clarion-gateway", "203.0.113.9"),
+            CreateAssignedService($"name: ssh, ownerReferences: [{owner}]", "203.0.113.5"));
+        Assert.Equal(exitCode, run.ExitCode);
+    }
+
+    [Fact]
     public async Task IP_that_another_Service_shares_is_reported()
     {
         var run = await MigrateAsync("controller: {config: {}, service: {loadBalancerIP: 203.0.113.5}}",
@@ -185,6 +220,11 @@ public sealed class MigrateClassSafetyTests
 
     private static string CreateMetalLb(string kind, string spec) =>
         $"{{apiVersion: metallb.io/v1beta1, kind: {kind}, metadata: {{name: a}}, spec: {{{spec}}}}}";
+
+    private static string CreateAssignedService(string metadata, string address) => $$"""
+        {apiVersion: v1, kind: Service, metadata: { {{metadata}} }, spec: {type: LoadBalancer, ports: [{port: 22}]},
+         status: {loadBalancer: {ingress: [{ip: {{address}} }]} } }
+        """;
 
     private static string CreateService(string name, string address, string ns = "edge") => $$"""
         {apiVersion: v1, kind: Service,

@@ -40,7 +40,8 @@ public sealed class MigrateClassTests
     [InlineData("service: {loadBalancerSourceRanges: [10.0.0.0/8]}", ExitCode.ProblemFound)]
     public async Task Class_serves_nothing_while_an_access_control_may_be_lost(string values, int exitCode)
     {
-        var run = await MigrateAsync($"controller: {{config: {{}}, {values}}}");
+        var service = values.StartsWith("service:", StringComparison.Ordinal) ? "" : $", service: {{{FixedIP}}}";
+        var run = await MigrateAsync($"controller: {{config: {{}}, {values}{service}}}", Pool);
         Assert.Equal(exitCode, run.ExitCode);
         Assert.Equal(
             exitCode == ExitCode.Success ? "nginx" : null,
@@ -48,7 +49,7 @@ public sealed class MigrateClassTests
     }
 
     [Theory]
-    [InlineData(Values)]
+    [InlineData("controller: {config: {}, service: {loadBalancerIP: 203.0.113.6}}")]
     [InlineData("{apiVersion: networking.k8s.io/v1, kind: IngressClass, metadata: {name: nginx}, "
         + "spec: {controller: nginx.org/ingress-controller}}")]
     public async Task Class_with_two_controllers_is_not_checked(string other)
@@ -98,7 +99,8 @@ public sealed class MigrateClassTests
     {
         var login = CreateIngress("office").Replace("edge", "sso", StringComparison.Ordinal);
         var run = await MigrateAsync(
-            "controller: {ingressClassResource: {name: office}}",
+            $"controller: {{ingressClassResource: {{name: office}}, service: {{{FixedIP}}}}}",
+            Pool,
             CreateIngress("office"),
             login.Replace("path: /,", "path: /oauth2,", StringComparison.Ordinal));
         Assert.Equal(ExitCode.Success, run.ExitCode);

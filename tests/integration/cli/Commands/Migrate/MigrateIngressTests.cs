@@ -4,14 +4,13 @@ using Clarion.CommandLine;
 using Clarion.Commands.Migrate;
 using Clarion.Kubernetes.Yaml;
 using Clarion.Output;
+using static Clarion.Tests.Integration.Commands.Migrate.ClassScenarios;
 
 namespace Clarion.Tests.Integration.Commands.Migrate;
 
 /// <summary>Tests the reports on Ingresses and ingress-nginx. In annotations, N/ is ingress-nginx's prefix.</summary>
 public sealed class MigrateIngressTests
 {
-    private const string NginxValues = "controller: {config: {}}";
-
     [Theory]
     [InlineData("N/auth-type: basic, N/auth-secret: users", "Secrets were not checked")]
     [InlineData("N/websocket-services: web", "ingress-nginx ignores it too")]
@@ -137,7 +136,7 @@ public sealed class MigrateIngressTests
         "accessControl accessControl accessControl setting tuning")]
     public async Task Nginx_configuration_is_converted_to_a_policy(string config, string spec, string impacts)
     {
-        var (_, reports) = await MigrateAsync($"controller: {{config: {{{config}}}}}");
+        var (_, reports) = await MigrateAsync($"controller: {{config: {{{config}}}, service: {{{FixedIP}}}}}", Pool);
         Assert.Equal(impacts, GetImpacts(reports[0]));
         AssertPolicy(spec, reports[0]);
     }
@@ -191,9 +190,22 @@ public sealed class MigrateIngressTests
     {
         var (exitCode, reports) = await MigrateAsync(
             $"{{apiVersion: example.com/v1, kind: {kind}, metadata: {{name: ingress-nginx}}, spec: {{{spec}}}}}");
-        Assert.Equal(field, (string?)reports[0]!["lost"]!.AsArray().SingleOrDefault()?["field"]);
-        Assert.Equal(field is null ? "" : "notChecked", GetImpacts(reports[0]));
-        Assert.Equal(field is null ? ExitCode.Success : ExitCode.Inconclusive, exitCode);
+        var lost = reports[0]!["lost"]!.AsArray();
+        Assert.Contains("The IP of ingress-nginx", (string?)lost[^1]!["detail"], StringComparison.Ordinal);
+        Assert.Equal(field, (string?)lost.SkipLast(1).SingleOrDefault()?["field"]);
+        Assert.Equal(field is null ? "notChecked" : "notChecked notChecked", GetImpacts(reports[0]));
+        Assert.Equal(ExitCode.Inconclusive, exitCode);
+    }
+
+    [Theory]
+    [InlineData("HelmRelease", $"values: {{controller: {{service: {{{FixedIP}}}}}}}")]
+    [InlineData("Application",
+        $"source: {{chart: ingress-nginx, helm: {{values: 'controller: {{service: {{{FixedIP}}}}}'}}}}")]
+    public async Task Inline_Helm_values_with_an_IP_pass(string kind, string spec)
+    {
+        var (exitCode, _) = await MigrateAsync(
+            $"{{apiVersion: example.com/v1, kind: {kind}, metadata: {{name: ingress-nginx}}, spec: {{{spec}}}}}", Pool);
+        Assert.Equal(ExitCode.Success, exitCode);
     }
 
     [Theory]
@@ -223,7 +235,8 @@ public sealed class MigrateIngressTests
     {
         var external = hasExternal ? "" : "enabled: false";
         var (_, reports) = await MigrateAsync(
-            $"controller: {{config: {{}}, service: {{external: {{{external}}}, internal: {{{fields}}}}}}}");
+            $"controller: {{config: {{}}, service: {{{FixedIP}, external: {{{external}}}, internal: {{{fields}}}}}}}",
+            hasExternal ? Pool : "");
         Assert.Equal(impacts, GetImpacts(reports[0]));
         Assert.Equal(
             fields.Contains("10.0.0.7", StringComparison.Ordinal),
@@ -327,13 +340,13 @@ public sealed class MigrateIngressTests
     {
         var run = await CliRun.RunAsync(["migrate", "-", "-o", "json"], string.Join("\n---\n", documents));
         Assert.Equal("", run.Error);
-        return (run.ExitCode, JsonNode.Parse(run.Output)!["objects"]!.AsArray());
+        return (run.ExitCode, GetReports(run.Output));
     }
 
     /// <summary>Adds a default installation of ingress-nginx, and returns only the reports on Ingresses.</summary>
     private static async Task<(int ExitCode, List<JsonNode?> Reports)> MigrateIngressesAsync(params string[] documents)
     {
-        var (exitCode, reports) = await MigrateAsync([NginxValues, .. documents]);
+        var (exitCode, reports) = await MigrateAsync([Values, .. documents]);
         return (exitCode, [.. reports.Where(report => $"{report!["object"]}".Split('/')[0] == "Ingress")]);
     }
 

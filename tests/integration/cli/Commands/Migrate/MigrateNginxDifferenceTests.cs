@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using static Clarion.Tests.Integration.Commands.Migrate.ClassScenarios;
 
 namespace Clarion.Tests.Integration.Commands.Migrate;
 
@@ -75,6 +76,7 @@ public sealed class MigrateNginxDifferenceTests
     [InlineData(Ranges, "custom-http-errors=404", "or an empty body")]
     [InlineData(Ranges, "default-backend=errors", "does not receive X-Code")]
     [InlineData(Ranges, "enable-cors=true", "with an Origin header")]
+    [InlineData(Ranges, "server-alias=*.shop.example", "matches one label")]
     [InlineData(Ranges, "ssl-passthrough=true", "reaches the backend without TLS")]
     [InlineData(Ranges, "upstream-hash-by=$uri", "hash function")]
     public async Task Difference_depends_on_another_annotation(string annotations, string trigger, string phrase)
@@ -133,7 +135,8 @@ public sealed class MigrateNginxDifferenceTests
         Assert.Contains("X-Accel-Redirect", run.Error, StringComparison.Ordinal);
     }
 
-    private static string CreateValues(string config) => $"controller: {{config: {{{config}}}}}";
+    private static string CreateValues(string config) =>
+        $"controller: {{config: {{{config}}}, service: {{{FixedIP}}}}}\n---\n{Pool}";
 
     /// <param name="annotations">The annotations as NAME=VALUE, separated by spaces.</param>
     private static string CreateIngress(string annotations, string name = "a", string host = "shop.example")
@@ -155,7 +158,7 @@ public sealed class MigrateNginxDifferenceTests
     private static async Task<JsonArray> MigrateAsync(params string[] documents)
     {
         var run = await CliRun.RunAsync(["migrate", "-", "-o", "json"], string.Join("\n---\n", documents));
-        return JsonNode.Parse(run.Output)!["objects"]!.AsArray();
+        return GetReports(run.Output);
     }
 
     private static bool Mentions(JsonNode report, string phrase) =>
