@@ -47,8 +47,11 @@ internal static class NewServiceCheck
         var deleted = report.Objects.Where(item => item.IsProxyService)
             .Select(item => new ObjectKey(item.Input.Namespace, item.Input.Name))
             .Concat(candidates.Select(item => item.TemporaryService?.Metadata.Key).OfType<ObjectKey>()).ToHashSet();
+        var gateways = candidates.Where(item => item.Input.Kind == "Gateway")
+            .Select(item => new ObjectKey(item.NewService!.Metadata.Key.Namespace, item.Input.Name)).ToHashSet();
         bool IsReplaced(Service service) => deleted.Contains(service.Metadata.Key)
-            || service.Metadata.OwnerReferences?.Any(owner => owner.Kind == "Gateway") == true;
+            || service.Metadata.OwnerReferences?.Any(owner => owner.Kind == "Gateway"
+                && gateways.Contains(new ObjectKey(service.Metadata.Key.Namespace, owner.Name))) == true;
 
         // Existing Services are in the snapshot if they come from a cluster, and are candidates otherwise.
         candidates.RemoveAll(item => !IsForProxy(item) && IsReplaced(item.NewService!));

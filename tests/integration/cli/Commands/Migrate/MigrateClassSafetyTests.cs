@@ -131,10 +131,15 @@ public sealed class MigrateClassSafetyTests
     [Theory]
     [InlineData("", ExitCode.ProblemFound)]
     [InlineData("{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, name: old, uid: a}", ExitCode.Success)]
+    [InlineData("{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, name: gone, uid: a}", ExitCode.ProblemFound)]
     public async Task Replaced_Service_in_a_dump_neither_hides_nor_causes_a_conflict(string owner, int exitCode)
     {
         var run = await MigrateAsync(
             Values,
+            """
+            {apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, metadata: {name: old},
+             spec: {gatewayClassName: clarion, listeners: [{name: http, protocol: HTTP, port: 80}]}}
+            """,
             CreateAssignedService("name: ingress-clarion-nginx, namespace: clarion-gateway", "203.0.113.9"),
             CreateAssignedService($"name: ssh, ownerReferences: [{owner}]", "203.0.113.5"));
         Assert.Equal(exitCode, run.ExitCode);
