@@ -2,7 +2,7 @@ using Clarion.Api.Certificates;
 using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.GatewayController.Ingresses;
-using Clarion.Model.Selectors;
+using Clarion.Primitives.Selectors;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Inputs;
 

@@ -1,8 +1,8 @@
 using Clarion.Api.Core;
 using Clarion.Ipam;
 using Clarion.Kubernetes.Informers;
-using Clarion.Model.Selectors;
 using Clarion.Model.Services;
+using Clarion.Primitives.Selectors;
 
 namespace Clarion.Inputs;
 

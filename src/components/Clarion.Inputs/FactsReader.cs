@@ -3,9 +3,9 @@ using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
 using Clarion.Api.MetalLb;
 using Clarion.Api.Vocabulary;
-using Clarion.Model.Selectors;
 using Clarion.Model.Services;
 using Clarion.Placement.Cluster;
+using Clarion.Primitives.Selectors;
 
 namespace Clarion.Inputs;
 

@@ -6,9 +6,9 @@ using Clarion.Ipam.Reasons;
 using Clarion.Ipam.Services;
 using Clarion.Ipam.Waiting;
 using Clarion.Model.Hosts;
-using Clarion.Model.Selectors;
 using Clarion.Model.Services;
 using Clarion.Model.Tracking;
+using Clarion.Primitives.Selectors;
 
 namespace Clarion.Ipam;
 

@@ -1,7 +1,7 @@
 using Clarion.Ipam.Network;
-using Clarion.Model.Selectors;
 using Clarion.Model.Services;
 using Clarion.Model.Tracking;
+using Clarion.Primitives.Selectors;
 
 namespace Clarion.Ipam;
 

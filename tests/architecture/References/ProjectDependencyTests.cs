@@ -11,7 +11,7 @@ public sealed class ProjectDependencyTests
 {
     /// <summary>The only projects that the load balancer and the proxy have in common.</summary>
     private static readonly string[] Foundation =
-        ["Clarion.Api", "Clarion.Hosting", "Clarion.Kubernetes", "Clarion.Model", "Clarion.Primitives"];
+        ["Clarion.Api", "Clarion.Hosting", "Clarion.Kubernetes", "Clarion.Primitives"];
 
     [Fact]
     public void Proxy_depends_on_neither_the_Kubernetes_client_nor_the_translation() =>

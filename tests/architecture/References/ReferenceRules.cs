@@ -22,7 +22,7 @@ internal static class ReferenceRules
         ["Clarion.Flows"] = ["Clarion.Primitives"],
         ["Clarion.Neighbors"] = ["Clarion.Primitives"],
         ["Clarion.Routing"] = ["Clarion.Primitives", "Clarion.Api"],
-        ["Clarion.Translation"] = ["Clarion.Primitives", "Clarion.Api", "Clarion.Model", "Clarion.Routing"],
+        ["Clarion.Translation"] = ["Clarion.Primitives", "Clarion.Api", "Clarion.Routing"],
         ["Clarion.Migration"] =
         [
             "Clarion.Primitives", "Clarion.Api", "Clarion.Schemas", "Clarion.Model", "Clarion.Routing",

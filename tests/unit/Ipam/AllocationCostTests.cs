@@ -1,7 +1,7 @@
 using Clarion.Ipam;
 using Clarion.Ipam.Outcomes;
-using Clarion.Model.Selectors;
 using Clarion.Primitives;
+using Clarion.Primitives.Selectors;
 
 namespace Clarion.Tests.Unit.Ipam;
 

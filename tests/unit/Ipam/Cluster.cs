@@ -5,10 +5,10 @@ using Clarion.Ipam.Outcomes;
 using Clarion.Ipam.Reasons;
 using Clarion.Model.Hosts;
 using Clarion.Model.Pools;
-using Clarion.Model.Selectors;
 using Clarion.Model.Services;
 using Clarion.Model.Tracking;
 using Clarion.Primitives;
+using Clarion.Primitives.Selectors;
 
 namespace Clarion.Tests.Unit.Ipam;
 

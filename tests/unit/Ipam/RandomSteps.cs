@@ -1,9 +1,9 @@
 using Clarion.Ipam.Network;
 using Clarion.Model.Pools;
-using Clarion.Model.Selectors;
 using Clarion.Model.Services;
 using Clarion.Model.Tracking;
 using Clarion.Primitives;
+using Clarion.Primitives.Selectors;
 
 namespace Clarion.Tests.Unit.Ipam;
 

@@ -1,10 +1,10 @@
 using Clarion.Ipam;
 using Clarion.Ipam.Reasons;
 using Clarion.Model.Pools;
-using Clarion.Model.Selectors;
 using Clarion.Model.Tracking;
 using Clarion.Model.Validation;
 using Clarion.Primitives;
+using Clarion.Primitives.Selectors;
 
 namespace Clarion.Tests.Unit.Ipam;
 

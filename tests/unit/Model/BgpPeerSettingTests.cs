@@ -1,8 +1,8 @@
 using Clarion.Api.MetalLb;
 using Clarion.Api.Vocabulary;
-using Clarion.Model.Selectors;
 using Clarion.Model.Tracking;
 using Clarion.Primitives;
+using Clarion.Primitives.Selectors;
 
 namespace Clarion.Tests.Unit.Model;
 

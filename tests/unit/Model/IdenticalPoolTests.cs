@@ -1,8 +1,8 @@
 using Clarion.Api.MetalLb;
 using Clarion.Model.Pools;
-using Clarion.Model.Selectors;
 using Clarion.Model.Tracking;
 using Clarion.Model.Validation;
+using Clarion.Primitives.Selectors;
 
 namespace Clarion.Tests.Unit.Model;
 

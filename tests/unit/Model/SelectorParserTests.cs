@@ -1,6 +1,7 @@
-using Clarion.Model.Selectors;
+using Clarion.Api.Meta;
 using Clarion.Model.Validation;
 using Clarion.Primitives;
+using Clarion.Primitives.Selectors;
 
 namespace Clarion.Tests.Unit.Model;
 
@@ -11,7 +12,7 @@ public sealed class SelectorParserTests
     [Fact]
     public void Selector_requires_all_labels_and_expressions_to_match()
     {
-        var parsed = SelectorParser.Parse(
+        var parsed = Parse(
             new()
             {
                 MatchLabels = new Dictionary<string, string> { ["app"] = "web" },
@@ -37,7 +38,7 @@ public sealed class SelectorParserTests
 
     [Fact]
     public void An_empty_selector_matches_everything() =>
-        Assert.True(SelectorParser.Parse(new(), Source, "spec.s").Value.Matches(LabelSet.Empty));
+        Assert.True(Parse(new(), Source, "spec.s").Value.Matches(LabelSet.Empty));
 
     [Theory]
     [InlineData("app", "Like", 1, "spec.s.matchExpressions[0].operator", ValidationReason.InvalidSelector)]
@@ -54,7 +55,7 @@ public sealed class SelectorParserTests
     public void Invalid_expression_is_rejected_with_its_field_path(
         string key, string selectorOperator, int valueCount, string field, ValidationReason reason)
     {
-        var parsed = SelectorParser.Parse(
+        var parsed = Parse(
             new()
             {
                 MatchExpressions =
@@ -71,7 +72,7 @@ public sealed class SelectorParserTests
     [Fact]
     public void Invalid_label_value_is_rejected()
     {
-        var parsed = SelectorParser.Parse(
+        var parsed = Parse(
             new() { MatchLabels = new Dictionary<string, string> { ["app"] = "a b" } }, Source, "spec.s");
 
         Assert.Equal("spec.s.matchLabels[app]", Assert.Single(parsed.Errors).Field);
@@ -79,4 +80,10 @@ public sealed class SelectorParserTests
 
     private static LabelSet CreateLabels(params (string Key, string Value)[] labels) =>
         LabelSet.From(labels.Select(label => KeyValuePair.Create(label.Key, label.Value)));
+
+    private static Parsed<Selector> Parse(LabelSelector selector, ObjectId source, string field)
+    {
+        var errors = new DiagnosticCollector(source);
+        return errors.ToResult(SelectorParser.Parse(selector, field, errors));
+    }
 }

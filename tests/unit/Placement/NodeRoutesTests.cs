@@ -1,7 +1,6 @@
 using Clarion.Model.Advertisements;
 using Clarion.Model.Communities;
 using Clarion.Model.Peers;
-using Clarion.Model.Selectors;
 using Clarion.Model.Services;
 using Clarion.Model.Tracking;
 using Clarion.Placement.Bgp;
@@ -9,6 +8,7 @@ using Clarion.Placement.Cluster;
 using Clarion.Placement.Layer2;
 using Clarion.Placement.Reasons;
 using Clarion.Primitives;
+using Clarion.Primitives.Selectors;
 using static Clarion.Tests.Unit.Placement.PlacementTestData;
 
 namespace Clarion.Tests.Unit.Placement;

@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
 using Clarion.Model.Advertisements;
 using Clarion.Model.Pools;
-using Clarion.Model.Selectors;
 using Clarion.Model.Services;
 using Clarion.Model.Tracking;
 using Clarion.Placement.Cluster;
 using Clarion.Primitives;
+using Clarion.Primitives.Selectors;
 
 namespace Clarion.Tests.Unit.Placement;
 

@@ -6,7 +6,7 @@ using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Policies;
 using Clarion.Api.Vocabulary;
-using Clarion.Model.Selectors;
+using Clarion.Primitives.Selectors;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation;
 using Clarion.Translation.Exposure;

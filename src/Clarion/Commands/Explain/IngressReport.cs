@@ -1,7 +1,6 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Networking;
 using Clarion.Inspection.Findings;
-using Clarion.Model.Ingresses;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Ingresses;

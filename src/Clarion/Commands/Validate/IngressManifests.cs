@@ -2,7 +2,6 @@ using Clarion.Api;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
-using Clarion.Model.Ingresses;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Reasons;
 

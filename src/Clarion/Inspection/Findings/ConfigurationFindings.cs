@@ -1,7 +1,7 @@
 using Clarion.Model.Advertisements;
 using Clarion.Model.Pools;
-using Clarion.Model.Selectors;
 using Clarion.Model.Validation;
+using Clarion.Primitives.Selectors;
 
 namespace Clarion.Inspection.Findings;
 

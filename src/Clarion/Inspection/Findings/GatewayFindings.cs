@@ -1,9 +1,9 @@
 using Clarion.Api;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
+using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
 using Clarion.Inputs;
-using Clarion.Model.Ingresses;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Reasons;
 using Clarion.Translation.Validation;

@@ -1,5 +1,4 @@
 using Clarion.Api.Networking;
-using Clarion.Model.Ingresses;
 
 namespace Clarion.Inspection.Findings;
 

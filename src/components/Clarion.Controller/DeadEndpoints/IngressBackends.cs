@@ -1,7 +1,6 @@
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
-using Clarion.Model.Ingresses;
 
 namespace Clarion.Controller.DeadEndpoints;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using Clarion.Api.Core;
 using Clarion.Api.Meta;
-using Clarion.Model.Ingresses;
+using Clarion.Api.Networking;
 using Clarion.Translation.Inputs;
 
 namespace Clarion.GatewayController.Ingresses;

@@ -1,8 +1,8 @@
 using Clarion.Api.Meta;
 using Clarion.Linux.Links;
 using Clarion.Membership;
-using Clarion.Model.Selectors;
 using Clarion.Model.Tracking;
+using Clarion.Primitives.Selectors;
 using Clarion.Speaker.Observers;
 
 namespace Clarion.Speaker.Gossip;

@@ -1,7 +1,7 @@
 using Clarion.Linux.Links;
 using Clarion.Membership.Paths;
-using Clarion.Model.Selectors;
 using Clarion.Model.Tracking;
+using Clarion.Primitives.Selectors;
 
 namespace Clarion.Speaker.Gossip;
 

@@ -6,8 +6,8 @@ using Clarion.Health;
 using Clarion.Health.Facts;
 using Clarion.Health.Layer2;
 using Clarion.Model.Peers;
-using Clarion.Model.Selectors;
 using Clarion.Model.Services;
+using Clarion.Primitives.Selectors;
 
 namespace Clarion.Checks.Planning;
 

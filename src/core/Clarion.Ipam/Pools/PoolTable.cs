@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
 using Clarion.Model.Hosts;
 using Clarion.Model.Pools;
-using Clarion.Model.Selectors;
 using Clarion.Model.Services;
 using Clarion.Model.Tracking;
+using Clarion.Primitives.Selectors;
 
 namespace Clarion.Ipam.Pools;
 

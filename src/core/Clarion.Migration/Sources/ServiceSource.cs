@@ -5,7 +5,7 @@ using Clarion.Api.Vocabulary;
 using Clarion.Migration.Sources.Ingresses;
 using Clarion.Migration.Sources.Proxies;
 using Clarion.Model.Pools;
-using Clarion.Model.Selectors;
+using Clarion.Primitives.Selectors;
 using Clarion.Schemas;
 
 namespace Clarion.Migration.Sources;

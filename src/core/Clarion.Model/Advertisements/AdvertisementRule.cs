@@ -1,7 +1,7 @@
 using Clarion.Api.Meta;
 using Clarion.Model.Pools;
-using Clarion.Model.Selectors;
 using Clarion.Model.Validation;
+using Clarion.Primitives.Selectors;
 
 namespace Clarion.Model.Advertisements;
 

@@ -1,4 +1,4 @@
-using Clarion.Model.Selectors;
+using Clarion.Primitives.Selectors;
 
 namespace Clarion.Model.Advertisements;
 

@@ -1,5 +1,4 @@
 using Clarion.Api.MetalLb;
-using Clarion.Model.Selectors;
 using Clarion.Model.Validation;
 
 namespace Clarion.Model.Advertisements;

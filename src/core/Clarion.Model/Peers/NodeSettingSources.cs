@@ -1,8 +1,8 @@
 using System.Globalization;
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
-using Clarion.Model.Selectors;
 using Clarion.Model.Validation;
+using Clarion.Primitives.Selectors;
 
 namespace Clarion.Model.Peers;
 

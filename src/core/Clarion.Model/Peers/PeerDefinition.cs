@@ -1,5 +1,5 @@
 using System.Text;
-using Clarion.Model.Selectors;
+using Clarion.Primitives.Selectors;
 
 namespace Clarion.Model.Peers;
 

@@ -1,7 +1,6 @@
 using Clarion.Api.Meta;
 using Clarion.Api.MetalLb;
 using Clarion.Api.Vocabulary;
-using Clarion.Model.Selectors;
 using Clarion.Model.Validation;
 
 namespace Clarion.Model.Peers;

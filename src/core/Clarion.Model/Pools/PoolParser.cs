@@ -1,7 +1,7 @@
 using Clarion.Api.MetalLb;
 using Clarion.Api.Vocabulary;
-using Clarion.Model.Selectors;
 using Clarion.Model.Validation;
+using Clarion.Primitives.Selectors;
 
 namespace Clarion.Model.Pools;
 

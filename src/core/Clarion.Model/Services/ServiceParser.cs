@@ -2,8 +2,8 @@ using System.Globalization;
 using Clarion.Api.Core;
 using Clarion.Api.Vocabulary;
 using Clarion.Model.Pools;
-using Clarion.Model.Selectors;
 using Clarion.Model.Validation;
+using Clarion.Primitives.Selectors;
 
 namespace Clarion.Model.Services;
 

@@ -1,5 +1,5 @@
 using Clarion.Model.Pools;
-using Clarion.Model.Selectors;
+using Clarion.Primitives.Selectors;
 
 namespace Clarion.Model.Services;
 

@@ -1,8 +1,8 @@
 using Clarion.Model.Advertisements;
 using Clarion.Model.Peers;
 using Clarion.Model.Pools;
-using Clarion.Model.Selectors;
 using Clarion.Model.Validation;
+using Clarion.Primitives.Selectors;
 
 namespace Clarion.Model.Tracking;
 

@@ -2,8 +2,8 @@ using System.Text.Json.Nodes;
 using Clarion.Model.Advertisements;
 using Clarion.Model.Legacy;
 using Clarion.Model.Pools;
-using Clarion.Model.Selectors;
 using Clarion.Model.Validation;
+using Clarion.Primitives.Selectors;
 
 namespace Clarion.Model.Tracking;
 

@@ -1,7 +1,7 @@
 using Clarion.Membership.Interfaces;
 using Clarion.Model.Pools;
-using Clarion.Model.Selectors;
 using Clarion.Model.Services;
+using Clarion.Primitives.Selectors;
 
 namespace Clarion.Placement.Cluster;
 

@@ -1,9 +1,9 @@
 using System.Text;
 using Clarion.Membership.Interfaces;
 using Clarion.Model.Advertisements;
-using Clarion.Model.Selectors;
 using Clarion.Model.Services;
 using Clarion.Placement.Cluster;
+using Clarion.Primitives.Selectors;
 
 namespace Clarion.Placement.Layer2;
 

@@ -1,7 +1,7 @@
 using Clarion.Api;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Model.Selectors;
+using Clarion.Primitives.Selectors;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Backends;

@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Clarion.Api.Meta;
+using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
-using Clarion.Model.Ingresses;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Reasons;
 

@@ -6,7 +6,6 @@ using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
-using Clarion.Model.Ingresses;
 using Clarion.Translation.Exposure;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Reasons;

@@ -1,6 +1,5 @@
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
-using Clarion.Model.Ingresses;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Backends;

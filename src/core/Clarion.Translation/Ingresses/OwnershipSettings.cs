@@ -1,5 +1,5 @@
+using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
-using Clarion.Model.Ingresses;
 using Clarion.Translation.Reasons;
 using Clarion.Translation.Validation;
 

@@ -1,5 +1,6 @@
 using Clarion.Api.Gateways;
-using Clarion.Model.Selectors;
+using Clarion.Api.Meta;
+using Clarion.Primitives.Selectors;
 using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Inputs;
@@ -25,10 +26,8 @@ internal sealed class NamespaceRule
         this.ownerNamespace = ownerNamespace;
 
         // An invalid selector matches nothing. Ignoring only its invalid parts could match every namespace.
-        if (rule?.Selector is { } labels
-            && SelectorParser.Parse(labels, new ObjectId("Gateway", ""), "selector")
-                is { IsValid: true } parsed)
-            selector = parsed.Value;
+        if (rule?.Selector is { } labels)
+            selector = LabelSelectorParser.ParseOrNull(labels);
     }
 
     /// <summary>Returns a warning if a rule's selector is unused, missing or invalid, or null otherwise.</summary>

@@ -3,7 +3,6 @@ using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Api.Policies;
-using Clarion.Model.Ingresses;
 
 namespace Clarion.Translation.Inputs;
 

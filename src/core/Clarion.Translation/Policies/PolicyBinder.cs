@@ -1,7 +1,7 @@
 using Clarion.Api;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Model.Ingresses;
+using Clarion.Api.Networking;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Backends;
 using Clarion.Translation.Budgets;

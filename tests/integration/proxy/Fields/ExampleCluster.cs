@@ -5,7 +5,7 @@ using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Kubernetes.Yaml;
-using Clarion.Model.Selectors;
+using Clarion.Primitives.Selectors;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation;

@@ -4,7 +4,6 @@ using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
-using Clarion.Model.Ingresses;
 using Clarion.Model.Legacy.Migration;
 using Clarion.Translation.Ingresses;
 

@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Clarion.Api;
 using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
-using Clarion.Model.Ingresses;
 
 namespace Clarion.Migration.Sources.Ingresses;
 

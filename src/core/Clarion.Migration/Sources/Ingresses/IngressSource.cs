@@ -3,7 +3,6 @@ using Clarion.Api;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
-using Clarion.Model.Ingresses;
 using Clarion.Routing.Snapshots;
 using Clarion.Schemas;
 using Clarion.Translation.Ingresses;

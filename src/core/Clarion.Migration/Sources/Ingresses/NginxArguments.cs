@@ -1,6 +1,5 @@
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
-using Clarion.Model.Ingresses;
 
 namespace Clarion.Migration.Sources.Ingresses;
 

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Clarion.Model.Ingresses;
+using Clarion.Api.Networking;
 using Clarion.Schemas;
 
 namespace Clarion.Migration.Sources.Ingresses;

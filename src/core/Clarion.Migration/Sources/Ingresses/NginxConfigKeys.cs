@@ -1,4 +1,4 @@
-using Clarion.Model.Ingresses;
+using Clarion.Api.Networking;
 using Clarion.Translation.Ingresses.Nginx;
 
 namespace Clarion.Migration.Sources.Ingresses;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Clarion.Model.Ingresses;
+using Clarion.Api.Networking;
 
 namespace Clarion.Migration.Sources.Ingresses;
 

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Clarion.Api.Networking;
-using Clarion.Model.Ingresses;
 using Clarion.Schemas;
 
 namespace Clarion.Migration.Sources.Ingresses;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Clarion.Api.Meta;
+using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
-using Clarion.Model.Ingresses;
 using Clarion.Routing.Patterns;
 
 namespace Clarion.Translation.Ingresses.Nginx;

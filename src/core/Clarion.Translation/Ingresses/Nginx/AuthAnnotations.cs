@@ -1,4 +1,4 @@
-using Clarion.Model.Ingresses;
+using Clarion.Api.Networking;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Translation.Ingresses.Nginx;

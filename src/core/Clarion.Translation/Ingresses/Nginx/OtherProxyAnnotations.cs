@@ -1,4 +1,4 @@
-using Clarion.Model.Ingresses;
+using Clarion.Api.Networking;
 
 namespace Clarion.Translation.Ingresses.Nginx;
 

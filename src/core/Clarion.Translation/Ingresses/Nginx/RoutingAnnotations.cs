@@ -1,6 +1,6 @@
 using System.Globalization;
 using Clarion.Api.Gateways;
-using Clarion.Model.Ingresses;
+using Clarion.Api.Networking;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Translation.Ingresses.Nginx;

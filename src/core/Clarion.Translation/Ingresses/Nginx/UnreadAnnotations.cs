@@ -1,5 +1,5 @@
+using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
-using Clarion.Model.Ingresses;
 
 namespace Clarion.Translation.Ingresses.Nginx;
 

@@ -1,7 +1,7 @@
 using Clarion.Api;
 using Clarion.Api.Meta;
 using Clarion.Api.Policies;
-using Clarion.Model.Selectors;
+using Clarion.Primitives.Selectors;
 using Clarion.Translation.Inputs;
 
 namespace Clarion.Translation.Policies.Foreign;
@@ -77,7 +77,6 @@ internal sealed class ForeignPolicyIndex
             MatchLabels = target.MatchLabels?.ToDictionary(entry => entry.Key, entry => entry.Value ?? ""),
             MatchExpressions = target.MatchExpressions,
         };
-        var parsed = SelectorParser.Parse(labels, new ObjectId("Policy", ""), "targetSelectors");
-        return parsed.IsValid ? parsed.Value! : new Selector([]);
+        return LabelSelectorParser.ParseOrNull(labels) ?? new Selector([]);
     }
 }

@@ -2,9 +2,9 @@ using System.Collections.Immutable;
 using Clarion.Linux.Links;
 using Clarion.Model.Advertisements;
 using Clarion.Model.Pools;
-using Clarion.Model.Selectors;
 using Clarion.Model.Tracking;
 using Clarion.Primitives;
+using Clarion.Primitives.Selectors;
 using Clarion.Speaker.Gossip;
 
 namespace Clarion.Tests.Integration.Speaker.Gossip;

@@ -6,7 +6,7 @@ using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
-using Clarion.Model.Selectors;
+using Clarion.Primitives.Selectors;
 using Clarion.Routing.Snapshots;
 using Clarion.Tests.Integration.Proxy.Fields;
 using Clarion.Translation.Inputs;

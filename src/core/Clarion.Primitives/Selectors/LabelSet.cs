@@ -1,4 +1,4 @@
-namespace Clarion.Model.Selectors;
+namespace Clarion.Primitives.Selectors;
 
 /// <summary>An immutable set of Kubernetes labels with value equality.</summary>
 public sealed class LabelSet : IEquatable<LabelSet>

@@ -1,4 +1,4 @@
-namespace Clarion.Model.Ingresses;
+namespace Clarion.Api.Networking;
 
 /// <summary>Checks the nginx variables in <c>auth-url</c>, which the proxy expands for each request.</summary>
 public static class AuthUrlVariables

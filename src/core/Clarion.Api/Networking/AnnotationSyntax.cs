@@ -1,7 +1,7 @@
 using System.Globalization;
 using Clarion.Api.Meta;
 
-namespace Clarion.Model.Ingresses;
+namespace Clarion.Api.Networking;
 
 /// <summary>The formats that several annotations of ingress-nginx share.</summary>
 public static class AnnotationSyntax

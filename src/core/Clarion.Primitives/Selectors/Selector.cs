@@ -1,4 +1,4 @@
-namespace Clarion.Model.Selectors;
+namespace Clarion.Primitives.Selectors;
 
 /// <summary>
 /// A validated label selector. It matches if all requirements match, so an empty selector matches everything.

@@ -1,7 +1,6 @@
-using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
 
-namespace Clarion.Model.Ingresses;
+namespace Clarion.Api.Networking;
 
 /// <summary>Decides which of Clarion's IngressClasses, if any, serves an Ingress.</summary>
 public sealed class IngressClassSelector

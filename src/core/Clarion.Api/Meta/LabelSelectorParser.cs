@@ -1,14 +1,13 @@
 using System.Buffers;
-using Clarion.Api.Meta;
-using Clarion.Model.Validation;
+using Clarion.Primitives.Selectors;
 
-namespace Clarion.Model.Selectors;
+namespace Clarion.Api.Meta;
 
 /// <summary>
 /// Validates a <c>meta.k8s.io/v1</c> LabelSelector and converts it to a <see cref="Selector"/>. Label keys and values
 /// must follow the API server's rules.
 /// </summary>
-public static class SelectorParser
+public static class LabelSelectorParser
 {
     private const int MaxNameLength = 63;
     private const int MaxPrefixLength = 253;
@@ -22,31 +21,17 @@ public static class SelectorParser
     private static readonly SearchValues<char> PrefixCharacters =
         SearchValues.Create("abcdefghijklmnopqrstuvwxyz0123456789-.");
 
-    /// <summary>Parses one selector. <paramref name="field"/> is the selector's path in the object.</summary>
-    public static Parsed<Selector> Parse(LabelSelector selector, ObjectId source, string field)
+    /// <summary>Returns the selector, or null if any part of it is invalid.</summary>
+    public static Selector? ParseOrNull(LabelSelector selector)
     {
-        var errors = new DiagnosticCollector(source);
-        return errors.ToResult(Parse(selector, field, errors));
+        var errors = new List<SelectorError>();
+        var parsed = Parse(selector, field: "", errors);
+        return errors.Count == 0 ? parsed : null;
     }
 
-    internal static ImmutableArray<Selector> ParseAll(
-        IReadOnlyList<LabelSelector>? selectors, string field, DiagnosticCollector errors)
-    {
-        if (selectors is null)
-            return [];
-        var parsed = new List<Selector>(selectors.Count);
-        for (var i = 0; i < selectors.Count; i++)
-        {
-            var errorCountBefore = errors.Count;
-            var selector = Parse(selectors[i], $"{field}[{i}]", errors);
-            if (errors.Count == errorCountBefore)
-                parsed.Add(selector);
-        }
-
-        return errors.RejectDuplicates(parsed, selector => selector.ToString(), field);
-    }
-
-    internal static Selector Parse(LabelSelector selector, string field, DiagnosticCollector errors)
+    /// <summary>Parses a selector. The result must not be used if an error was added.</summary>
+    /// <param name="field">The selector's path in the object.</param>
+    public static Selector Parse(LabelSelector selector, string field, List<SelectorError> errors)
     {
         var requirements = ImmutableArray.CreateBuilder<Requirement>();
         foreach (var (key, value) in selector.MatchLabels ?? ImmutableDictionary<string, string>.Empty)
@@ -67,7 +52,7 @@ public static class SelectorParser
     }
 
     private static Requirement? ParseRequirement(
-        LabelSelectorRequirement expression, string field, DiagnosticCollector errors)
+        LabelSelectorRequirement expression, string field, List<SelectorError> errors)
     {
         var values = expression.Values ?? [];
         SelectorOperator? selectorOperator = expression.Operator switch
@@ -81,8 +66,8 @@ public static class SelectorParser
         CheckKey(expression.Key, $"{field}.key", errors);
         if (selectorOperator is null)
         {
-            errors.Add($"{field}.operator", ValidationReason.InvalidSelector,
-                $"unknown operator \"{expression.Operator}\"", "Use In, NotIn, Exists or DoesNotExist.");
+            errors.Add(new SelectorError($"{field}.operator",
+                $"unknown operator \"{expression.Operator}\"", "Use In, NotIn, Exists or DoesNotExist."));
             return null;
         }
 
@@ -92,17 +77,29 @@ public static class SelectorParser
             var (problem, fix) = takesValues
                 ? ("requires at least one value", "Add a value or use Exists.")
                 : ("does not accept values", "Remove them or use In.");
-            errors.Add(
-                $"{field}.values", ValidationReason.InvalidSelector, $"operator {expression.Operator} {problem}", fix);
+            errors.Add(new SelectorError($"{field}.values", $"operator {expression.Operator} {problem}", fix));
         }
 
         foreach (var value in values)
             CheckValue(value, $"{field}.values", errors);
-        return new Requirement(expression.Key, selectorOperator.Value,
-            errors.RejectDuplicates(values, value => value, $"{field}.values"));
+        CheckDuplicates(values, $"{field}.values", errors);
+        return new Requirement(expression.Key, selectorOperator.Value, [.. values]);
     }
 
-    private static void CheckKey(string key, string field, DiagnosticCollector errors)
+    private static void CheckDuplicates(IEnumerable<string> values, string field, List<SelectorError> errors)
+    {
+        var seen = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var (index, value) in values.Index())
+        {
+            if (!seen.Add(value))
+            {
+                errors.Add(new SelectorError(
+                    $"{field}[{index}]", $"\"{value}\" is listed twice", "Remove one.", IsDuplicate: true));
+            }
+        }
+    }
+
+    private static void CheckKey(string key, string field, List<SelectorError> errors)
     {
         var slash = key.IndexOf('/', StringComparison.Ordinal);
         var isValid = slash < 0
@@ -110,18 +107,18 @@ public static class SelectorParser
             : IsValidPrefix(key.AsSpan(0, slash)) && IsValidName(key.AsSpan(slash + 1));
         if (!isValid)
         {
-            errors.Add(field, ValidationReason.InvalidSelector,
+            errors.Add(new SelectorError(field,
                 $"\"{key}\" is not a valid label name",
-                "Use NAME or PREFIX/NAME with letters, digits, '-', '_' and '.'.");
+                "Use NAME or PREFIX/NAME with letters, digits, '-', '_' and '.'."));
         }
     }
 
-    private static void CheckValue(string value, string field, DiagnosticCollector errors)
+    private static void CheckValue(string value, string field, List<SelectorError> errors)
     {
         if (value.Length > 0 && !IsValidName(value))
         {
-            errors.Add(field, ValidationReason.InvalidSelector,
-                $"\"{value}\" is not a valid label value", "Use at most 63 letters, digits, '-', '_' and '.'.");
+            errors.Add(new SelectorError(field,
+                $"\"{value}\" is not a valid label value", "Use at most 63 letters, digits, '-', '_' and '.'."));
         }
     }
 
@@ -132,3 +129,8 @@ public static class SelectorParser
     private static bool IsValidPrefix(ReadOnlySpan<char> text) => text.Length is > 0 and <= MaxPrefixLength
         && text[0] is not ('-' or '.') && text[^1] is not ('-' or '.') && !text.ContainsAnyExcept(PrefixCharacters);
 }
+
+/// <summary>Describes an invalid part of a label selector.</summary>
+/// <param name="Field">The path of that part in the object.</param>
+/// <param name="IsDuplicate">Whether the part only repeats an earlier value.</param>
+public sealed record SelectorError(string Field, string Detail, string Fix, bool IsDuplicate = false);
