@@ -44,7 +44,7 @@ jobs:
         # The first boot fills the cache. Debian's QEMU is deleted, so that the suite later unpacks Ubuntu's.
         run: |
           cache=/root/.cache/clarion/guest
-          docker run --rm -v "$PWD/tests/cluster/guest:/guest:ro" -v "$cache:$cache" debian:bookworm sh -ec \
+          docker run --rm -v "$PWD/tests/rigs/cluster/guest:/guest:ro" -v "$cache:$cache" debian:bookworm sh -ec \
             "apt-get update && apt-get install --yes busybox-static kmod xz-utils && /guest true && rm -r $cache/qemu"
       - name: Remove Docker's containerd, which conflicts with the package that the test cluster installs
         run: sudo apt-get remove --yes containerd.io

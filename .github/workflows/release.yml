@@ -36,7 +36,7 @@ jobs:
           cache: false
       - name: Build and test the release
         run: |
-          tests/tools/packages release
+          tests/rigs/runner/packages release
           version=$(sed -n 's/^version: //p' deploy/chart/Chart.yaml)
           [ "$GITHUB_REF_TYPE" != tag ] || version=${GITHUB_REF_NAME#v}
           build/release "$version" build test
@@ -70,7 +70,7 @@ jobs:
           path: artifacts/release
       - uses: sigstore/cosign-installer@v4.0.0
         with:
-          # Keep it equal to the version in tests/tools/install.
+          # Keep it equal to the version in tests/rigs/runner/install.
           cosign-release: v3.0.4
       - name: Publish the release
         env:

@@ -16,7 +16,7 @@ LAYER2_IP = "10.89.0.200"
 BGP_IP = "192.168.10.200"
 TIMEOUT_SECONDS = 240
 
-_CLUSTER = "tests/cluster/cluster"
+_CLUSTER = "tests/rigs/cluster/cluster"
 _WEB_IMAGE = "example.com/web:1"
 
 
@@ -46,7 +46,7 @@ def announce_on_lan(nodes):
 
 
 def advertise_to_router():
-    run("tests/cluster/router-frr", "--bfd")
+    run("tests/rigs/cluster/router-frr", "--bfd")
     _configure("IPAddressPool", {"addresses": [f"{BGP_IP}/32"]})
     _configure("BGPAdvertisement", {})
     _create_peer()
@@ -128,8 +128,8 @@ def _install_metallb():
 
 
 def _create_web_service(nodes):
-    script = os.path.abspath("tests/testing/Clusters/whoami.pl")
-    run("tests/testing/Clusters/script-image", _WEB_IMAGE, script, STATE / "web.tar")
+    script = os.path.abspath("tests/rigs/testing/Clusters/whoami.pl")
+    run("tests/rigs/testing/Clusters/script-image", _WEB_IMAGE, script, STATE / "web.tar")
     images.push_archive(_WEB_IMAGE, STATE / "web.tar")
     run_kubectl("label", "nodes", *nodes, "app=web")
     labels = {"app": "web"}

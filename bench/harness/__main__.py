@@ -57,9 +57,9 @@ def build_image():
 
 def prepare():
     ARTIFACTS.mkdir(parents=True, exist_ok=True)
-    read_output("tests/tools/packages", "benchmarks")
+    read_output("tests/rigs/runner/packages", "benchmarks")
     builders = {
-        "CLARION_TOOLS": lambda: read_output("tests/tools/install"),
+        "CLARION_TOOLS": lambda: read_output("tests/rigs/runner/install"),
         "CLARION_EXECUTABLE": lambda: read_output("build/publish"),
         "CLARION_IMAGE": build_image,
     }
@@ -93,7 +93,7 @@ def measure(name, commit, is_quick):
     folder.mkdir()
     conditions = {"commit": commit, "date": datetime.date.today().isoformat(), "machine": describe_machine(),
                   "idlePercent": measure_idle_percent()}
-    command = ["tests/cluster/isolated", "timeout", "--foreground", "--verbose", SCENARIO_TIMEOUT,
+    command = ["tests/rigs/cluster/isolated", "timeout", "--foreground", "--verbose", SCENARIO_TIMEOUT,
                sys.executable, "-Bm", "harness.recorder", name, folder, "quick" if is_quick else "full"]
     if subprocess.call(command, cwd=ROOT, stdin=subprocess.DEVNULL) != 0:
         return None

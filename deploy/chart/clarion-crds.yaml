@@ -1,4 +1,4 @@
-# Made from src/core/Clarion.Api by `dotnet run --project deploy/generator`; edit that, not this.
+# Made from src/common/Clarion.Api by `dotnet run --project deploy/generator`; edit that, not this.
 ---
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition

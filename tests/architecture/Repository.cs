@@ -21,6 +21,10 @@ internal static class Repository
                 .Order(StringComparer.Ordinal)
             : [];
 
+    /// <summary>Returns the matching files of the products and the tools.</summary>
+    public static IEnumerable<string> FindSources(string pattern) =>
+        FindFiles("src", pattern).Concat(FindFiles("tools", pattern));
+
     private static string FindRoot()
     {
         var folder = new DirectoryInfo(AppContext.BaseDirectory);

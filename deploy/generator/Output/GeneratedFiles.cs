@@ -22,8 +22,8 @@ internal static partial class GeneratedFiles
     /// <summary>Generates the CRD files from the types in Clarion.Api.</summary>
     public static IReadOnlyDictionary<string, string> GenerateCrds() => new Dictionary<string, string>
     {
-        [$"{ChartPath}/clarion-crds.yaml"] = CreateHeader("src/core/Clarion.Api") + FormatCrdsAsYaml(),
-        ["src/lab/Clarion.EmbeddedApiServer/Schemas/CustomDefinitions.json"] = FormatCrdsAsJson(),
+        [$"{ChartPath}/clarion-crds.yaml"] = CreateHeader("src/common/Clarion.Api") + FormatCrdsAsYaml(),
+        ["tools/Clarion.EmbeddedApiServer/Schemas/CustomDefinitions.json"] = FormatCrdsAsJson(),
     };
 
     /// <summary>

@@ -11,7 +11,7 @@ public sealed class WorkflowTests
     public async Task Workflows_pass_actionlint()
     {
         var actionlint = TestTools.Find("actionlint");
-        Assert.SkipWhen(actionlint is null, "actionlint is missing. Run tests/tools/install.");
+        Assert.SkipWhen(actionlint is null, "actionlint is missing. Run tests/rigs/runner/install.");
         var workflows = Repository.FindFiles(".github/workflows", "*.yml").ToList();
         Assert.NotEmpty(workflows);
 

@@ -42,7 +42,7 @@ public sealed partial class LinkTests
 
     [Fact]
     public void Messages_link_to_existing_pages_of_the_site() => Rule.AssertNoViolations(
-        from file in Repository.FindFiles("src", "*.cs").Concat(Repository.FindFiles("deploy/chart", "*"))
+        from file in Repository.FindSources("*.cs").Concat(Repository.FindFiles("deploy/chart", "*"))
         from link in SiteLink().Matches(ReadFile(file))
         let page = $"docs/{link.Groups["page"]}.md"
         let anchor = link.Groups["anchor"].Value
@@ -51,7 +51,7 @@ public sealed partial class LinkTests
 
     [Fact]
     public void Messages_do_not_refer_to_pages_in_a_clone() => Rule.AssertNoViolations(
-        from file in Repository.FindFiles("src", "*.cs")
+        from file in Repository.FindSources("*.cs")
         from line in ReadFile(file).Split('\n', StringSplitOptions.TrimEntries)
         where !line.StartsWith("//", StringComparison.Ordinal) && PagePath().IsMatch(line)
         select $"{file} needs a link of the form https://clarion-lb.dev/SECTION/PAGE/ in: {line}");

@@ -31,7 +31,7 @@ internal static class ReasonPage
             logs. Reason codes are stable, so you can use them in scripts and alerts. Each entry describes the cause
             and the fix.
 
-            <!-- Generated from src/core. Update it with `CLARION_UPDATE=1 ./test --suite architecture`. -->
+            <!-- Generated from the code. Update it with `CLARION_UPDATE=1 ./test --suite architecture`. -->
 
             """);
         AppendSection(page, "Invalid configuration", """

@@ -65,7 +65,7 @@ public sealed partial class ReasonTests
     [Fact]
     public void Every_reason_type_has_a_catalog_or_an_exemption()
     {
-        var documentedAsReasons = Repository.FindFiles("src", "*.cs")
+        var documentedAsReasons = Repository.FindSources("*.cs")
             .SelectMany(path => EnumWithReasonSummary().Matches(File.ReadAllText(Repository.GetPath(path))))
             .Select(match => match.Groups[1].Value).ToHashSet();
         var typesWithoutCatalog = GetAllTypes()

@@ -32,7 +32,7 @@ public sealed partial class ThreatModelTests
     [Fact]
     public async Task Every_named_test_is_in_the_default_set()
     {
-        var table = await Script.RunAsync("tests/tools/suites", "table");
+        var table = await Script.RunAsync("tests/rigs/runner/suites", "table");
         var suites = table.Select(row => row.Split(' ', StringSplitOptions.RemoveEmptyEntries))
             .Select(columns => (Folder: $"{columns[1]}/", Set: columns[2])).ToList();
         Rule.AssertNoViolations(

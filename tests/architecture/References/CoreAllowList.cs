@@ -1,7 +1,7 @@
 namespace Clarion.Tests.Architecture.References;
 
 /// <summary>
-/// Lists the APIs that the projects in src/core may use: values, collections, text, numbers and JSON. APIs for waiting,
+/// Lists the APIs that the projects of the core may use: values, collections, text, numbers and JSON. APIs for waiting,
 /// I/O, random numbers and clocks are excluded. The list cannot name whole assemblies, because many of the excluded
 /// APIs are in the same assembly as <c>string</c>.
 /// </summary>

@@ -15,14 +15,14 @@ public sealed class FolderOrderTests
     /// <summary>The folders of each project. A folder can use only the folders that follow it.</summary>
     private static readonly Dictionary<string, string[]> Orders = new()
     {
-        ["src/components/Clarion.Proxy"] =
+        ["src/proxy/Clarion.Proxy"] =
         [
             Root, "Listeners", "Streams", "Requests", "Filters", "Matching", "Forwarding", "Exchanges", "HealthChecks",
             "Configuration", "Backends", "Capacity", "Telemetry", "Protocols",
         ],
-        ["src/core/Clarion.Routing"] =
+        ["src/proxy/Clarion.Routing"] =
             [Root, "Distribution", "Matching", "Snapshots", "Patterns", "Paths", "Addresses", "Collections"],
-        ["src/core/Clarion.Translation"] =
+        ["src/proxy/Clarion.Translation"] =
         [
             Root, "Results", "Ingresses", "Routes", "Gateways", "Policies", "Backends", "Exposure", "Budgets",
             "Validation", "Inputs", "Reasons",

@@ -1,5 +1,4 @@
 using System.Xml.Linq;
-using Clarion.Output;
 
 namespace Clarion.Tests.Architecture.References;
 
@@ -9,52 +8,47 @@ namespace Clarion.Tests.Architecture.References;
 /// </summary>
 public sealed class ProjectDependencyTests
 {
-    /// <summary>The only projects that the load balancer and the proxy have in common.</summary>
-    private static readonly string[] Foundation =
-        ["Clarion.Api", "Clarion.Hosting", "Clarion.Kubernetes", "Clarion.Primitives"];
+    [Theory]
+    [InlineData("src/common", "src/common")]
+    [InlineData("src/loadbalancer", "src/common")]
+    [InlineData("src/proxy", "src/common")]
+    [InlineData("src/cli", "src")]
+    public void Projects_depend_only_on_their_folder_and_its_foundation(string folder, string foundation)
+    {
+        var projects = Repository.FindFiles(folder, "*.csproj").ToList();
+        var allowed = projects.Concat(Repository.FindFiles(foundation, "*.csproj"))
+            .Select(Path.GetFileNameWithoutExtension).ToList();
+
+        Assert.NotEmpty(projects);
+        Rule.AssertNoViolations(
+            from project in projects
+            from dependency in GetDependencies(Path.GetFileNameWithoutExtension(project)).Except(allowed)
+            select $"{project} depends on {dependency}. Move the code that both need to {foundation}.");
+    }
 
     [Fact]
     public void Proxy_depends_on_neither_the_Kubernetes_client_nor_the_translation() =>
         Assert.Equal(
             ["Clarion.Api", "Clarion.Distribution", "Clarion.Hosting", "Clarion.Primitives", "Clarion.Routing"],
-            GetComponentDependencies("Clarion.Proxy"));
-
-    [Fact]
-    public void Gateway_controller_does_not_depend_on_the_load_balancer() =>
-        Assert.Equal(
-            ["Clarion.Distribution", "Clarion.Routing", "Clarion.Translation"],
-            GetComponentDependencies("Clarion.GatewayController").Except(Foundation));
-
-    [Theory]
-    [InlineData("Clarion.Controller")]
-    [InlineData("Clarion.Speaker")]
-    public void Load_balancer_shares_only_the_foundation_with_the_proxy(string component)
-    {
-        string[] proxyProjects =
-            ["Clarion.Proxy", "Clarion.GatewayController", .. GetComponentDependencies("Clarion.GatewayController")];
-        Assert.Empty(GetComponentDependencies(component).Intersect(proxyProjects).Except(Foundation));
-    }
+            GetDependencies("Clarion.Proxy"));
 
     [Fact]
     public void Vip_agent_does_not_depend_on_the_Kubernetes_client() =>
-        Assert.DoesNotContain("Clarion.Kubernetes", GetComponentDependencies("Clarion.Vip"));
+        Assert.DoesNotContain("Clarion.Kubernetes", GetDependencies("Clarion.Vip"));
 
     [Fact]
     public void Linux_does_not_depend_on_any_feature() =>
-        Assert.Equal(["Clarion.Primitives"], GetDependencies("src/platform/Clarion.Linux/Clarion.Linux.csproj"));
+        Assert.Equal(["Clarion.Primitives"], GetDependencies("Clarion.Linux"));
 
     [Fact]
     public void Transitive_dependencies_are_found() =>
-        Assert.Contains("Clarion.Ipam", GetComponentDependencies("Clarion.Speaker"));
-
-    private static SortedSet<string> GetComponentDependencies(string component) =>
-        GetDependencies($"src/components/{component}/{component}.csproj");
+        Assert.Contains("Clarion.Ipam", GetDependencies("Clarion.Speaker"));
 
     /// <summary>Returns the sorted names of all projects that a project references directly or transitively.</summary>
     private static SortedSet<string> GetDependencies(string project)
     {
         var names = new SortedSet<string>(StringComparer.Ordinal);
-        AddDependencies(Repository.GetPath(project), names);
+        AddDependencies(Repository.GetPath(Repository.FindSources($"{project}.csproj").Single()), names);
         return names;
     }
 

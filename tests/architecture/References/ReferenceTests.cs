@@ -17,7 +17,7 @@ public sealed class ReferenceTests
     public void Every_source_project_has_a_reference_rule() =>
         Assert.Equal(
             ReferenceRules.All.Order(StringComparer.OrdinalIgnoreCase),
-            Repository.FindFiles("src", "*.csproj").Select(Path.GetFileNameWithoutExtension)
+            Repository.FindSources("*.csproj").Select(Path.GetFileNameWithoutExtension)
                 .Select(name => name switch
                 {
                     "Clarion" => ReferenceRules.Executable,

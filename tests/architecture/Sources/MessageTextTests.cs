@@ -27,7 +27,7 @@ public sealed class MessageTextTests
     public void Production_code_does_not_search_messages()
     {
         var searches = (
-            from path in Repository.FindFiles("src", "*.cs")
+            from path in Repository.FindSources("*.cs")
             from search in MessageTextRule.FindSearches(File.ReadAllText(Repository.GetPath(path)))
             select (Path: path, search.Member, search.Line)).ToList();
 

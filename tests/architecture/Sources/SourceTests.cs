@@ -49,7 +49,7 @@ public sealed partial class SourceTests
 
     [Fact]
     public void Production_constructors_have_at_most_seven_parameters() =>
-        Rule.AssertNoViolations(Repository.FindFiles("src", "*.cs").SelectMany(ConstructorRule.FindViolations));
+        Rule.AssertNoViolations(Repository.FindSources("*.cs").SelectMany(ConstructorRule.FindViolations));
 
     [Fact]
     public void Source_files_have_no_markers_of_unfinished_work() =>
@@ -59,13 +59,13 @@ public sealed partial class SourceTests
 
     [Fact]
     public void Log_event_IDs_are_unique() => Rule.AssertNoViolations(
-        from path in Repository.FindFiles("src", "*.cs")
+        from path in Repository.FindSources("*.cs")
         from match in LogEventId().Matches(File.ReadAllText(Repository.GetPath(path)))
         group path by match.Groups[1].Value into paths
         where paths.Count() > 1
         select $"Event ID {paths.Key} is used in {string.Join(" and ", paths)}. Give each message its own ID.");
 
-    private static IEnumerable<string> FindSourceFiles() => new[] { "src", "tests", "bench", "deploy" }
+    private static IEnumerable<string> FindSourceFiles() => new[] { "src", "tools", "tests", "bench", "deploy" }
         .SelectMany(folder => Repository.FindFiles(folder, "*.cs"));
 
     [GeneratedRegex(@"\b(TODO(?!\([\w-]+, \d{4}-\d\d-\d\d\))|FIXME|HACK|NotImplementedException)\b")]

@@ -11,7 +11,7 @@ public sealed class TypeTests
 {
     private static readonly List<(string Path, BaseTypeDeclarationSyntax Type)> Types =
     [
-        .. from path in Repository.FindFiles("src", "*.cs")
+        .. from path in Repository.FindSources("*.cs")
            let root = CSharpSyntaxTree.ParseText(File.ReadAllText(Repository.GetPath(path))).GetRoot()
            from type in root.DescendantNodes().OfType<BaseTypeDeclarationSyntax>()
            select (path, type),

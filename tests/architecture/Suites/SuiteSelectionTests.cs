@@ -5,16 +5,17 @@ namespace Clarion.Tests.Architecture.Suites;
 /// <summary>Checks which suites <c>./test</c> selects, and which projects it builds for them.</summary>
 public sealed partial class SuiteSelectionTests
 {
-    private const string SuitesScript = "tests/tools/suites";
+    private const string SuitesScript = "tests/rigs/runner/suites";
+    private const string Unit = "common-unit load-balancer-unit proxy-unit";
 
     [Theory]
-    [InlineData("", "docs unit architecture simulation platform load-balancer proxy cli network e2e")]
-    [InlineData("--quick", "unit architecture simulation platform load-balancer proxy cli")]
+    [InlineData("", $"docs {Unit} architecture simulation common load-balancer proxy cli network e2e")]
+    [InlineData("--quick", $"{Unit} architecture simulation common load-balancer proxy cli")]
     [InlineData("--extended", "bench embedded-api-server network browser e2e")]
-    [InlineData("--suite e2e --suite unit", "unit e2e")]
-    [InlineData("--suite integration", "platform load-balancer proxy cli embedded-api-server")]
+    [InlineData("--suite e2e --suite unit", $"{Unit} e2e")]
+    [InlineData("--suite integration", "common load-balancer proxy cli embedded-api-server")]
     [InlineData("--all --suite kernel", "kernel")]
-    [InlineData("allocatorproperty", "unit")]
+    [InlineData("allocatorproperty", "load-balancer-unit")]
     [InlineData("Controller.AllocationTests+OnApiServer", "load-balancer")]
     [InlineData("SessionOptionTests.TTL_security", "network")]
     [InlineData("ThisNameDoesNotExist", "")]
@@ -27,16 +28,16 @@ public sealed partial class SuiteSelectionTests
     }
 
     [Theory]
-    [InlineData("src/components/Clarion.Speaker/A.cs", "load-balancer cli network e2e", "proxy platform unit")]
-    [InlineData("src/core/Clarion.Neighbors/A.cs", "unit simulation load-balancer", "proxy platform")]
-    [InlineData("src/core/Clarion.Translation/A.cs", "unit proxy cli e2e", "load-balancer platform simulation")]
-    [InlineData("src/Clarion/A.cs", "cli browser e2e", "unit load-balancer proxy")]
-    [InlineData("tests/unit/Bgp/SimulatedBgpLink.cs", "unit simulation", "e2e")]
-    [InlineData("tests/integration/embedded-api-server/A.cs", "embedded-api-server", "proxy e2e")]
-    [InlineData("tests/comparison/scenarios/bgp.sh", "comparison e2e", "faults unit")]
-    [InlineData("tests/e2e/Faults/functions.sh", "comparison faults e2e", "unit")]
-    [InlineData("deploy/chart/values.yaml", "load-balancer cli e2e", "unit")]
-    [InlineData("docs/guides/bgp.md", "docs architecture network e2e", "unit load-balancer")]
+    [InlineData("src/loadbalancer/Clarion.Speaker/A.cs", "load-balancer cli network e2e", $"proxy common {Unit}")]
+    [InlineData("src/loadbalancer/Clarion.Model/A.cs", "load-balancer-unit simulation", "proxy proxy-unit common")]
+    [InlineData("src/proxy/Clarion.Translation/A.cs", "proxy-unit proxy cli e2e", "load-balancer load-balancer-unit")]
+    [InlineData("src/cli/Clarion/A.cs", "cli browser e2e", $"{Unit} load-balancer proxy")]
+    [InlineData("tests/loadbalancer/unit/Bgp/SimulatedBgpLink.cs", "load-balancer-unit simulation", "e2e")]
+    [InlineData("tests/tools/integration/A.cs", "embedded-api-server", "proxy e2e")]
+    [InlineData("tests/system/comparison/scenarios/bgp.sh", "comparison e2e", $"faults {Unit}")]
+    [InlineData("tests/system/e2e/Faults/functions.sh", "comparison faults e2e", Unit)]
+    [InlineData("deploy/chart/values.yaml", "load-balancer cli e2e", Unit)]
+    [InlineData("docs/guides/bgp-routers.md", "docs architecture network e2e", $"{Unit} load-balancer")]
     [InlineData("CHANGELOG.md", "docs architecture", "cli e2e")]
     public async Task Change_affects_only_the_suites_that_depend_on_the_file(
         string path, string affected, string unaffected)
@@ -50,7 +51,7 @@ public sealed partial class SuiteSelectionTests
     [Theory]
     [InlineData("Directory.Packages.props")]
     [InlineData("build/compile")]
-    [InlineData("src/core/Clarion.Deleted/A.cs")]
+    [InlineData("src/common/Clarion.Deleted/A.cs")]
     public async Task Change_outside_the_projects_affects_every_suite(string path) => Assert.Equal(
         await Script.RunAsync("test", "--list", "--all"), await Script.RunAsync(SuitesScript, "affected", path));
 
@@ -70,10 +71,10 @@ public sealed partial class SuiteSelectionTests
 
     [Fact]
     public void Every_user_of_a_test_tool_exists() => Rule.AssertNoViolations(
-        from match in TestPath().Matches(File.ReadAllText(Repository.GetPath("tests/tools/install")))
+        from match in TestPath().Matches(File.ReadAllText(Repository.GetPath("tests/rigs/runner/install")))
         let path = match.Groups[1].Value
         where !Path.Exists(Repository.GetPath(path))
-        select $"tests/tools/install names {path}, which does not exist. Correct the path.");
+        select $"tests/rigs/runner/install names {path}, which does not exist. Correct the path.");
 
     [GeneratedRegex("\"(tests/[^\"]+)\"")]
     private static partial Regex TestPath();
