@@ -1,8 +1,8 @@
 """Defines the scenarios. Each runs once per product, in a new cluster."""
 
+from collections.abc import Callable
 from contextlib import closing
 from dataclasses import dataclass, replace
-from typing import Callable
 
 from largecluster.products import CLARION, PRODUCTS, add_metallb_version
 from testcluster.node import power_off

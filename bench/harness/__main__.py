@@ -42,7 +42,7 @@ def parse_options():
 
 
 def read_output(*command):
-    process = subprocess.run(command, cwd=ROOT, stdout=subprocess.PIPE, text=True)
+    process = subprocess.run(command, cwd=ROOT, stdout=subprocess.PIPE, text=True, check=False)
     if process.returncode != 0:
         sys.exit(f"{process.stdout}{command[0]} failed with exit code {process.returncode}.")
     return process.stdout.rstrip()
@@ -82,7 +82,7 @@ def measure_idle_percent():
 
     before = read_ticks()
     time.sleep(3)
-    ticks = [end - start for start, end in zip(before, read_ticks())]
+    ticks = [end - start for start, end in zip(before, read_ticks(), strict=True)]
     return round(100 * ticks[3] / sum(ticks))
 
 

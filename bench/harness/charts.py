@@ -37,8 +37,8 @@ def draw_chart(measurements, caption):
         y += ROW_HEIGHT // 2
     height = y + BAR_HEIGHT + MARGIN
     return "\n".join([
-        f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{height}" viewBox="0 0 {WIDTH} {height}"'
-        ' role="img" font-family="Helvetica, Arial, sans-serif" font-size="13" fill="#1f2328">',
+        (f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{height}" viewBox="0 0 {WIDTH} {height}"'
+         ' role="img" font-family="Helvetica, Arial, sans-serif" font-size="13" fill="#1f2328">'),
         f"<title>{escape('; '.join(measurements))}</title>",
         f'<rect width="{WIDTH}" height="{height}" rx="8" fill="#ffffff"/>',
         *elements,

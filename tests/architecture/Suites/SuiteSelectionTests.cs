@@ -9,7 +9,7 @@ public sealed partial class SuiteSelectionTests
     private const string Unit = "common-unit load-balancer-unit proxy-unit";
 
     [Theory]
-    [InlineData("", $"docs {Unit} architecture simulation common load-balancer proxy cli network e2e")]
+    [InlineData("", $"docs scripts {Unit} architecture simulation common load-balancer proxy cli network e2e")]
     [InlineData("--quick", $"{Unit} architecture simulation common load-balancer proxy cli")]
     [InlineData("--extended", "bench embedded-api-server network browser e2e")]
     [InlineData("--suite e2e --suite unit", $"{Unit} e2e")]
@@ -18,6 +18,7 @@ public sealed partial class SuiteSelectionTests
     [InlineData("allocatorproperty", "load-balancer-unit")]
     [InlineData("Controller.AllocationTests+OnApiServer", "load-balancer")]
     [InlineData("SessionOptionTests.TTL_security", "network")]
+    [InlineData("shellcheck", "scripts")]
     [InlineData("ThisNameDoesNotExist", "")]
     public async Task Arguments_select_suites_in_the_order_of_their_cost(string arguments, string expected)
     {
@@ -38,6 +39,7 @@ public sealed partial class SuiteSelectionTests
     [InlineData("tests/system/e2e/Faults/functions.sh", "comparison faults e2e", Unit)]
     [InlineData("deploy/chart/values.yaml", "load-balancer cli e2e", Unit)]
     [InlineData("docs/guides/bgp-routers.md", "docs architecture network e2e", $"{Unit} load-balancer")]
+    [InlineData("bench/render", "scripts", "cli e2e")]
     [InlineData("CHANGELOG.md", "docs architecture", "cli e2e")]
     public async Task Change_affects_only_the_suites_that_depend_on_the_file(
         string path, string affected, string unaffected)

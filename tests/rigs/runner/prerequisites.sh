@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154
+# shellcheck shell=bash disable=SC2154 # ./test assigns the variables.
 # The part of ./test that installs and checks what the suites need. It reads the variables of ./test.
 
 uses_external_cluster() { [ -n "${CLARION_KUBECONFIG:-}" ]; }
@@ -6,7 +6,7 @@ uses_external_cluster() { [ -n "${CLARION_KUBECONFIG:-}" ]; }
 # Prints the groups of tests/rigs/runner/packages that a suite needs.
 list_package_groups() {
     case $1 in
-    docs | *-unit | architecture | simulation | bench) ;;
+    docs | scripts | *-unit | architecture | simulation | bench) ;;
     faults | comparison) echo "$1" cluster ;;
     e2e)
         if ! uses_external_cluster; then
@@ -33,6 +33,7 @@ select_kubernetes_version() {
     version_filters=()
     if [[ $1 == 1.31.* ]]; then
         log "Kubernetes $1 does not support Gateway API's experimental channel. The tests that need it are left out."
+        # shellcheck disable=SC2034 # results.sh reads it.
         version_filters=(-trait- needs=gateway-api-experimental)
     fi
 }
@@ -62,6 +63,8 @@ can_run_guest() {
 
 has_docs_tools() { [ -x "$CLARION_TOOLS/mkdocs" ] && [ -x "$CLARION_TOOLS/vale" ]; }
 
+has_linters() { [ -x "$CLARION_TOOLS/shellcheck" ] && [ -x "$CLARION_TOOLS/ruff" ]; }
+
 has_metallb() { ls -L "$CLARION_TOOLS"/metallb-{controller,speaker,native.yaml} >/dev/null 2>&1; }
 
 # Prints why a suite cannot run on this machine, whatever is installed. Prints nothing if it can.
@@ -72,6 +75,8 @@ find_obstacle() {
         return
     elif [[ $1 =~ ^(network|browser|e2e|faults|comparison|kubeadm|release)$ ]] && [ "$EUID" != 0 ]; then
         echo "The suite needs root. Run it with sudo."
+    elif [ "$1" = scripts ] && [ ! -e .git ]; then
+        echo "The scripts suite lists the files with Git. Run it in a clone of the repository."
     elif [ "$1" = kernel ] && ! can_run_guest; then
         echo "The kernel suite needs an x86-64 machine that runs Debian."
     elif [ "$1" = release ] && [ -n "$(git status --porcelain)" ]; then
@@ -93,6 +98,8 @@ find_missing_prerequisite() {
         echo "kubeadm is missing. Put micromamba on the PATH and run tests/rigs/runner/install tests/system/kubeadm."
     elif [ "$1" = comparison ] && ! has_metallb; then
         echo "MetalLB is missing. Run tests/rigs/runner/install tests/system/comparison with access to quay.io and github.com."
+    elif [ "$1" = scripts ] && ! has_linters; then
+        echo "ShellCheck or Ruff is missing. Put micromamba on the PATH and run tests/rigs/runner/install."
     elif [ "$1" = docs ] && ! has_docs_tools; then
         echo "MkDocs or Vale is missing. Put micromamba on the PATH and run tests/rigs/runner/install."
     fi

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154
+# shellcheck shell=bash disable=SC2154 # ./test assigns the variables.
 # The part of ./test that runs steps, records their results and prints the summary. It reads the variables of ./test.
 # Each step appends "NAME PASSED FAILED SKIPPED SECONDS" to one file, so that steps can also run in the background.
 

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034
+# shellcheck shell=bash disable=SC2034 # Functions in other files read the variables.
 # Builds the Service, the hosts and the networks of a scenario. The variables are those of the fault matrix's
 # functions.sh. A scenario changes them before it calls create_service.
 
@@ -19,9 +19,11 @@ use_defaults() {
 # use_range IPV4_PREFIX [IPV6_PREFIX]: gives the pool two addresses per family, of which the Service gets the first.
 use_range() {
     IP4=$1.$N IP6=${2:+$2::$N} NEXT_IP4=$1.$((N + 1)) NEXT_IP6=${2:+$2::$((N + 1))}
+    # shellcheck disable=SC2016 # The single quotes are part of the YAML, and the variables in them are expanded.
     POOL="$IP4-$NEXT_IP4${2:+, '$IP6-$NEXT_IP6'}"
 }
 
+# shellcheck disable=SC2016 # The single quotes are part of the YAML, and the variables in them are expanded.
 name_ips_individually() { POOL="$IP4/32${IP6:+, '$IP6/128'}"; }
 request_ips() { ANNOTATIONS="metallb.io/loadBalancerIPs: '$IP4${IP6:+,$IP6}'"; }
 annotate_pool() { system annotate --overwrite ipaddresspool "$NAME" "clarion-lb.dev/$1"; }

@@ -29,7 +29,7 @@ class IpvsTests(ClusterTestCase):
         for node in cls.cluster.nodes:
             for peer in cls.cluster.nodes:
                 if peer is not node:
-                    routes = zip(peer.pod_addresses.values(), peer.internal_ips)
+                    routes = zip(peer.pod_addresses.values(), peer.internal_ips, strict=True)
                     node.ip(*[f"route add {pod} via {gateway}" for pod, gateway in routes])
 
     @classmethod

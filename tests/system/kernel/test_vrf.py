@@ -76,7 +76,7 @@ class VrfBgpTests(VrfTestCase):
         router_addresses = get_addresses(SECOND_VLAN, ROUTER_NUMBER)
         cls.next_hops = get_addresses(SECOND_VLAN, node.host_number)
         configuration = f"router id {router_addresses[0]};\nlog stderr all;\nprotocol device {{}}\n"
-        for router_address, node_address in zip(router_addresses, cls.next_hops):
+        for router_address, node_address in zip(router_addresses, cls.next_hops, strict=True):
             family = objects.get_family(router_address).lower()
             configuration += f"""
                 protocol kernel {{ {family} {{ export all; }}; }}
@@ -94,7 +94,7 @@ class VrfBgpTests(VrfTestCase):
     def test_routes_have_the_next_hop_of_the_vrf(self):
         service = self.cluster.create_service(THIRD_VLAN)
 
-        for address, next_hop in zip(service.addresses, self.next_hops):
+        for address, next_hop in zip(service.addresses, self.next_hops, strict=True):
             self.addCleanup(self.network.router.ip, f"route flush {address}")
             wait_until(f"the router forwards {address} to {next_hop}", lambda: self.get_next_hop(address),
                        lambda gateway: gateway == next_hop)

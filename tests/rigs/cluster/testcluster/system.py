@@ -18,7 +18,7 @@ class ClusterError(Exception):
 def run(*arguments, check=True, input=None):
     """Runs a command and returns its output. Raises ClusterError if it fails, unless check is false."""
     arguments = [str(argument) for argument in arguments]
-    result = subprocess.run(arguments, text=True, input=input, capture_output=True)
+    result = subprocess.run(arguments, text=True, input=input, capture_output=True, check=False)
     if check and result.returncode != 0:
         raise ClusterError(f"`{shlex.join(arguments)}` failed: {result.stderr.strip()}")
     return result.stdout

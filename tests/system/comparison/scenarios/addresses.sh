@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034
+# shellcheck shell=bash disable=SC2034 # Functions in other files read the variables.
 # Addresses that Clarion's allocator could take for unusable.
 
 add_floating_ips() {

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034
+# shellcheck shell=bash disable=SC2034 # Functions in other files read the variables.
 # The BGP layouts in MetalLB's documentation, and the checks that delay a session or a route.
 
 # Scenario: concurrent

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034
+# shellcheck shell=bash disable=SC2034 # Functions in other files read the variables.
 # Hosts that reply to ARP or NDP for a load balancer IP.
 
 # Scenario: concurrent

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034
+# shellcheck shell=bash disable=SC2034 # Functions in other files read the variables.
 # The layer 2 layouts in MetalLB's documentation, and interfaces that Clarion could misjudge.
 
 # Scenario: concurrent

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034
+# shellcheck shell=bash disable=SC2034 # Functions in other files read the variables.
 # The migration from MetalLB. It runs last on MetalLB's cluster, because it cannot be restored.
 
 # Runs the commands in the guide's section "Migrate a manifest installation".

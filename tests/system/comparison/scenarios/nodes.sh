@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034
+# shellcheck shell=bash disable=SC2034 # Functions in other files read the variables.
 # Failures of nodes and speakers, and conditions that only look like failures.
 
 # Scenario: three-nodes two-nodes

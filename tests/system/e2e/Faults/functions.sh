@@ -8,6 +8,7 @@
 set -eu
 PATH=$PATH:/usr/sbin:/sbin
 readonly STATE=/run/kube-lab
+# shellcheck disable=SC2034 # The faults and the comparison scenarios read it.
 readonly PREFER_N1='preferredNodeSelectors: [{weight: 100, preference: {matchLabels: {kubernetes.io/hostname: n1} } }]'
 
 # ---- Basics
@@ -228,12 +229,12 @@ find_processes() {
 
 # take_port NODE PROTOCOL PORT: kills the node's speaker, and binds the port before its successor can.
 take_port() {
-    # shellcheck disable=SC2016
+    # shellcheck disable=SC2016 # Perl expands the variables.
     background nsenter "--net=/run/netns/kl-$1" perl -MIO::Socket::INET -e '
         my @options = (Proto => $ARGV[0], LocalPort => $ARGV[1], $ARGV[0] eq "tcp" ? (Listen => 1) : ());
         select(undef, undef, undef, 0.02) until $socket = IO::Socket::INET->new(@options);
         sleep' "$2" "$3"
-    # shellcheck disable=SC2046
+    # shellcheck disable=SC2046 # Each process ID is one argument.
     kill -KILL $(find_processes "$1" clarion)
 }
 
@@ -253,7 +254,7 @@ freeze() {
     local pids
     pids=$(find_processes "$1" "$2")
     undo "kill -CONT $pids 2>/dev/null || true"
-    # shellcheck disable=SC2086
+    # shellcheck disable=SC2086 # Each process ID is one argument.
     kill -STOP $pids
 }
 

@@ -29,7 +29,7 @@ def run_check(cluster, client, service):
         result = subprocess.run(
             ["ip", "netns", "exec", client.name, get_settings().executable, "check",
              f"default/{service.resource['metadata']['name']}", "--kubeconfig", kubeconfig, "-o", "json"],
-            text=True, capture_output=True)
+            text=True, capture_output=True, check=False)
     if not result.stdout:
         raise AssertionError(f"clarion check exited with code {result.returncode}: {result.stderr}")
     return json.loads(result.stdout)

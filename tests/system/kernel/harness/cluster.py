@@ -42,7 +42,7 @@ def get_api():
     Path("/etc/hosts").write_text(f"127.0.0.1 localhost\n{HOST_ADDRESS} {_API_HOST_NAME}\n")
     api = Api(_API_HOST_NAME, settings.api_port, settings.credentials)
     for vlan in VLANS:
-        bounds = zip(get_addresses(vlan, _FIRST_SERVICE_NUMBER), get_addresses(vlan, _LAST_SERVICE_NUMBER))
+        bounds = zip(get_addresses(vlan, _FIRST_SERVICE_NUMBER), get_addresses(vlan, _LAST_SERVICE_NUMBER), strict=True)
         ranges = [f"{first}-{last}" for first, last in bounds]
         api.create(objects.configuration("IPAddressPool", f"vlan{vlan}", addresses=ranges))
     return api

@@ -25,7 +25,7 @@ class Machine:
     def run(self, *arguments, input=None):
         """Runs a command and returns its output."""
         with self.enter():
-            result = subprocess.run(arguments, input=input, text=True, capture_output=True)
+            result = subprocess.run(arguments, input=input, text=True, capture_output=True, check=False)
         if result.returncode != 0:
             raise RuntimeError(f"{' '.join(arguments)} failed on {self.name}: {result.stderr}{input or ''}")
         return result.stdout
