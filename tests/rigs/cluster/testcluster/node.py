@@ -1,5 +1,6 @@
 """Boots and powers off nodes. Each node runs containerd, kube-proxy and a kubelet in dedicated namespaces."""
 import json
+import resource
 from string import Template
 
 from . import cgroups, control_plane, images, layout, network, registry
@@ -40,9 +41,21 @@ def enter(node):
     return ["nsenter", "--target", init_pid, "--mount", "--uts", "--ipc", "--net", "--pid"]
 
 
+def _create_runtime_spec():
+    """Returns the default OCI spec with the limits on open files that containerd 2 and CRI-O inherit from systemd."""
+    spec = json.loads(run("ctr", "oci", "spec"))
+    # Exceeding the current hard limit requires CAP_SYS_RESOURCE, which root may lack in a container.
+    _, hard_limit = resource.getrlimit(resource.RLIMIT_NOFILE)
+    spec["process"]["rlimits"] = [{"type": "RLIMIT_NOFILE", "soft": 1024, "hard": min(hard_limit, 524288)}]
+    return spec
+
+
 def _write_configuration(node, folder, settings):
+    runtime_spec = folder / "runtime-spec.json"
+    write_file(runtime_spec, json.dumps(_create_runtime_spec()))
     values = {
         "node": node,
+        "runtime_spec": runtime_spec,
         "dns_server": layout.lan_ipv4("cp"),
         "proxy_kubeconfig": control_plane.get_kubeconfig_path("kube-proxy"),
         "proxy_mode": settings["proxy_mode"],

@@ -1,5 +1,5 @@
 #!/usr/bin/perl
-# A minimal variant of whoami.pl for thousands of clients. One process serves all connections, and /stream sends one line
+# A minimal variant of whoami.pl for up to 1,000 clients. One process serves all connections, and /stream sends one line
 # per second.
 use strict;
 use warnings;

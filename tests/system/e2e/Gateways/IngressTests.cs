@@ -1,3 +1,4 @@
+using Clarion.Testing.Clusters;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.E2E.Documents;
 using Clarion.Tests.E2E.Setup;
@@ -62,6 +63,35 @@ public sealed class IngressTests(ClusterFixture fixture) : InstalledClusterTest(
             """);
         await WaitForOutcome("403", "https", address);
         Assert.Contains("sourceRanges", await RunTroubleshootingBlock("trafficpolicy/NAME"), StringComparison.Ordinal);
+
+        await AssertComponentsRaiseOpenFileLimit();
+    }
+
+    private static (string Soft, string Hard) GetOpenFileLimits(string containerId)
+    {
+        var fields = File.ReadLines($"/proc/{LabCluster.GetProcessIds(containerId)[0]}/limits")
+            .Single(line => line.StartsWith("Max open files", StringComparison.Ordinal))
+            .Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        return (fields[3], fields[4]);
+    }
+
+    /// <summary>Compares the components of both products with an ordinary pod, which keeps its soft limit.</summary>
+    private async Task AssertComponentsRaiseOpenFileLimit()
+    {
+        var webServer = await RunShell("kubectl get pod -n web -l app=page --sort-by=.metadata.creationTimestamp "
+            + "-o 'jsonpath={.items[-1].status.containerStatuses[0].containerID}'");
+        var (soft, hard) = GetOpenFileLimits(webServer);
+        Assert.Equal("1024", soft);
+        Assert.NotEqual(soft, hard);
+
+        await RunShell("kubectl rollout status -n clarion-gateway deploy/gateway-controller --timeout=90s");
+        var loadBalancerPods = await Clarion.WaitUntilReadyAsync(Cancellation);
+        var gatewayPods = await new Installation(Cluster, "clarion-gateway").GetPodsAsync(Cancellation);
+        var pods = loadBalancerPods.Concat(gatewayPods).Where(pod => pod.IsReady).ToList();
+        Assert.Equal(
+            "controller gateway-controller gateway-proxy speaker",
+            string.Join(' ', pods.Select(pod => pod.Component).Distinct().Order(StringComparer.Ordinal)));
+        Assert.All(pods, pod => Assert.Equal((hard, hard), GetOpenFileLimits(pod.ContainerId)));
     }
 
     /// <summary>Runs the block of the troubleshooting page that contains a fragment, for the object web/shop.</summary>
