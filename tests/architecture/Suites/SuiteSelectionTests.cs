@@ -32,6 +32,7 @@ public sealed partial class SuiteSelectionTests
     [InlineData("src/loadbalancer/Clarion.Speaker/A.cs", "load-balancer cli network e2e", $"proxy common {Unit}")]
     [InlineData("src/loadbalancer/Clarion.Model/A.cs", "load-balancer-unit simulation", "proxy proxy-unit common")]
     [InlineData("src/proxy/Clarion.Translation/A.cs", "proxy-unit proxy cli e2e", "load-balancer load-balancer-unit")]
+    [InlineData("src/proxy/Clarion.Proxy/A.cs", "kubeadm release", "faults comparison kernel simulation")]
     [InlineData("src/cli/Clarion/A.cs", "cli browser e2e", $"{Unit} load-balancer proxy")]
     [InlineData("tests/loadbalancer/unit/Bgp/SimulatedBgpLink.cs", "load-balancer-unit simulation", "e2e")]
     [InlineData("tests/tools/integration/A.cs", "embedded-api-server", "proxy e2e")]
@@ -44,11 +45,23 @@ public sealed partial class SuiteSelectionTests
     public async Task Change_affects_only_the_suites_that_depend_on_the_file(
         string path, string affected, string unaffected)
     {
-        var suites = (await Script.RunAsync(SuitesScript, "affected", path)).ToHashSet();
+        var lines = await Script.RunAsync(SuitesScript, "affected", path);
+        var suites = lines.Select(line => line.Split(' ')[0]).ToHashSet();
 
         Assert.Superset(affected.Split(' ').ToHashSet(), suites);
         Assert.Empty(suites.Intersect(unaffected.Split(' ')));
     }
+
+    [Theory]
+    [InlineData("src/proxy/Clarion.Proxy/A.cs", "network proxy")]
+    [InlineData("src/proxy/Clarion.Proxy/A.cs CHANGELOG.md docs/security-guarantees.md", "e2e proxy")]
+    [InlineData("src/proxy/Clarion.Proxy/A.cs tests/system/e2e/Gateways/IngressTests.cs", "e2e proxy")]
+    [InlineData("src/loadbalancer/Clarion.Bgp/A.cs", "e2e loadbalancer")]
+    [InlineData("src/loadbalancer/Clarion.Bgp/A.cs src/proxy/Clarion.Proxy/A.cs", "e2e")]
+    [InlineData("src/proxy/Clarion.Proxy/A.cs deploy/chart/values.yaml", "e2e")]
+    [InlineData("src/common/Clarion.Api/A.cs", "e2e")]
+    public async Task System_suite_is_restricted_if_only_one_product_has_changed(string paths, string expected) =>
+        Assert.Contains(expected, await Script.RunAsync(SuitesScript, ["affected", .. paths.Split(' ')]));
 
     [Theory]
     [InlineData("Directory.Packages.props")]

@@ -8,6 +8,7 @@ namespace Clarion.Tests.E2E.Bgp;
 /// </summary>
 [NeedsLabCluster]
 [SecondCluster]
+[Trait("product", "loadbalancer")]
 public sealed class StableFlowTests(ClusterFixture fixture) : RoutedTest(fixture)
 {
     [Trait("set", "default")]

@@ -13,6 +13,7 @@ namespace Clarion.Tests.E2E.Certificates;
 /// </summary>
 [NeedsLabCluster]
 [SecondCluster]
+[Trait("product", "proxy")]
 public sealed partial class HttpsTutorialTests(ClusterFixture fixture) : ClusterTest(fixture)
 {
     private const string ServicePage = "getting-started/first-service.md";

@@ -9,6 +9,7 @@ namespace Clarion.Tests.E2E.Comparison;
 [NeedsLabCluster]
 [SecondCluster]
 [Trait("set", "default")]
+[Trait("product", "loadbalancer")]
 public sealed class ComparisonScenarioTests(ClusterFixture fixture) : ClusterTest(fixture)
 {
     [Fact]

@@ -7,6 +7,7 @@ namespace Clarion.Tests.E2E.Failures;
 /// <summary>Checks failover and recovery when a node loses power.</summary>
 [NeedsLabCluster]
 [SecondCluster]
+[Trait("product", "loadbalancer")]
 public sealed class NodePoweredOffTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     /// <summary>

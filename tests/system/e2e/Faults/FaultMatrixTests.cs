@@ -16,6 +16,7 @@ namespace Clarion.Tests.E2E.Faults;
 /// </summary>
 [NeedsLabCluster]
 [Trait("suite", "faults")]
+[Trait("product", "loadbalancer")]
 public sealed class FaultMatrixTests(ClusterFixture fixture) : ClusterTest(fixture)
 {
     private const int DefaultPairCount = 12;

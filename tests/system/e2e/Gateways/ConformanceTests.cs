@@ -10,6 +10,7 @@ namespace Clarion.Tests.E2E.Gateways;
 /// </summary>
 [NeedsLabCluster]
 [Trait("needs", "gateway-api-experimental")]
+[Trait("product", "proxy")]
 public sealed partial class ConformanceTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     /// <summary>

@@ -11,6 +11,7 @@ using Clarion.Tests.E2E.Setup;
 namespace Clarion.Tests.E2E.Gateways;
 
 /// <summary>Runs the commands and manifests of the Gateway guides and checks the documented results.</summary>
+[Trait("product", "proxy")]
 public sealed class GatewayGuideTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     private const int RequestCount = 10_000;

@@ -7,6 +7,7 @@ namespace Clarion.Tests.E2E.Gateways;
 
 /// <summary>Serves an Ingress with TLS on a cluster without the Gateway API CRDs.</summary>
 [NeedsLabCluster]
+[Trait("product", "proxy")]
 public sealed class IngressTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     private const string Host = "shop.example";

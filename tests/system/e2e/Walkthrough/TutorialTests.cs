@@ -7,6 +7,7 @@ namespace Clarion.Tests.E2E.Walkthrough;
 
 /// <summary>Follows a MetalLB tutorial without changes, on a cluster that has no load balancer installed.</summary>
 [SecondCluster]
+[Trait("product", "loadbalancer")]
 public sealed partial class TutorialTests(ClusterFixture fixture) : ClusterTest(fixture)
 {
     private const string ApplyConfigMapCommand =

@@ -6,6 +6,7 @@ namespace Clarion.Tests.Network.Bgp;
 /// <summary>
 /// Tests BGP against the routers in docs/guides/bgp-routers.md, using the example configurations from that page.
 /// </summary>
+[Trait("product", "loadbalancer")]
 public sealed class InteroperationTests
 {
     /// <summary>

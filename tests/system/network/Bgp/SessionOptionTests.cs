@@ -4,6 +4,7 @@ using Clarion.Tests.Network.Topology;
 namespace Clarion.Tests.Network.Bgp;
 
 /// <summary>Tests the BGPPeer options that affect a session's packets, as observed by a router or the kernel.</summary>
+[Trait("product", "loadbalancer")]
 public sealed class SessionOptionTests
 {
     private const string Route = "203.0.113.1";

@@ -6,6 +6,7 @@ using Clarion.Tests.Network.Topology;
 namespace Clarion.Tests.Network.ControlPlane;
 
 /// <summary>Tests <c>clarion vip</c> with real kernels, API servers and kubectl.</summary>
+[Trait("product", "loadbalancer")]
 public sealed class VipAgentTests : IAsyncDisposable
 {
     private const string Vip = ControlPlaneLan.Vip;

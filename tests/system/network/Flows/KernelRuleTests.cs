@@ -9,6 +9,7 @@ using Clarion.Tests.Network.Topology;
 namespace Clarion.Tests.Network.Flows;
 
 /// <summary>Tests the nftables rules for stable flows against a real kernel.</summary>
+[Trait("product", "loadbalancer")]
 public abstract class KernelRuleTests(IpFamily family, bool hasSplitSubnets = false) : FlowTest(family, hasSplitSubnets)
 {
     [Theory]

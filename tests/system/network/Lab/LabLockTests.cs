@@ -2,6 +2,7 @@ using Clarion.Lab;
 
 namespace Clarion.Tests.Network.Lab;
 
+[Trait("product", "loadbalancer")]
 public sealed class LabLockTests : IDisposable
 {
     private readonly DirectoryInfo tempDirectory = Directory.CreateTempSubdirectory("clarion-");

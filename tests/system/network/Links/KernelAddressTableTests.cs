@@ -5,6 +5,7 @@ using Clarion.Tests.Network.Topology;
 
 namespace Clarion.Tests.Network.Links;
 
+[Trait("product", "loadbalancer")]
 public sealed class KernelAddressTableTests
 {
     [Theory]

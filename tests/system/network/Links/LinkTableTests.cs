@@ -6,6 +6,7 @@ using Clarion.Linux.Netlink;
 
 namespace Clarion.Tests.Network.Links;
 
+[Trait("product", "loadbalancer")]
 public sealed class LinkTableTests
 {
     private const byte AF_UNSPEC = 0;

@@ -2,6 +2,7 @@ using Clarion.Linux.Packets;
 
 namespace Clarion.Tests.Network.Packets;
 
+[Trait("product", "loadbalancer")]
 public sealed class CoveringRangesTests
 {
     [Theory]
