@@ -10,6 +10,7 @@ import time
 from ipaddress import IPv4Address
 
 from testcluster.layout import network_namespace
+from testcluster.network import configure
 from testcluster.system import enter_host, run
 
 HOST_IPS = {"router": "10.90.31.1", "cp": "10.90.31.2", "client": "10.90.31.100"}
@@ -26,23 +27,23 @@ SO_RCVBUFFORCE = 33
 def create(node_count):
     """Creates the nodes w0, w1 and so on, and returns their names by MAC address."""
     for host, ip in HOST_IPS.items():
-        _configure(host, f"address add {ip}/16 dev eth0")
+        configure(host, f"address add {ip}/16 dev eth0")
     # The router drops the packets for simulated nodes. All namespaces share one neighbor table, which would overflow.
-    _configure("router", f"route add blackhole {FIRST_SIMULATED_NODE_IP}/19")
+    configure("router", f"route add blackhole {FIRST_SIMULATED_NODE_IP}/19")
     nodes = {bytes([2, 0, 0, 0, *divmod(index, 256)]): f"w{index}" for index in range(node_count)}
     for index, (mac, node) in enumerate(nodes.items()):
         run("ip", "netns", "add", network_namespace(node))
         run(*enter_host(node), "sysctl", "-qw", "net.ipv4.ip_forward=1")
-        _configure("lan", f"link add {node} master br0 up type veth "
-                          f"peer name eth0 address {mac.hex(':')} netns {network_namespace(node)}")
-        _configure(node, "link set lo up", "link set eth0 up", f"address add {FIRST_NODE_IP + index}/16 dev eth0",
-                   "route add 10.89.0.0/24 dev eth0", f"route add default via {HOST_IPS['router']}",
-                   f"route add {FIRST_SIMULATED_NODE_IP}/19 via {HOST_IPS['router']}")
+        configure("lan", f"link add {node} master br0 up type veth "
+                         f"peer name eth0 address {mac.hex(':')} netns {network_namespace(node)}")
+        configure(node, "link set lo up", "link set eth0 up", f"address add {FIRST_NODE_IP + index}/16 dev eth0",
+                  "route add 10.89.0.0/24 dev eth0", f"route add default via {HOST_IPS['router']}",
+                  f"route add {FIRST_SIMULATED_NODE_IP}/19 via {HOST_IPS['router']}")
     return nodes
 
 
 def disconnect(node):
-    _configure("lan", f"link set {node} nomaster")
+    configure("lan", f"link set {node} nomaster")
 
 
 @contextlib.contextmanager
@@ -102,7 +103,3 @@ class ArpClient:
 def _set_namespace(file):
     if ctypes.CDLL(None, use_errno=True).setns(file.fileno(), 0) != 0:
         raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()), file.name)
-
-
-def _configure(host, *commands):
-    run(*enter_host(host), "ip", "-batch", "-", input="\n".join(commands) + "\n")

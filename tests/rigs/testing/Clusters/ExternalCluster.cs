@@ -19,8 +19,8 @@ public static partial class ExternalCluster
     public static bool IsUsed => Kubeconfig is not null;
 
     /// <summary>
-    /// Whether the cluster's nodes are not attached to the test network (tests/system/e2e/network). This machine is
-    /// then the only client.
+    /// Whether the cluster's nodes are not attached to the test network (tests/rigs/cluster/external-network). This
+    /// machine is then the only client.
     /// </summary>
     public static bool IsOffTestNetwork => IsUsed && Environment.GetEnvironmentVariable("CLARION_WIRED") != "yes";
 

@@ -12,5 +12,5 @@ public static class LabFolder
     public static string Repository => SourceTree.Root;
 
     /// <summary>The prefix of the names of the cluster's network namespaces.</summary>
-    public static string Prefix { get; } = ExternalCluster.IsUsed ? "clarion-own-" : "kl-";
+    public static string Prefix { get; } = ExternalCluster.IsUsed ? "klext-" : "kl-";
 }
