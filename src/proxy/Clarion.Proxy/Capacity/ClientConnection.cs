@@ -67,6 +67,9 @@ internal sealed class ClientConnection
     /// <summary>The facts on which the connection was allowed, or null if it has not been checked yet.</summary>
     public ConnectionGrant? Grant { get; set; }
 
+    /// <summary>The generation of the last snapshot that has allowed <see cref="Grant"/>.</summary>
+    public long ReviewedGeneration { get; set; }
+
     /// <summary>
     /// Whether the connection has delivered the headers of a request, or is relayed to a backend. Until then, the
     /// connection is pending, for example in its TLS handshake.

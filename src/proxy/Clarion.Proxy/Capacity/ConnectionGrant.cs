@@ -26,6 +26,6 @@ internal sealed record ConnectionGrant(int ProxyPort, string Gateway, PortProtoc
     /// </summary>
     public (string Host, string Route)? Stream { get; init; }
 
-    /// <summary>The TLS handshake of an HTTPS connection, or null if there is none.</summary>
+    /// <summary>The completed TLS handshake of an HTTPS connection, or null if there is none.</summary>
     public HttpsHandshake? Handshake { get; init; }
 }

@@ -34,6 +34,7 @@ internal sealed class ServedSnapshot
         BackendCache backends,
         ServedSnapshot? previous = null)
     {
+        Generation = (previous?.Generation ?? 0) + 1;
         Policies = snapshot.Policies;
         var pathTables = new PathTableCache();
         foreach (var port in snapshot.Ports)
@@ -50,6 +51,9 @@ internal sealed class ServedSnapshot
         cleartextUpstream = backends.CleartextUpstream;
         tlsUpstreams = TlsUpstreams.Update(previous?.tlsUpstreams, snapshot, this.certificates);
     }
+
+    /// <summary>A number that identifies the snapshot in this process without keeping it in memory.</summary>
+    public long Generation { get; }
 
     /// <summary>The ports and certificates that are not in effect.</summary>
     public IReadOnlyList<ProxyError> Errors => errors;

@@ -38,11 +38,6 @@ internal sealed record DownstreamConnection(int ProxyPort, string Gateway, Clien
     /// <summary>The scheme of the connection, <c>http</c> or <c>https</c>.</summary>
     public string Scheme { get; init; } = Uri.UriSchemeHttp;
 
-    /// <summary>
-    /// The value for the <c>Client-Cert</c> header, or null unless the TLS handshake has verified a client certificate.
-    /// </summary>
-    public string? ClientCertificateHeader { get; set; }
-
     /// <summary>A token that is canceled when the client disconnects.</summary>
     public CancellationToken Closed { get; init; }
 

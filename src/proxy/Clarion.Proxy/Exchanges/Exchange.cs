@@ -4,11 +4,11 @@ using Clarion.Proxy.Backends;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Configuration;
 using Clarion.Proxy.Protocols.Http;
+using Clarion.Proxy.Protocols.Tls;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
-using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 
@@ -53,8 +53,8 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// <summary>The start of the body, which has already been read from the client, or null.</summary>
     public BufferedBody? BufferedBody { get; set; }
 
-    /// <summary>The TLS handshake of the client connection, or null for cleartext.</summary>
-    public ITlsHandshakeFeature? TlsHandshake => channel.TlsHandshake;
+    /// <summary>The client's certificate under the validation settings of <see cref="Listener"/>, or null.</summary>
+    public ClientIdentity? ClientIdentity { get; set; }
 
     /// <summary>The request as rules, policies and filters see it. It is empty until it has been validated.</summary>
     public CanonicalRequest RoutableRequest { get; set; } = InvalidRequest;

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net;
-using System.Security.Cryptography.X509Certificates;
 using Clarion.Api.Policies;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Protocols.Http;
@@ -10,7 +9,7 @@ using Microsoft.AspNetCore.Http;
 namespace Clarion.Proxy.Exchanges;
 
 /// <summary>
-/// Maintains the headers that describe the client: <c>X-Forwarded-*</c>, <c>X-Real-IP</c> and <c>Client-Cert</c>.
+/// Maintains the headers that describe the client: <c>X-Forwarded-*</c> and <c>X-Real-IP</c>.
 /// Incoming values are accepted only from the Gateway's trusted proxies.
 /// </summary>
 internal static class ForwardedHeaders
@@ -36,10 +35,6 @@ internal static class ForwardedHeaders
         && !ClientIPPolicy.NoHeader.Equals(exchange.Port.ClientIPHeader, StringComparison.OrdinalIgnoreCase)
         && SourceRanges.IsAllowed(trustedProxies, exchange.Downstream.Peer.Value);
 
-    /// <summary>Formats a certificate for the <c>Client-Cert</c> header (RFC 9440, section 2.1).</summary>
-    public static string FormatCertificate(X509Certificate certificate) =>
-        $":{Convert.ToBase64String(certificate.GetRawCertData())}:";
-
     /// <summary>Adds the headers that describe the connection's peer. The client's own copies are reserved.</summary>
     public static void Add(Exchange exchange)
     {
@@ -51,8 +46,6 @@ internal static class ForwardedHeaders
             headers.AddNew(new RequestHeader(Host, host));
         foreach (var header in connection.PreparedHeaders ??= Prepare(connection))
             headers.AddNew(header);
-        if (connection.ClientCertificateHeader is { } certificate)
-            headers[ClientCertificateHeader] = certificate;
     }
 
     /// <summary>

@@ -1,4 +1,3 @@
-using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -15,9 +14,6 @@ internal sealed class RequestChannel(IFeatureCollection features)
     public IHttpRequestFeature Request { get; } = features.GetRequiredFeature<IHttpRequestFeature>();
 
     public IHttpRequestBodyDetectionFeature? BodyDetection { get; } = features.Get<IHttpRequestBodyDetectionFeature>();
-
-    /// <summary>The TLS handshake of the client connection, or null for cleartext.</summary>
-    public ITlsHandshakeFeature? TlsHandshake { get; } = features.Get<ITlsHandshakeFeature>();
 
     public DownstreamConnection Downstream => field ??= features.GetRequiredFeature<DownstreamConnection>();
 

@@ -186,10 +186,12 @@ internal sealed class HttpServer : IDisposable
             var client = ClientConnection.Current!;
             client.Charge(-MemoryCosts.TlsHandshake);
             var handshake = connection.Features.Get<ITlsHandshakeFeature>()!;
-            var negotiated = new NegotiatedTls(handshake.Protocol, handshake.NegotiatedCipherSuite);
-            return AccessReview.TryGrant(client, client.Grant! with { Negotiated = negotiated }, getSnapshot)
-                ? next(connection)
-                : Task.CompletedTask;
+            var grant = client.Grant! with
+            {
+                Negotiated = new NegotiatedTls(handshake.Protocol, handshake.NegotiatedCipherSuite),
+                Handshake = connection.Features.Get<HttpsHandshake>(),
+            };
+            return AccessReview.TryGrant(client, grant, getSnapshot) ? next(connection) : Task.CompletedTask;
         });
     }
 
@@ -259,8 +261,8 @@ internal sealed class HttpServer : IDisposable
         var connection = downstream.Connection;
         connection.Charge(MemoryCosts.Tls + MemoryCosts.TlsHandshake);
         var recorded = new HttpsHandshake(host, listener.ClientValidation);
-        if (!AccessReview.TryGrant(connection, connection.Grant! with { Handshake = recorded }, getSnapshot))
-            throw new AuthenticationException($"The listener for \"{host}\" changed during the handshake.");
+        // The handshake joins the grant when it completes. An earlier review would not find the client's certificate.
+        handshake.Connection.Features.Set(recorded);
         options.ApplicationProtocols = [SslApplicationProtocol.Http2, SslApplicationProtocol.Http11, Http10];
         if (listener.ClientValidation is { } clientValidation)
         {
@@ -269,10 +271,9 @@ internal sealed class HttpServer : IDisposable
             options.RemoteCertificateValidationCallback = (_, clientCertificate, chain, errors) =>
             {
                 connection.Charge(recorded.Record(clientCertificate, chain, errors));
-                if (recorded.Identity is { IsVerified: true })
-                    downstream.ClientCertificateHeader = ForwardedHeaders.FormatCertificate(clientCertificate!);
                 // With an error page, ClientCertificateFilter redirects the clients that are not accepted.
-                return recorded.IsAcceptedBy(clientValidation) || clientValidation.Options?.ErrorPageUrl is not null;
+                return ClientIdentity.IsAccepted(recorded.GetIdentity(clientValidation), clientValidation)
+                    || clientValidation.Options?.ErrorPageUrl is not null;
             };
             // A resumed session could come from another port that did not require a client certificate.
             options.AllowTlsResume = false;

@@ -28,6 +28,7 @@ namespace Clarion.Proxy.Requests;
 /// A request passes through these steps, and each step can end it with a local reply (<see cref="LocalReplyReason"/>):
 /// <list type="number">
 /// <item>Validate the request target and the body framing.</item>
+/// <item>Ensure that the request's snapshot allows the connection.</item>
 /// <item>Remove hop-by-hop and spoofed headers, and determine the client address.</item>
 /// <item>Compute the <see cref="CanonicalRequest"/>.</item>
 /// <item>Find the listener by host name, and run its external authorization.</item>
@@ -126,20 +127,42 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
             return exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest);
         exchange.ForwardedTarget = RequestTarget.ToOriginForm(rawTarget);
         exchange.Snapshot = getSnapshot();
-        if (exchange.Snapshot.FindPort(exchange.Downstream.ProxyPort) is not var (port, table)
-            || port.Gateway != exchange.Downstream.Gateway)
-            return exchange.RejectAsync(StatusCodes.Status404NotFound, LocalReplyReason.NoRoute);
+        return exchange.Downstream.Connection.ReviewedGeneration == exchange.Snapshot.Generation
+            ? ServeAsync(exchange)
+            : ReviewAndServeAsync(exchange);
+    }
+
+    /// <summary>Reviews the connection off the socket thread, because a review can verify a certificate.</summary>
+    private async Task ReviewAndServeAsync(Exchange exchange)
+    {
+        var connection = exchange.Downstream.Connection;
+        await FairScheduler.Shared.WaitForTurn(connection);
+        exchange.Snapshot = getSnapshot();
+        if (AccessReview.ReviewConnection(connection, exchange.Snapshot))
+            await ServeAsync(exchange);
+        else
+            exchange.SetLocalReply(StatusCodes.Status403Forbidden, LocalReplyReason.AccessRevoked);
+    }
+
+    /// <summary>Serves a request whose snapshot allows its connection, and therefore has its port.</summary>
+    private Task ServeAsync(Exchange exchange)
+    {
+        var grant = exchange.Downstream.Connection.Grant!;
+        var (port, table) = exchange.Snapshot.FindPort(grant.ProxyPort)!.Value;
         exchange.Port = port;
         RequestSanitizer.Sanitize(exchange);
         if (!TryCanonicalize(exchange))
             return exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest);
         if (table.FindListener(exchange.RoutableRequest.Host) is not { } listener)
             return exchange.RejectAsync(StatusCodes.Status404NotFound, LocalReplyReason.NoRoute);
-        if (port.Protocol == PortProtocol.Tls && IsMisdirected(exchange, port, table, listener))
+        if (port.Protocol == PortProtocol.Tls && IsMisdirected(grant, port, table, listener))
             return exchange.RejectAsync(StatusCodes.Status421MisdirectedRequest, LocalReplyReason.Misdirected);
         if (listener.AuthServers is not null && PathSteps.CanHaveDotSegments(exchange.RoutableRequest.NormalizedPath))
             return exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.AmbiguousRequest);
-        exchange.Host = context.Request.Headers.Host.ToString();
+        exchange.ClientIdentity = grant.Handshake?.GetIdentity(listener.ClientValidation);
+        if (exchange.ClientIdentity?.ClientCertHeader is { } certificate)
+            exchange.Headers[ForwardedHeaders.ClientCertificateHeader] = certificate;
+        exchange.Host = exchange.Context.Request.Headers.Host.ToString();
         exchange.Listener = listener;
         return listener.AuthServers is null ? RouteAsync(exchange, table) : AuthorizeAndRouteAsync(exchange, table);
     }
@@ -207,8 +230,8 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
     /// certificate, and retry on a new connection after a 421 response.
     /// </summary>
     private static bool IsMisdirected(
-        Exchange exchange, GatewayPort port, RouteTable table, GatewayListener listener) =>
-        exchange.TlsHandshake is not { } handshake
-            || !TlsListeners.AllowsRequest(port, table, handshake.HostName, listener)
-            || !TlsRequirements.Allows(listener.Tls, exchange.Downstream.Connection.Grant?.Negotiated);
+        ConnectionGrant grant, GatewayPort port, RouteTable table, GatewayListener listener) =>
+        grant.Handshake is not { } handshake
+            || !TlsListeners.AllowsRequest(port, table, handshake.ServerName, listener)
+            || !TlsRequirements.Allows(listener.Tls, grant.Negotiated);
 }

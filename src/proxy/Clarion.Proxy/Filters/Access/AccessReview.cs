@@ -16,8 +16,8 @@ using Clarion.Routing.Snapshots;
 namespace Clarion.Proxy.Filters.Access;
 
 /// <summary>
-/// Checks open connections and requests in flight against a new snapshot, and ends those that it does not allow. New
-/// requests need no review, because each request is checked against the snapshot that is active when it starts.
+/// Checks open connections and requests in flight against a new snapshot, and ends those that it does not allow. The
+/// snapshot is already active, so a request that arrives before the review calls <see cref="ReviewConnection"/> itself.
 /// </summary>
 /// <remarks>
 /// A request in flight can be a WebSocket or an event stream that lasts for days. It is aborted if its listener is
@@ -38,9 +38,7 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
         Action<IRequestInFlight> review = request => ReviewRequest((Exchange)request);
         foreach (var connection in connections)
         {
-            if (connection.Grant?.IsValid(snapshot) == false)
-                connection.Close(CloseReason.AccessRevoked);
-            else
+            if (connection.Grant is not null && ReviewConnection(connection, snapshot))
                 connection.VisitRequests(review);
         }
     }
@@ -54,8 +52,19 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
     {
         connection.Grant = grant;
         Interlocked.MemoryBarrier();
-        if (grant.IsValid(getSnapshot()))
+        return ReviewConnection(connection, getSnapshot());
+    }
+
+    /// <summary>Checks a connection's grant against a snapshot, and closes the connection if it is invalid.</summary>
+    /// <returns>True if the connection is still allowed.</returns>
+    public static bool ReviewConnection(ClientConnection connection, ServedSnapshot current)
+    {
+        if (connection.Grant!.IsValid(current))
+        {
+            connection.ReviewedGeneration = current.Generation;
             return true;
+        }
+
         connection.Close(CloseReason.AccessRevoked);
         return false;
     }
@@ -72,7 +81,8 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
             || table.FindListener(exchange.RoutableRequest.Host) is not { Streams: null } listener
             || listener.IsGuard)
             return false;
-        if (exchange.Downstream.Connection.Grant?.SatisfiesListener(port, table, listener) == false)
+        var grant = exchange.Downstream.Connection.Grant!;
+        if (!grant.SatisfiesListener(port, table, listener, oldListener.ClientValidation))
             return false;
         var peer = exchange.Downstream.Peer;
         if (exchange.Client != peer && port.ClientIPHeader != exchange.Port.ClientIPHeader)

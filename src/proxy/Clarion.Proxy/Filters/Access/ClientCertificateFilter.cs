@@ -7,8 +7,8 @@ using Microsoft.AspNetCore.Http;
 namespace Clarion.Proxy.Filters.Access;
 
 /// <summary>
-/// Enforces the requirements for client certificates that end in an HTTP response instead of a failed handshake, and
-/// determines which headers describe the certificate to backends.
+/// Enforces a listener's requirements for client certificates on each request, and determines which headers describe
+/// the certificate to backends.
 /// </summary>
 /// <remarks>
 /// The ports of an IngressClass share their listeners, so a listener that validates clients can also receive cleartext
@@ -16,40 +16,30 @@ namespace Clarion.Proxy.Filters.Access;
 /// </remarks>
 internal sealed class ClientCertificateFilter(GatewayListener listener) : IFilter
 {
-    public static ClientCertificateFilter? Create(FilterScope scope)
-    {
-        var validation = scope.Listener.ClientValidation;
-        var isEnforcedByHandshake = scope.Port.Protocol == PortProtocol.Tls && validation?.Options is null;
-        var checksRequests = validation is not null && !isEnforcedByHandshake;
-        return checksRequests || scope.Listener.Tls?.ForwardsClientCertificate == false
-            ? new ClientCertificateFilter(scope.Listener)
-            : null;
-    }
+    public static ClientCertificateFilter? Create(FilterScope scope) =>
+        scope.Listener.ClientValidation is null ? null : new ClientCertificateFilter(scope.Listener);
 
     public Task InvokeAsync(Exchange exchange, FilterChain next)
     {
         var headers = exchange.Context.Request.Headers;
         if (listener.Tls?.ForwardsClientCertificate == false)
             headers.Remove(ForwardedHeaders.ClientCertificateHeader);
-        var handshake = exchange.Downstream.Connection.Grant?.Handshake;
-        var isChallenge = handshake is null && AcmeChallenges.IsRoutedToSolver(exchange);
-        if (listener.ClientValidation is not { } validation || isChallenge)
+        if (exchange.Port.Protocol != PortProtocol.Tls && AcmeChallenges.IsRoutedToSolver(exchange))
             return next.RunAsync(exchange);
 
+        var validation = listener.ClientValidation!;
         var options = validation.Options;
-        var isAccepted = handshake?.IsAcceptedBy(validation)
-            ?? (validation.AllowsInsecureFallback || options is { AllowsMissingCertificate: true });
-        if (!isAccepted && options?.ErrorPageUrl is { } url)
+        var identity = exchange.ClientIdentity;
+        if (!ClientIdentity.IsAccepted(identity, validation) && options?.ErrorPageUrl is { } url)
         {
             exchange.Context.Response.Headers.Location = url;
             return exchange.RejectAsync(StatusCodes.Status302Found, LocalReplyReason.ClientCertificateRejected);
         }
 
-        var hasAllowedSubject = options?.SubjectPattern is null || handshake?.Identity?.IsAllowedBy(options) == true;
-        if (!isAccepted || !hasAllowedSubject)
+        if (!ClientIdentity.IsAllowed(identity, validation))
             return exchange.RejectAsync(StatusCodes.Status403Forbidden, LocalReplyReason.ClientCertificateRejected);
         if (options is { Headers: not SslClientHeaders.None })
-            SetHeaders(headers, handshake?.Identity, options.Headers);
+            SetHeaders(headers, identity, options.Headers);
         return next.RunAsync(exchange);
     }
 

@@ -43,11 +43,20 @@ internal static class ConnectionReview
     /// Returns whether the handshake is sufficient for a request's listener. Without SNI, that listener can differ
     /// from the one that <see cref="IsValid"/> checks.
     /// </summary>
+    /// <param name="original">The validation settings that the request started with.</param>
     public static bool SatisfiesListener(
-        this ConnectionGrant grant, GatewayPort port, RouteTable table, GatewayListener listener) =>
-        grant.Handshake is null
-        || (TlsRequirements.Allows(listener.Tls, grant.Negotiated) && (listener.ClientValidation is null
-            || TlsListeners.AllowsRequest(port, table, grant.Handshake.ServerName, listener)));
+        this ConnectionGrant grant, GatewayPort port, RouteTable table, GatewayListener listener,
+        ClientValidation? original)
+    {
+        if (!TlsRequirements.Allows(listener.Tls, grant.Negotiated))
+            return false;
+        if (listener.ClientValidation is not { } validation)
+            return true;
+        var handshake = grant.Handshake;
+        if (handshake is not null && !TlsListeners.AllowsRequest(port, table, handshake.ServerName, listener))
+            return false;
+        return validation == original || ClientIdentity.IsAllowed(handshake?.GetIdentity(validation), validation);
+    }
 
     private static bool SatisfiesProxyProtocol(ConnectionGrant grant, GatewayPort port) => port.ProxyProtocol switch
     {

@@ -1,29 +1,49 @@
-using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Proxy.Protocols.Tls;
 
-/// <summary>A client's certificate, in the formats of nginx's <c>$ssl_client_*</c> variables.</summary>
+/// <summary>
+/// A client's certificate and the result of its verification under one <see cref="ClientValidation"/>. It is the source
+/// of all headers that describe the certificate.
+/// </summary>
 internal sealed class ClientIdentity
 {
     /// <summary>The memory for each byte of a certificate as URL-encoded PEM in UTF-16, in bytes.</summary>
     private const int EscapedBytesPerByte = 4;
 
-    private readonly byte[] encoded;
-    private SubjectMatch? lastMatch;
+    private const string InvalidChain = "InvalidChain";
 
-    /// <param name="error">The reason why the certificate is invalid, or null if it is verified.</param>
-    public ClientIdentity(X509Certificate certificate, string? error)
+    private readonly byte[] encoded;
+    private readonly bool hasAllowedSubject;
+
+    /// <param name="chain">The chain that was built with the CAs of <paramref name="validation"/>.</param>
+    /// <param name="isTrusted">Whether the chain is valid.</param>
+    public ClientIdentity(ClientValidation validation, X509Certificate2 certificate, X509Chain? chain, bool isTrusted)
     {
-        var parsed = (X509Certificate2)certificate;
-        encoded = parsed.RawData;
-        Subject = DistinguishedNames.Format(parsed.SubjectName);
-        Issuer = DistinguishedNames.Format(parsed.IssuerName);
+        Validation = validation;
+        encoded = certificate.RawData;
+        Subject = DistinguishedNames.Format(certificate.SubjectName);
+        Issuer = DistinguishedNames.Format(certificate.IssuerName);
+        var error = FindError(chain, isTrusted, validation.Options?.MaxIntermediates);
         IsVerified = error is null;
         Verification = IsVerified ? "SUCCESS" : $"FAILED:{error}";
+        hasAllowedSubject = IsVerified && validation.Options?.AllowsSubject(Subject) != false;
+        ClientCertHeader = IsVerified ? $":{Convert.ToBase64String(encoded)}:" : null;
     }
+
+    private ClientIdentity(ClientValidation validation, ClientIdentity other)
+    {
+        Validation = validation;
+        encoded = other.encoded;
+        Subject = other.Subject;
+        Issuer = other.Issuer;
+        Verification = $"FAILED:{InvalidChain}";
+    }
+
+    /// <summary>The settings under which the certificate was checked. The result applies to no others.</summary>
+    public ClientValidation Validation { get; }
 
     public bool IsVerified { get; }
 
@@ -37,35 +57,36 @@ internal sealed class ClientIdentity
     /// <summary>The certificate as URL-encoded PEM.</summary>
     public string EscapedPem => field ??= Uri.EscapeDataString($"{PemEncoding.WriteString("CERTIFICATE", encoded)}\n");
 
-    /// <summary>Returns why a client certificate is invalid, or null if it is valid.</summary>
-    public static string? FindError(X509Chain? chain, SslPolicyErrors errors, int? maxIntermediates)
-    {
-        if (errors != SslPolicyErrors.None)
-            return chain?.ChainStatus is [var first, ..] ? first.Status.ToString() : errors.ToString();
-        return TrustedCas.ExceedsDepth(chain, maxIntermediates) ? "ChainTooLong" : null;
-    }
+    /// <summary>The value of <c>Client-Cert</c> (RFC 9440), or null unless the certificate is verified.</summary>
+    public string? ClientCertHeader { get; }
+
+    /// <summary>Returns whether the settings accept a client, regardless of its subject.</summary>
+    /// <param name="identity">The client's identity under these settings, or null if it has no certificate.</param>
+    public static bool IsAccepted(ClientIdentity? identity, ClientValidation settings) =>
+        settings.AllowsInsecureFallback
+        || (identity?.IsVerified ?? settings.Options is { AllowsMissingCertificate: true });
+
+    /// <summary>Returns whether the settings accept both a client and its subject.</summary>
+    /// <param name="identity">The client's identity under these settings, or null if it has no certificate.</param>
+    public static bool IsAllowed(ClientIdentity? identity, ClientValidation settings) => IsAccepted(identity, settings)
+        && (settings.Options?.SubjectPattern is null || identity is { hasAllowedSubject: true });
+
+    /// <summary>Returns the identity under settings for which no chain could be built.</summary>
+    public ClientIdentity ToUntrusted(ClientValidation settings) => new(settings, this);
 
     /// <summary>Returns the memory that the header values occupy, in bytes.</summary>
-    public long GetSize(ClientCertificateOptions? options)
+    public long GetSize()
     {
-        var escapedBytes = options?.Headers == SslClientHeaders.NamesAndCertificate
+        var escapedBytes = Validation.Options?.Headers == SslClientHeaders.NamesAndCertificate
             ? (long)EscapedBytesPerByte * encoded.Length
             : 0;
         return (sizeof(char) * (long)(Subject.Length + Issuer.Length)) + escapedBytes;
     }
 
-    /// <summary>Returns whether the certificate is verified and has an allowed subject.</summary>
-    public bool IsAllowedBy(ClientCertificateOptions options)
+    private static string? FindError(X509Chain? chain, bool isTrusted, int? maxIntermediates)
     {
-        var match = lastMatch;
-        if (match is null || match.Pattern != options.SubjectPattern)
-        {
-            match = new SubjectMatch(options.SubjectPattern, IsVerified && options.AllowsSubject(Subject));
-            lastMatch = match;
-        }
-
-        return match.IsAllowed;
+        if (!isTrusted)
+            return chain?.ChainStatus is [var first, ..] ? first.Status.ToString() : InvalidChain;
+        return TrustedCas.ExceedsDepth(chain, maxIntermediates) ? "ChainTooLong" : null;
     }
-
-    private sealed record SubjectMatch(string? Pattern, bool IsAllowed);
 }

@@ -5,7 +5,10 @@ using Clarion.Routing.Snapshots;
 
 namespace Clarion.Proxy.Protocols.Tls;
 
-/// <summary>The server name and the client certificate of an HTTPS connection.</summary>
+/// <summary>
+/// The server name and the client certificate of an HTTPS connection. A connection is never verified as such: each
+/// caller of <see cref="GetIdentity"/> names the settings that it enforces, and gets the result for those settings.
+/// </summary>
 /// <param name="validation">The listener's settings during the handshake, or null if it had none.</param>
 internal sealed class HttpsHandshake(string serverName, ClientValidation? validation)
 {
@@ -15,51 +18,55 @@ internal sealed class HttpsHandshake(string serverName, ClientValidation? valida
     /// <summary>The certificates are also kept by OpenSSL, by SslStream and in the Client-Cert header.</summary>
     private const int CertificateCopies = 4;
 
-    private readonly ClientValidation? handshakeValidation = validation;
-    private ClientValidation? satisfiedValidation = validation;
     private byte[][] certificates = [];
+    private volatile ClientIdentity? lastIdentity;
+    private volatile bool hasBeenVerified;
 
     public string ServerName => serverName;
 
-    /// <summary>The client's certificate, or null if it sent none.</summary>
-    public ClientIdentity? Identity { get; private set; }
-
-    /// <summary>Records the certificates that the client sent.</summary>
+    /// <summary>Records the certificates that the client sent, and their verification in the handshake.</summary>
     /// <returns>The memory that the certificates occupy, in bytes.</returns>
     public long Record(X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
-        if (certificate is null)
+        if (certificate is not X509Certificate2 leaf)
             return 0;
         var intermediates = chain?.ChainPolicy.ExtraStore.Select(intermediate => intermediate.RawData) ?? [];
-        certificates = [certificate.GetRawCertData(), .. intermediates];
-        var options = handshakeValidation?.Options;
-        Identity = new ClientIdentity(certificate, ClientIdentity.FindError(chain, errors, options?.MaxIntermediates));
-        // A review during the handshake has not seen this certificate.
-        satisfiedValidation = handshakeValidation;
-        return (CertificateCopies * certificates.Sum(encoded => (long)encoded.Length)) + Identity.GetSize(options);
+        certificates = [leaf.RawData, .. intermediates];
+        var identity = Store(new ClientIdentity(validation!, leaf, chain, errors == SslPolicyErrors.None));
+        return (CertificateCopies * certificates.Sum(encoded => (long)encoded.Length)) + identity.GetSize();
     }
 
-    /// <summary>Returns whether the settings accept the result of the certificate's verification.</summary>
-    public bool IsAcceptedBy(ClientValidation settings) => Identity is { IsVerified: true }
-        || settings.AllowsInsecureFallback
-        || (Identity is null && settings.Options is { AllowsMissingCertificate: true });
+    /// <summary>Returns the client's identity. Changed settings cause a new verification, which is expensive.</summary>
+    /// <returns>Null if the client sent no certificate or there are no settings.</returns>
+    public ClientIdentity? GetIdentity(ClientValidation? settings)
+    {
+        if (settings is null || lastIdentity is not { } identity)
+            return null;
+        return identity.Validation == settings ? identity : Store(Verify(settings));
+    }
 
-    /// <summary>Returns whether the handshake also meets a listener's current settings.</summary>
+    /// <summary>Returns whether the connection can stay open under a listener's current settings.</summary>
     public bool Satisfies(ClientValidation? current)
     {
-        if (current is null || current == satisfiedValidation)
+        if (current is null)
             return true;
+        var identity = GetIdentity(current);
         // A verified certificate identifies the client to backends, so it must stay trusted even with the fallback.
-        var needsCertificate = Identity is { IsVerified: true } || !IsAcceptedBy(current);
-        if (needsCertificate && !IsIssuedBy(current))
+        if (hasBeenVerified && identity is not { IsVerified: true })
             return false;
-        if (current.Options is { SubjectPattern: not null } options && Identity?.IsAllowedBy(options) != true)
-            return false;
-        satisfiedValidation = current;
-        return true;
+        // The handshake also admits the clients whose requests get status 403 or an error page.
+        return ClientIdentity.IsAllowed(identity, current) || current == validation;
     }
 
-    private bool IsIssuedBy(ClientValidation settings)
+    private ClientIdentity Store(ClientIdentity identity)
+    {
+        if (identity.IsVerified)
+            hasBeenVerified = true;
+        lastIdentity = identity;
+        return identity;
+    }
+
+    private ClientIdentity Verify(ClientValidation settings)
     {
         var loaded = new List<X509Certificate2>();
         try
@@ -68,13 +75,12 @@ internal sealed class HttpsHandshake(string serverName, ClientValidation? valida
             using var chain = new X509Chain { ChainPolicy = TrustedCas.CreateChainPolicy(settings.CaCertificates) };
             chain.ChainPolicy.ApplicationPolicy.Add(new Oid(ClientAuthenticationOid));
             chain.ChainPolicy.ExtraStore.AddRange(loaded.Skip(1).ToArray());
-            return loaded.Count > 0 && chain.Build(loaded[0])
-                && !TrustedCas.ExceedsDepth(chain, settings.Options?.MaxIntermediates);
+            return new ClientIdentity(settings, loaded[0], chain, chain.Build(loaded[0]));
         }
         catch (CryptographicException)
         {
             // A new handshake would fail in the same way, and Kestrel reports that failure.
-            return false;
+            return lastIdentity!.ToUntrusted(settings);
         }
         finally
         {
