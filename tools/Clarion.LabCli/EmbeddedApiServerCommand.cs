@@ -1,5 +1,5 @@
 using System.Net;
-using Clarion.Commands;
+using Clarion.Components;
 using Clarion.EmbeddedApiServer;
 using Microsoft.Extensions.Logging;
 

@@ -1,4 +1,5 @@
 using Clarion.LabCli;
 
 var invocation = Invocation.CreateForCurrentProcess();
-return await CommandLineApp.RunAsync(LabCommandLine.CreateRoot(invocation), args, invocation, CancellationToken.None);
+var parsed = LabCommandLine.CreateRoot(invocation).Parse(args);
+return await CommandLineApp.RunAsync(parsed, invocation, CancellationToken.None);

@@ -1,4 +1,5 @@
 using System.Runtime.Versioning;
+using Clarion.Components;
 using Clarion.Linux.Processes;
 
 namespace Clarion;
@@ -8,18 +9,23 @@ internal static class Program
     private static Task<int> Main(string[] args)
     {
         var invocation = Invocation.CreateForCurrentProcess();
-        if (SpeakerExecutable.IsCurrent)
-        {
-            var root = SpeakerExecutable.CreateRoot(invocation);
-            return CommandLineApp.RunAsync(root, args, invocation, CancellationToken.None);
-        }
-
-        if (OperatingSystem.IsLinux() && args is ["speaker", ..] && SpeakerExecutable.FindPath() is { } path)
+        var parsed = CommandTree.Create(invocation).Parse(args);
+        // This executable runs the load balancer's components with less memory (decision 0107).
+        var path = Path.Combine(AppContext.BaseDirectory, "clarion-loadbalancer");
+        if (OperatingSystem.IsLinux() && StartsLoadBalancerComponent(parsed) && File.Exists(path))
             return Task.FromResult(invocation.Fail(ReplaceProcess(path, args), ExitCode.ProblemFound));
 
-        return CommandLineApp.RunAsync(args, invocation, CancellationToken.None);
+        return CommandLineApp.RunAsync(parsed, invocation, CancellationToken.None);
     }
 
+    /// <summary>Returns false for help and usage errors, whose text depends on the complete command tree.</summary>
+    private static bool StartsLoadBalancerComponent(ParseResult parsed)
+    {
+        var command = parsed.CommandResult.Command;
+        return command is SpeakerCommand or VipCommand or ControllerCommand && parsed.Action == command.Action;
+    }
+
+    /// <summary>Keeps <c>clarion</c> as argv[0], so that <c>ps</c> shows the command that the user ran.</summary>
     /// <returns>The error. The method does not return if it succeeds.</returns>
     [SupportedOSPlatform("linux")]
     private static string ReplaceProcess(string path, string[] args) =>

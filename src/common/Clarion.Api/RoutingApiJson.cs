@@ -10,7 +10,7 @@ namespace Clarion.Api;
 
 /// <summary>
 /// Source-generated JSON serialization for the resources of Gateway API and Ingress. Native AOT compiles all types of a
-/// context if one is used, so a separate context keeps these types out of the speaker's executable.
+/// context if one is used, so a separate context keeps these types out of clarion-loadbalancer.
 /// </summary>
 [JsonSourceGenerationOptions(
     GenerationMode = JsonSourceGenerationMode.Metadata,

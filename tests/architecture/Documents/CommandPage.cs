@@ -10,7 +10,7 @@ internal static class CommandPage
 {
     public static string Render()
     {
-        var commands = GetSubcommands(CommandLineApp.CreateDefaultRoot(), "clarion").ToList();
+        var commands = GetSubcommands(CommandTree.CreateDefault(), "clarion").ToList();
         var page = new StringBuilder("## Commands\n\n");
         page.Append(GeneratedPage.FormatTable(
             ["Command", "Description"],

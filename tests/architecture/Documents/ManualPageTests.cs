@@ -1,4 +1,3 @@
-using Clarion.CommandLine;
 using Clarion.Commands;
 
 namespace Clarion.Tests.Architecture.Documents;
@@ -12,7 +11,7 @@ public sealed class ManualPageTests
     public void Man_page_matches_the_command_line_definition()
     {
         if (Environment.GetEnvironmentVariable("CLARION_UPDATE") == "1")
-            File.WriteAllText(Repository.GetPath(Page), ManualPage.Write(CommandLineApp.CreateDefaultRoot()));
-        Assert.Equal(ManualPage.Write(CommandLineApp.CreateDefaultRoot()), File.ReadAllText(Repository.GetPath(Page)));
+            File.WriteAllText(Repository.GetPath(Page), ManualPage.Write(CommandTree.CreateDefault()));
+        Assert.Equal(ManualPage.Write(CommandTree.CreateDefault()), File.ReadAllText(Repository.GetPath(Page)));
     }
 }

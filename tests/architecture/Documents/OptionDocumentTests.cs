@@ -27,7 +27,7 @@ public sealed partial class OptionDocumentTests
             FindInPage(VariableRow()));
 
     private static IEnumerable<Command> GetAllCommands() =>
-        Flatten(CommandLineApp.CreateDefaultRoot()).Concat(
+        Flatten(CommandTree.CreateDefault()).Concat(
             Flatten(LabCommandLine.CreateRoot(Invocation.CreateForCurrentProcess())));
 
     private static IEnumerable<Command> Flatten(Command root) =>

@@ -59,7 +59,7 @@ public sealed class StableNameTests
            let name = $"{constant.GetValue(null)}"
            where name.StartsWith(Annotations.ClarionPrefix, StringComparison.Ordinal)
            select $"condition {name}",
-        .. FindCommands(CommandLineApp.CreateDefaultRoot(), "command clarion"),
+        .. FindCommands(CommandTree.CreateDefault(), "command clarion"),
         .. typeof(ExitCode).GetFields().Select(field => $"exit code {field.GetValue(null)} {field.Name}"),
     ];
 

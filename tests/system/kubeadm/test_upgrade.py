@@ -59,7 +59,7 @@ class UpgradeTests(LifecycleTestCase):
             with self.expect_no_failed_request(vip_moves=name == owner):
                 shell(name, *guide.get_blocks("Upgrade"))
                 self.verify()
-            shell(name, "cmp clarion /proc/$(pgrep -f '^/usr/bin/clarion vip ')/exe")
+            shell(name, "cmp clarion /proc/$(pgrep -f '^/usr/bin/clarion vip ')/root/usr/bin/clarion")
 
     @contextlib.contextmanager
     def expect_no_failed_request(self, vip_moves=False):

@@ -1,4 +1,4 @@
-using Clarion.Commands;
+using Clarion.Components;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Credentials;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -8,40 +8,12 @@ namespace Clarion.CommandLine;
 /// <summary>The options that select the cluster, the credentials and Clarion's namespace.</summary>
 internal sealed class ClusterConnectionSettings
 {
-    /// <summary>The name of the option for Clarion's namespace.</summary>
-    public const string NamespaceOptionName = "--clarion-namespace";
-
-    private readonly Setting<string> kubeconfig = CreateKubeconfigSetting();
-    private readonly Setting<string> context = CreateContextSetting();
+    private readonly Setting<string> kubeconfig = ClusterOptions.CreateKubeconfigSetting();
+    private readonly Setting<string> context = ClusterOptions.CreateContextSetting();
 
     /// <summary>The namespace in which Clarion is installed.</summary>
-    public Setting<string> Namespace { get; } = CreateNamespaceSetting(
-        $"detected from Clarion's pods, otherwise {ClusterSession.DefaultNamespace}");
-
-    public static Setting<string> CreateKubeconfigSetting() => new(
-        "--kubeconfig", null,
-        "Path of the kubeconfig file. Default: $KUBECONFIG, then the pod's service account, then ~/.kube/config.",
-        "", OptionParsers.ParseText)
-    {
-        HelpName = "FILE",
-    };
-
-    public static Setting<string> CreateContextSetting() => new(
-        "--context", null, "Name of the kubeconfig context to use. Default: the current context.", "",
-        OptionParsers.ParseText)
-    {
-        HelpName = "NAME",
-    };
-
-    /// <summary>Creates the option for Clarion's namespace.</summary>
-    /// <param name="defaultDescription">The description of the default value in the help text.</param>
-    public static Setting<string> CreateNamespaceSetting(string defaultDescription) => new(
-        NamespaceOptionName, "METALLB_NAMESPACE",
-        $"Namespace in which Clarion is installed. Default: {defaultDescription}.",
-        ClusterSession.DefaultNamespace, OptionParsers.ParseText)
-    {
-        HelpName = "NAMESPACE",
-    };
+    public Setting<string> Namespace { get; } = ClusterOptions.CreateNamespaceSetting(
+        $"detected from Clarion's pods, otherwise {ClusterOptions.DefaultNamespace}");
 
     public void AddTo(Command command)
     {

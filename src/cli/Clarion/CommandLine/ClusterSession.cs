@@ -17,9 +17,6 @@ internal sealed class ClusterSession(
     TimeProvider time,
     ProgressLine progress) : IAsyncDisposable
 {
-    /// <summary>The namespace in which the manifests install Clarion.</summary>
-    public const string DefaultNamespace = "metallb-system";
-
     private const string NotInstalledMessage =
         "Clarion is not installed in this cluster. To install it, see "
             + "https://clarion-lb.dev/getting-started/installation/.";
@@ -30,7 +27,7 @@ internal sealed class ClusterSession(
     public KubernetesClient Client => client;
 
     /// <summary>The namespace of Clarion's pods and configuration. Valid after <see cref="ConnectAsync"/>.</summary>
-    public string Namespace => clarionNamespace ?? DefaultNamespace;
+    public string Namespace => clarionNamespace ?? ClusterOptions.DefaultNamespace;
 
     /// <summary>The namespace that kubectl would use if none is specified.</summary>
     public string CurrentNamespace => currentNamespace;
@@ -140,8 +137,8 @@ internal sealed class ClusterSession(
             }
         }
 
-        var usesDefault = namespaces.Count == 0 || namespaces.Contains(DefaultNamespace);
-        clarionNamespace = usesDefault ? DefaultNamespace : namespaces.Min();
+        var usesDefault = namespaces.Count == 0 || namespaces.Contains(ClusterOptions.DefaultNamespace);
+        clarionNamespace = usesDefault ? ClusterOptions.DefaultNamespace : namespaces.Min();
         return null;
     }
 }

@@ -1,3 +1,4 @@
+using Clarion.Components;
 using Clarion.GatewayController;
 using Clarion.Kubernetes.Client;
 using Clarion.Translation.Inputs;

@@ -1,5 +1,6 @@
 using System.Net;
 using Clarion.Api.Views;
+using Clarion.Components;
 using Clarion.Hosting.Http;
 using Clarion.Hosting.Metrics;
 using Clarion.Hosting.Otlp;
@@ -76,6 +77,8 @@ internal sealed class GatewayProxyCommand : DocumentedCommand
             [controller, credentials, snapshotFile, accessLog, healthProbePort, otlpEndpoint, tracePercent, logLevel];
         foreach (var option in options)
             Add(option);
+        NeedsLinux = true;
+        TerminationTimeout = GatewayProxy.TerminationTimeout;
         SetAction(RunAsync);
     }
 

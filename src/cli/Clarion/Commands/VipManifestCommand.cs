@@ -1,3 +1,4 @@
+using Clarion.Components;
 using Clarion.Vip;
 
 namespace Clarion.Commands;

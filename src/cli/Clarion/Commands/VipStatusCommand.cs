@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
+using Clarion.Components;
 using Clarion.Vip;
 
 namespace Clarion.Commands;

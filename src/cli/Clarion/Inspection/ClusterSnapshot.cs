@@ -104,7 +104,7 @@ internal sealed record ClusterSnapshot(string Namespace, DateTimeOffset Timestam
     /// </summary>
     public ReasonText WithNamespace(ReasonText reason) => reason with
     {
-        Remedy = reason.Remedy.Replace(ClusterSession.DefaultNamespace, Namespace, StringComparison.Ordinal),
+        Remedy = reason.Remedy.Replace(ClusterOptions.DefaultNamespace, Namespace, StringComparison.Ordinal),
     };
 
     /// <summary>Returns a copy whose fix names Clarion's actual namespace.</summary>

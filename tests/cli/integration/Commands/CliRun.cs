@@ -17,9 +17,12 @@ internal sealed record CliRun(int ExitCode, string Output, string Error)
         var error = new StringWriter();
         var terminal = new Terminal(new StringReader(input), output, error);
         var invocation = new Invocation(terminal, time ?? TimeProvider.System, programName);
-        var exitCode = await CommandLineApp.RunAsync(args, invocation, TestContext.Current.CancellationToken);
+        var exitCode = await InvokeAsync(args, invocation, TestContext.Current.CancellationToken);
         return new CliRun(exitCode, output.ToString(), error.ToString());
     }
+
+    public static Task<int> InvokeAsync(string[] args, Invocation invocation, CancellationToken cancellationToken) =>
+        CommandLineApp.RunAsync(CommandTree.Create(invocation).Parse(args), invocation, cancellationToken);
 
     /// <summary>Formats the output and the exit code for a golden file.</summary>
     public override string ToString() => $"{Output}{Error}exit {ExitCode}\n";

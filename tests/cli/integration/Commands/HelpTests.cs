@@ -1,5 +1,5 @@
 using Clarion.CommandLine;
-using Clarion.Commands;
+using Clarion.Components;
 using Clarion.LabCli;
 using Clarion.Output;
 
@@ -8,7 +8,7 @@ namespace Clarion.Tests.Integration.Commands;
 public sealed class HelpTests
 {
     public static TheoryData<string> GetCommandNames() =>
-        [.. CommandLineApp.CreateDefaultRoot().Subcommands.Where(subcommand => !subcommand.Hidden).Select(
+        [.. CommandTree.CreateDefault().Subcommands.Where(subcommand => !subcommand.Hidden).Select(
             subcommand => subcommand.Name)];
 
     [Fact]
@@ -16,7 +16,7 @@ public sealed class HelpTests
     {
         var run = await CliRun.RunAsync("--help");
 
-        var root = Assert.IsType<GroupedRootCommand>(CommandLineApp.CreateDefaultRoot());
+        var root = Assert.IsType<GroupedRootCommand>(CommandTree.CreateDefault());
         Assert.Equal(CommandText.GetVisibleSubcommands(root), root.Groups.SelectMany(group => group.Commands));
         Golden.Verify("clarion.help", run.ToString());
     }
@@ -45,7 +45,7 @@ public sealed class HelpTests
         var invocation = new Invocation(terminal, TimeProvider.System, Invocation.ExecutableName);
 
         var exitCode = await CommandLineApp.RunAsync(
-            LabCommandLine.CreateRoot(invocation), [command, "--help"], invocation,
+            LabCommandLine.CreateRoot(invocation).Parse([command, "--help"]), invocation,
             TestContext.Current.CancellationToken);
 
         Golden.Verify($"{command}.help", $"{output}exit {exitCode}\n");

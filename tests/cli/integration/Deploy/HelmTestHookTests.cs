@@ -4,6 +4,7 @@ using Clarion.Testing.Clocks;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
+using Clarion.Tests.Integration.Commands;
 using Clarion.Tests.Integration.Kubernetes;
 
 namespace Clarion.Tests.Integration.Deploy;
@@ -78,7 +79,7 @@ public sealed class HelmTestHookTests(DeployServer server) : IClassFixture<Deplo
     {
         using var kubeconfig = server.CreateKubeconfig(token);
         var output = new StringWriter();
-        var exitCode = await CommandLineApp.RunAsync(
+        var exitCode = await CliRun.InvokeAsync(
             ["status", "-o", "json", "--kubeconfig", kubeconfig.Path],
             new Invocation(new Terminal(TextReader.Null, output, output), new ManualTime(), Invocation.ExecutableName),
             Cancellation);

@@ -1,6 +1,6 @@
 using System.Net;
 using Clarion.CommandLine;
-using Clarion.Commands;
+using Clarion.Components;
 
 namespace Clarion.Tests.Integration.Program;
 
@@ -21,7 +21,7 @@ public sealed class CommandLineTests
     public void An_invalid_option_value_is_rejected_with_a_fix(string option, string value, string fix) =>
         Assert.Equal(
             [$"Invalid value \"{value}\" for {option}. {fix}"],
-            UsageErrors.Describe(CommandLineApp.CreateDefaultRoot().Parse($"speaker --node-name n1 {option}={value}")));
+            UsageErrors.Describe(CommandTree.CreateDefault().Parse($"speaker --node-name n1 {option}={value}")));
 
     [Theory]
     [InlineData("controller", "controller", 9443)]
@@ -44,7 +44,7 @@ public sealed class CommandLineTests
     [InlineData("https://controller:9443")]
     public void Invalid_controller_address_is_a_usage_error(string text) => Assert.StartsWith(
         $"Invalid value \"{text}\" for --controller. Use a ",
-        UsageErrors.Describe(CommandLineApp.CreateDefaultRoot().Parse($"gateway-proxy --controller={text}")).Single(),
+        UsageErrors.Describe(CommandTree.CreateDefault().Parse($"gateway-proxy --controller={text}")).Single(),
         StringComparison.Ordinal);
 
     [Theory]
@@ -66,7 +66,7 @@ public sealed class CommandLineTests
     [InlineData("status -o", "Option --output requires a value.")]
     [InlineData("speaker", "Missing node name. Set --node-name or METALLB_NODE_NAME.")]
     public void An_invalid_command_line_produces_one_specific_error(string commandLine, string message) =>
-        Assert.Equal([message], UsageErrors.Describe(CommandLineApp.CreateDefaultRoot().Parse(commandLine)));
+        Assert.Equal([message], UsageErrors.Describe(CommandTree.CreateDefault().Parse(commandLine)));
 
     [Theory]
     [InlineData("status -n lb")]
@@ -79,7 +79,7 @@ public sealed class CommandLineTests
                 "Option -n does not apply to this command. To select the namespace in which Clarion is installed, use "
                 + "--clarion-namespace.",
             ],
-            UsageErrors.Describe(CommandLineApp.CreateDefaultRoot().Parse(commandLine)));
+            UsageErrors.Describe(CommandTree.CreateDefault().Parse(commandLine)));
 
     [Theory]
     [InlineData("validate -")]
@@ -88,7 +88,7 @@ public sealed class CommandLineTests
     [InlineData("--version")]
     [InlineData("controller --webhook-http2 --disable-cert-rotation=true")]
     public void A_valid_command_line_produces_no_error(string commandLine) =>
-        Assert.Empty(UsageErrors.Describe(CommandLineApp.CreateDefaultRoot().Parse(commandLine)));
+        Assert.Empty(UsageErrors.Describe(CommandTree.CreateDefault().Parse(commandLine)));
 
     [Theory]
     [InlineData("controller --port=7472 --webhook-mode=disabled --cert-service-name=x --deployment=controller")]
@@ -97,7 +97,7 @@ public sealed class CommandLineTests
     [InlineData("speaker --node-name=n1 --ignore-exclude-lb --gratuitous-arp-interval=30s")]
     [InlineData("speaker --node-name=n1 --ignore-exclude-lb=false --frrk8s-namespace=frr")]
     public void MetalLB_options_are_accepted(string commandLine) =>
-        Assert.Empty(CommandLineApp.CreateDefaultRoot().Parse(commandLine).Errors);
+        Assert.Empty(CommandTree.CreateDefault().Parse(commandLine).Errors);
 
     [Theory]
     [InlineData("", 50, 7)]

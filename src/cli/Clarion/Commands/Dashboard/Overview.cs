@@ -115,7 +115,7 @@ internal static class Overview
                select new Cell[]
                {
                    Cell.FromAge(item.LastTimestamp, now),
-                   Cell.FromObjectReference(
+                   ObjectCells.CreateLink(
                        $"{involvedObject.Kind}/{new ObjectKey(involvedObject.Namespace ?? "", involvedObject.Name)}"),
                    ((Cell)item.Reason).WithTone(item.Type == "Warning" ? Tone.Warning : Tone.Plain),
                    PolicyRedactor.RedactUrls(item.Message),

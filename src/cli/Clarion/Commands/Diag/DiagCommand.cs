@@ -1,4 +1,5 @@
 using System.Globalization;
+using Clarion.Components;
 using Clarion.Kubernetes.Client;
 
 namespace Clarion.Commands.Diag;

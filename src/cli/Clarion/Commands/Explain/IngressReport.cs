@@ -66,7 +66,7 @@ internal static class IngressReport
                orderby state.Tone == Tone.Good
                select new Cell[]
                {
-                   Cell.FromObjectReference($"{IngressNames.Kind}/{result.Ingress.Metadata.Key}"), result.ClassName,
+                   ObjectCells.CreateLink($"{IngressNames.Kind}/{result.Ingress.Metadata.Key}"), result.ClassName,
                    Cell.FromList(result.Ingress.Spec.Rules.Select(rule => rule.Host ?? "*").Distinct()), state,
                },
         ])

@@ -73,7 +73,7 @@ internal static class RouteReport
                from parent in entry.Route.ParentRefs
                select (Cell[])
                [
-                   Cell.FromObjectReference($"{entry.Kind}/{entry.Route.Metadata.Key}"),
+                   ObjectCells.CreateLink($"{entry.Kind}/{entry.Route.Metadata.Key}"),
                    Cell.FromList(entry.Route.Hostnames),
                    .. AddTrafficState(
                        view, entry.Kind, entry.Route, CreateParentRow(view, entry.Kind, entry.Route, parent)),

@@ -51,7 +51,7 @@ internal static class TrafficPolicyReport
         [
             .. from policy in view.Objects.TrafficPolicies
                from row in CreateTargetRows(view, policy)
-               select (Cell[])[Cell.FromObjectReference($"TrafficPolicy/{policy.Metadata.Key}"), .. row],
+               select (Cell[])[ObjectCells.CreateLink($"TrafficPolicy/{policy.Metadata.Key}"), .. row],
         ])
     {
         Title = "TrafficPolicies",
@@ -73,7 +73,7 @@ internal static class TrafficPolicyReport
     private static Cell CreateTargetCell(ParentReference target) => target switch
     {
         { Kind: "TrafficPolicy" } => Cell.None,
-        { Namespace: null } => Cell.FromObjectReference($"{target.Kind}/{target.Name}"),
-        _ => Cell.FromObjectReference($"{target.Kind}/{target.Namespace}/{target.Name}"),
+        { Namespace: null } => ObjectCells.CreateLink($"{target.Kind}/{target.Name}"),
+        _ => ObjectCells.CreateLink($"{target.Kind}/{target.Namespace}/{target.Name}"),
     };
 }

@@ -3,7 +3,6 @@ using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Api.MetalLb;
 using Clarion.Api.Vocabulary;
-using Clarion.Commands.Plan;
 using Clarion.Commands.Validate;
 using Clarion.Inputs;
 using Clarion.Kubernetes.Client;

@@ -2,7 +2,6 @@ using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
-using Clarion.Commands.Plan;
 using Clarion.Ipam.Reasons;
 using Clarion.Model.Advertisements;
 using Clarion.Model.Services;

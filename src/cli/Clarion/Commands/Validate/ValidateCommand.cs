@@ -13,8 +13,8 @@ internal sealed class ValidateCommand : DocumentedCommand
 
     private readonly Invocation invocation;
     private readonly Setting<OutputFormat> output = OutputSetting.Create();
-    private readonly Setting<string> clarionNamespace = ClusterConnectionSettings.CreateNamespaceSetting(
-        ClusterSession.DefaultNamespace);
+    private readonly Setting<string> clarionNamespace = ClusterOptions.CreateNamespaceSetting(
+        ClusterOptions.DefaultNamespace);
     private readonly Argument<string[]> files = new("file")
     {
         Description = "YAML or JSON manifests. Use - for standard input.",

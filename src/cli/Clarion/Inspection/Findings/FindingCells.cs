@@ -23,7 +23,7 @@ internal static class FindingCells
         ? new Cell("problem", "error") { Tone = Tone.Bad }
         : new Cell("notice", "warning") { Tone = Tone.Warning };
 
-    public static Cell CreateSubject(ObjectId subject) => Cell.FromObjectReference(subject.ToString()) with
+    public static Cell CreateSubject(ObjectId subject) => ObjectCells.CreateLink(subject.ToString()) with
     {
         Value = new JsonObject { ["kind"] = subject.Kind, ["namespace"] = subject.Namespace, ["name"] = subject.Name },
     };

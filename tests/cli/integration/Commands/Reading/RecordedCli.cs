@@ -26,7 +26,7 @@ internal static class RecordedCli
             HasColors = isTerminal,
             Width = isTerminal ? TerminalWidth : null,
         };
-        var exitCode = await CommandLineApp.RunAsync(
+        var exitCode = await CliRun.InvokeAsync(
             [.. commandLine.Split(' '), "--kubeconfig", api.KubeconfigPath],
             new Invocation(terminal, new ManualTime(), Invocation.ExecutableName),
             TestContext.Current.CancellationToken);

@@ -127,7 +127,7 @@ public sealed class VipReservationTests(ControllerApiServerFixture api) : IClass
         using var kubeconfig = TemporaryKubeconfig.Create(await api.GetServerAsync());
         using var output = new StringWriter();
         var terminal = new Terminal(TextReader.Null, output, TextWriter.Null);
-        await CommandLineApp.RunAsync(
+        await CliRun.InvokeAsync(
             [.. command.Split(' '), "-o", "json", "--kubeconfig", kubeconfig.Path,
                 "--clarion-namespace", harness.Namespace],
             new Invocation(terminal, TimeProvider.System, Invocation.ExecutableName),

@@ -154,7 +154,7 @@ public sealed class VerifyNginxTests : IAsyncDisposable
         await nginx.StartAsync("", "");
         var terminal = new Terminal(new StringReader(reply), TextWriter.Null, TextWriter.Null) { CanPrompt = true };
 
-        var exitCode = await CommandLineApp.RunAsync(
+        var exitCode = await CliRun.InvokeAsync(
             GetArguments("--rate 1000"), new Invocation(terminal, TimeProvider.System, "clarion"), Cancellation);
 
         Assert.Equal(expected, exitCode);

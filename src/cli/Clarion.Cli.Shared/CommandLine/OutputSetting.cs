@@ -1,3 +1,5 @@
+using Clarion.Output;
+
 namespace Clarion.CommandLine;
 
 /// <summary>Creates the <c>--output</c> option, which selects the output format.</summary>

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Commands;
+namespace Clarion.Components;
 
 /// <summary>Defines the log messages for process startup and shutdown, with event IDs 1400 to 1499.</summary>
 internal static partial class Log

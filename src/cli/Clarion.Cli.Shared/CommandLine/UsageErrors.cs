@@ -54,10 +54,10 @@ internal static class UsageErrors
     {
         var name = word.Split('=')[0];
         var names = CommandText.GetVisibleOptions(command).Select(option => option.Name).ToList();
-        if (name is "-n" or "--namespace" && names.Contains(ClusterConnectionSettings.NamespaceOptionName))
+        if (name is "-n" or "--namespace" && names.Contains(ClusterOptions.NamespaceOptionName))
         {
             return $"Option {name} does not apply to this command. To select the namespace in which Clarion is "
-                + $"installed, use {ClusterConnectionSettings.NamespaceOptionName}.";
+                + $"installed, use {ClusterOptions.NamespaceOptionName}.";
         }
 
         // Compare without the dashes. They would make a short name look longer and so allow too many typos.

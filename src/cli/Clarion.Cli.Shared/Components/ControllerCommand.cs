@@ -1,8 +1,9 @@
+using Clarion.CommandLine;
 using Clarion.Controller;
 using Clarion.Kubernetes.Client;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Commands;
+namespace Clarion.Components;
 
 /// <summary>Implements <c>clarion controller</c>, which runs the controller.</summary>
 internal sealed class ControllerCommand : ComponentCommand

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Net;
+using Clarion.CommandLine;
 using Clarion.Hosting.Http;
 using Clarion.Hosting.Loops;
 using Clarion.Hosting.Otlp;
@@ -7,7 +8,7 @@ using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Credentials;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Commands;
+namespace Clarion.Components;
 
 /// <summary>
 /// The base class of commands that run a component. It sets up logging, the API server client, health endpoints,
@@ -23,9 +24,9 @@ internal abstract class ComponentCommand : DocumentedCommand
         HelpName = "PORT",
     };
 
-    private readonly Setting<string> kubeconfig = ClusterConnectionSettings.CreateKubeconfigSetting();
+    private readonly Setting<string> kubeconfig = ClusterOptions.CreateKubeconfigSetting();
 
-    private readonly Setting<string> context = ClusterConnectionSettings.CreateContextSetting();
+    private readonly Setting<string> context = ClusterOptions.CreateContextSetting();
 
     private readonly Setting<LogLevel> logLevel = Logging.CreateLevelSetting();
 
@@ -53,13 +54,14 @@ internal abstract class ComponentCommand : DocumentedCommand
         });
         foreach (var option in commonOptions.Concat(hiddenOptions))
             Add(option);
+        NeedsLinux = true;
         SetAction(RunAsync);
     }
 
     protected Setting<string> Namespace { get; } = new(
         "--namespace", "METALLB_NAMESPACE",
-        $"Namespace of this pod and of Clarion's configuration. Default: {ClusterSession.DefaultNamespace}.",
-        ClusterSession.DefaultNamespace, OptionParsers.ParseText)
+        $"Namespace of this pod and of Clarion's configuration. Default: {ClusterOptions.DefaultNamespace}.",
+        ClusterOptions.DefaultNamespace, OptionParsers.ParseText)
     {
         HelpName = "NAMESPACE",
     };

@@ -12,4 +12,10 @@ internal class DocumentedCommand : Command
 
     /// <summary>The paragraphs that help shows after the summary.</summary>
     public IReadOnlyList<string> Details { get; init; } = [];
+
+    /// <summary>Whether the command is rejected on other operating systems. Its help works everywhere.</summary>
+    public bool NeedsLinux { get; init; }
+
+    /// <summary>How long the command has to stop after SIGTERM, or null for the default.</summary>
+    public TimeSpan? TerminationTimeout { get; init; }
 }

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Logging.Console;
 
-namespace Clarion.Commands;
+namespace Clarion.Components;
 
 /// <summary>
 /// Formats each log entry as one line of JSON. A line has <c>ts</c>, <c>level</c> and <c>msg</c> as in MetalLB,

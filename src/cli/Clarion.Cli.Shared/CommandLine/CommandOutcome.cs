@@ -1,4 +1,5 @@
 using Clarion.Kubernetes.Client;
+using Clarion.Output;
 
 namespace Clarion.CommandLine;
 

@@ -1,9 +1,10 @@
 using System.Reflection;
+using Clarion.CommandLine;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
 
-namespace Clarion.Commands;
+namespace Clarion.Components;
 
 /// <summary>
 /// Configures logging for the components. Logs go to standard output, as plain text on a terminal and as JSON lines

@@ -1,8 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
+using Clarion.CommandLine;
 using Clarion.Vip;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Commands;
+namespace Clarion.Components;
 
 /// <summary>Defines the options of the agent, which <c>clarion vip manifest</c> also accepts.</summary>
 internal sealed class VipOptionSet

@@ -1,5 +1,6 @@
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
+using Clarion.Output;
 
 namespace Clarion.CommandLine;
 

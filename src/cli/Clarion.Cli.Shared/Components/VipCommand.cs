@@ -1,7 +1,8 @@
 using System.CommandLine.Parsing;
+using Clarion.CommandLine;
 using Clarion.Vip;
 
-namespace Clarion.Commands;
+namespace Clarion.Components;
 
 /// <summary>Implements <c>clarion vip</c>, which keeps a virtual IP for the API server on a healthy node.</summary>
 internal sealed class VipCommand : DocumentedCommand
@@ -9,7 +10,7 @@ internal sealed class VipCommand : DocumentedCommand
     private readonly Invocation invocation;
     private readonly VipOptionSet optionSet = new();
 
-    public VipCommand(Invocation invocation)
+    public VipCommand(Invocation invocation, params Command[] subcommands)
         : base(
             "vip", "Keep a virtual IP for the API server on a healthy node.",
             "clarion vip --address 192.168.1.5 --key-file /etc/kubernetes/clarion-vip.key")
@@ -21,10 +22,13 @@ internal sealed class VipCommand : DocumentedCommand
             + "on the local network, and need no API credentials and no other part of Clarion.",
         ];
         optionSet.AddTo(this);
-        Add(new VipManifestCommand(invocation));
-        Add(new VipStatusCommand(invocation));
-        foreach (var subcommand in Subcommands)
+        foreach (var subcommand in subcommands)
+        {
             subcommand.Validators.Add(RejectAgentOptions);
+            Add(subcommand);
+        }
+
+        NeedsLinux = true;
         SetAction(RunAsync);
     }
 

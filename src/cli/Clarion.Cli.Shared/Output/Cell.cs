@@ -58,18 +58,6 @@ internal sealed record Cell(string Text, JsonNode? Value)
             new JsonArray([.. items.Select(text => JsonValue.Create(text))]));
     }
 
-    /// <summary>
-    /// Creates a cell for an object reference, with a link if <c>clarion explain</c> supports the kind.
-    /// </summary>
-    /// <param name="name">The reference, as KIND/NAME or KIND/NAMESPACE/NAME.</param>
-    public static Cell FromObjectReference(string name)
-    {
-        Cell cell = name;
-        if (name.Split('/') is ["Service", var ns, var service])
-            return cell with { Subject = $"{ns}/{service}" };
-        return RoutingObjectArgument.Parse(name) is null ? cell : cell with { Subject = name };
-    }
-
     /// <summary>Creates a cell that is an age in a table and a Kubernetes-style timestamp in JSON.</summary>
     /// <param name="since">The time of the event, or null if it is unknown.</param>
     public static Cell FromAge(DateTimeOffset? since, DateTimeOffset now) => since is not { } timestamp

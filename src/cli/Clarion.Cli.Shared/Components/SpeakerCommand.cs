@@ -1,4 +1,5 @@
 using System.Net;
+using Clarion.CommandLine;
 using Clarion.Kubernetes.Client;
 using Clarion.Membership;
 using Clarion.Placement.Bgp;
@@ -6,7 +7,7 @@ using Clarion.Speaker;
 using Clarion.Speaker.Views;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Commands;
+namespace Clarion.Components;
 
 /// <summary>Implements <c>clarion speaker</c>, which runs the speaker.</summary>
 internal sealed class SpeakerCommand : ComponentCommand

@@ -1,4 +1,5 @@
 using System.Runtime.Versioning;
+using Clarion.Output;
 
 namespace Clarion.CommandLine;
 
