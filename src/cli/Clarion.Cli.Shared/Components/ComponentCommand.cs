@@ -113,7 +113,7 @@ internal abstract class ComponentCommand : DocumentedCommand
     {
         using var loggers = Logging.Create(parsed.GetRequiredValue(logLevel));
         var logger = loggers.CreateLogger("Clarion");
-        Log.Starting(logger, Name, Logging.Version);
+        ComponentProcess.Initialize(Name, logger);
         var ignoredOptions = Options.Where(option => option.Hidden && parsed.GetResult(option) is { Implicit: false })
             .Select(option => option.Name).ToList();
         if (ignoredOptions.Count > 0)

@@ -18,4 +18,8 @@ internal static partial class Log
 
     [LoggerMessage(1403, LogLevel.Critical, "Cannot determine how to reach the API server: {Error}")]
     public static partial void ApiServerNotConfigured(ILogger logger, string error);
+
+    [LoggerMessage(1404, LogLevel.Warning,
+        "Cannot raise the open file limit: {Error}. Raise the soft limit (RLIMIT_NOFILE) in the container runtime.")]
+    public static partial void OpenFileLimitNotRaised(ILogger logger, string error);
 }

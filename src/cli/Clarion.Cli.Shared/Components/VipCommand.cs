@@ -49,7 +49,7 @@ internal sealed class VipCommand : DocumentedCommand
             return invocation.Fail(error, ExitCode.UsageError);
 
         var logger = loggers.CreateLogger("Clarion");
-        Log.Starting(logger, Name, Logging.Version);
+        ComponentProcess.Initialize(Name, logger);
         try
         {
             await agent.RunAsync(cancellationToken);

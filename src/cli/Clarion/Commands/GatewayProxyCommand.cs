@@ -86,7 +86,7 @@ internal sealed class GatewayProxyCommand : DocumentedCommand
     {
         using var loggers = Logging.Create(parsed.GetRequiredValue(logLevel));
         var logger = loggers.CreateLogger("Clarion");
-        Log.Starting(logger, Name, Logging.Version);
+        ComponentProcess.Initialize(Name, logger);
         var controllerEndpoint = parsed.GetRequiredValue(controller);
         // Run socket continuations inline to avoid a thread pool hop per request. This is safe because the proxy's
         // continuations never block.

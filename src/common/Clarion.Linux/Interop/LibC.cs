@@ -8,6 +8,7 @@ namespace Clarion.Linux.Interop;
 /// </summary>
 internal static unsafe partial class LibC
 {
+    public const int RLIMIT_NOFILE = 7;
     public const int AF_INET = 2;
     public const int AF_INET6 = 10;
     public const int AF_NETLINK = 16;
@@ -110,6 +111,12 @@ internal static unsafe partial class LibC
 
     [LibraryImport("libc", EntryPoint = "execvp", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     public static partial int Execvp(string file, string?[] arguments);
+
+    [LibraryImport("libc", EntryPoint = "getrlimit", SetLastError = true)]
+    public static partial int GetResourceLimit(int resource, out ResourceLimit limit);
+
+    [LibraryImport("libc", EntryPoint = "setrlimit", SetLastError = true)]
+    public static partial int SetResourceLimit(int resource, in ResourceLimit limit);
 
     [LibraryImport("libc", EntryPoint = "syscall")]
     public static partial nint SysCall(nint number, nint first, void* second, nint third, nint fourth);

@@ -15,4 +15,15 @@ public static class CurrentProcess
         _ = LibC.Execvp(executable, [.. commandLine, null]);
         return $"Cannot start '{executable}': {Marshal.GetLastPInvokeErrorMessage()}";
     }
+
+    /// <summary>Raises the soft limit on open files to the hard limit, which needs no privileges.</summary>
+    /// <returns>The error message, or null on success.</returns>
+    public static string? RaiseOpenFileLimit()
+    {
+        if (LibC.GetResourceLimit(LibC.RLIMIT_NOFILE, out var limit) != 0)
+            return Marshal.GetLastPInvokeErrorMessage();
+        if (limit.Soft < limit.Hard && LibC.SetResourceLimit(LibC.RLIMIT_NOFILE, limit with { Soft = limit.Hard }) != 0)
+            return Marshal.GetLastPInvokeErrorMessage();
+        return null;
+    }
 }

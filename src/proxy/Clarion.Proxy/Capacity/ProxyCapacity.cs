@@ -77,8 +77,9 @@ internal sealed partial class ProxyCapacity : IDisposable
 
     [LoggerMessage(1530, LogLevel.Warning,
         "The proxy is at its capacity and sheds load ({Reason}), most recently from client {Client} for {Owner}. If "
-        + "the traffic is legitimate and its backend is responding, raise the proxy's memory limit")]
-    private static partial void LogShedding(ILogger logger, string reason, IPAddress client, string owner);
+        + "the traffic is legitimate and its backend is responding, raise {Limit}")]
+    private static partial void LogShedding(
+        ILogger logger, string reason, IPAddress client, string owner, string limit);
 
     private Quota CreateQuota(long bytes, string sheddingReason) =>
         new Quota(bytes, (client, owner) => ReportShedding(sheddingReason, client, owner));
@@ -100,6 +101,6 @@ internal sealed partial class ProxyCapacity : IDisposable
                 && lastLogTimestamps.TryUpdate(reason, now, last)
             : lastLogTimestamps.TryAdd(reason, now);
         if (isDue)
-            LogShedding(logger, reason, client, owner);
+            LogShedding(logger, reason, client, owner, Limits.DescribeLimitToRaise(reason));
     }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Clarion.Proxy.Capacity.Memory;
+using Clarion.Proxy.Telemetry;
 
 namespace Clarion.Proxy.Capacity;
 
@@ -13,6 +14,9 @@ internal sealed record ProxyLimits(int MaxConnections, long MemoryBytes, long Re
 {
     /// <summary>The upper bound for the default connection limit.</summary>
     private const int MaxDefaultConnections = 100_000;
+
+    /// <summary>The divisor that derives the largest request budget from <see cref="MemoryBytes"/>.</summary>
+    private const int RequestDivisor = 2;
 
     /// <summary>The divisor that derives <see cref="IdleUpstreamBytes"/> from <see cref="RequestBytes"/>.</summary>
     private const int IdleUpstreamDivisor = 4;
@@ -35,15 +39,30 @@ internal sealed record ProxyLimits(int MaxConnections, long MemoryBytes, long Re
         // The runtime reports 75% of the cgroup's memory limit, or the node's memory if there is no limit. Half of
         // that is for the configuration and for garbage that has not been collected yet.
         var memoryBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2;
-        // Client connections get a third of the file descriptors, and so do requests, which can each need an upstream
-        // connection. The rest is for UDP sessions, mirrored requests, listening sockets and idle upstream connections.
-        var fileDescriptors = GetFileDescriptorLimit();
-        return new ProxyLimits(
-            Math.Min(MaxDefaultConnections, fileDescriptors / 3),
-            memoryBytes,
-            Math.Min(memoryBytes / 2, (long)fileDescriptors / 3 * MemoryCosts.Request))
+        return Create(memoryBytes, GetFileDescriptorLimit()) with { CgroupStatisticsFile = FindCgroupStatisticsFile() };
+    }
+
+    /// <summary>
+    /// Gives a third of the file descriptors to client connections, and a third to requests, which can each need an
+    /// upstream connection. The rest is for UDP sessions, mirrored requests, listeners and idle upstream connections.
+    /// </summary>
+    public static ProxyLimits Create(long memoryBytes, int fileDescriptors) => new(
+        Math.Min(MaxDefaultConnections, fileDescriptors / 3),
+        memoryBytes,
+        Math.Min(memoryBytes / RequestDivisor, (long)fileDescriptors / 3 * MemoryCosts.Request));
+
+    /// <summary>Returns what an operator has to raise if the proxy sheds load for a reason.</summary>
+    public string DescribeLimitToRaise(string sheddingReason)
+    {
+        const string Memory = "the proxy's memory limit";
+        const string OpenFiles = "the proxy's open file limit (RLIMIT_NOFILE) in the container runtime";
+        return sheddingReason switch
         {
-            CgroupStatisticsFile = FindCgroupStatisticsFile(),
+            CloseReason.OutOfMemory => Memory,
+            CloseReason.TooManyConnections =>
+                MaxConnections < MaxDefaultConnections ? OpenFiles : "the number of proxies",
+            // All other quotas are fractions of the request budget.
+            _ => RequestBytes < MemoryBytes / RequestDivisor ? OpenFiles : Memory,
         };
     }
 

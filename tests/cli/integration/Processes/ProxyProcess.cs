@@ -8,7 +8,8 @@ namespace Clarion.Tests.Integration.Processes;
 
 /// <summary>
 /// A <c>clarion gateway-proxy</c> process that runs as if its container had a memory limit. The runtime limits the heap
-/// to 75% of a cgroup's limit, and this class sets the same heap limit, which needs no privileges.
+/// to 75% of a cgroup's limit, and this class sets the same heap limit, which needs no privileges. The soft limit
+/// on open files is 1,024, as with containerd 2 and CRI-O.
 /// </summary>
 internal sealed class ProxyProcess : IAsyncDisposable
 {
@@ -24,6 +25,7 @@ internal sealed class ProxyProcess : IAsyncDisposable
     public ProxyProcess(int controllerPort, string credentials, int? processorCount = null)
     {
         var command = new Command(
+            "prlimit", "--nofile=1024:",
             SourceTree.Program, "gateway-proxy", $"--controller=127.0.0.1:{controllerPort}",
             $"--credentials={credentials}", $"--health-probe-port={healthPort}")
         {

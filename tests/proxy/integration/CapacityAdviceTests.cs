@@ -1,0 +1,26 @@
+using System.Net;
+using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Telemetry;
+
+namespace Clarion.Tests.Integration.Proxy;
+
+public sealed class CapacityAdviceTests
+{
+    [Theory]
+    [InlineData(1024, "too_many_requests", "the proxy's open file limit")]
+    [InlineData(1024, "too_many_connections", "the proxy's open file limit")]
+    [InlineData(1024, "out_of_memory", "the proxy's memory limit")]
+    [InlineData(1_073_741_816, "too_many_requests", "the proxy's memory limit")]
+    [InlineData(int.MaxValue, "too_many_connections", "the number of proxies")]
+    public void Log_names_the_limit_that_causes_load_shedding(int openFiles, string reason, string limit)
+    {
+        using var logs = new TestLogs();
+        using var statistics = new RequestStatistics(TimeProvider.System);
+        using var capacity = new ProxyCapacity(
+            ProxyLimits.Create(384 << 20, openFiles), statistics, TimeProvider.System, logs);
+
+        capacity.ReportShedding(reason, IPAddress.Loopback, "shop");
+
+        Assert.Contains($"raise {limit}", Assert.Single(logs.Warnings), StringComparison.Ordinal);
+    }
+}
