@@ -1,15 +1,18 @@
-using Clarion.Commands;
 using Clarion.Commands.Bgp;
 using Clarion.Commands.Check;
+using Clarion.Commands.Components;
 using Clarion.Commands.Dashboard;
 using Clarion.Commands.Diag;
 using Clarion.Commands.Explain;
 using Clarion.Commands.Gateways;
+using Clarion.Commands.Help;
 using Clarion.Commands.Layer2;
 using Clarion.Commands.Migrate;
 using Clarion.Commands.Migrate.Verify;
 using Clarion.Commands.Plan;
+using Clarion.Commands.Summaries;
 using Clarion.Commands.Validate;
+using Clarion.Commands.Vips;
 using Clarion.Components;
 
 namespace Clarion;

@@ -1,4 +1,4 @@
-using Clarion.Commands;
+using Clarion.Commands.Help;
 
 namespace Clarion.Tests.Architecture.Documents;
 

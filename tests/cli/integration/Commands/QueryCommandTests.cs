@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Clarion.CommandLine;
+using Clarion.Commands;
 using Clarion.Output;
 using Clarion.Testing.Clocks;
 using Clarion.Testing.Network;

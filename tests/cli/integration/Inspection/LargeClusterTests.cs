@@ -1,8 +1,9 @@
 using System.Text.Json;
 using Clarion.Api;
 using Clarion.Api.Meta;
-using Clarion.Commands;
-using Clarion.Commands.Explain;
+using Clarion.Commands.Bgp;
+using Clarion.Commands.Decisions;
+using Clarion.Commands.Summaries;
 using Clarion.Health;
 using Clarion.Inspection;
 using Clarion.Output;

@@ -1,4 +1,5 @@
 using Clarion.Api.Views;
+using Clarion.Commands.Summaries;
 using Clarion.Health;
 using Clarion.Health.General;
 

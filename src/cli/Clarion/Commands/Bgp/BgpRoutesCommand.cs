@@ -1,4 +1,3 @@
-using Clarion.Commands.Explain;
 using Clarion.Health;
 
 namespace Clarion.Commands.Bgp;

@@ -1,6 +1,7 @@
 using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Hosting.Loops;
+using Clarion.Inspection.Findings;
 using Clarion.Kubernetes.Client;
 
 namespace Clarion.Commands.Dashboard;

@@ -4,6 +4,7 @@ using Clarion.Commands.Bgp;
 using Clarion.Commands.Explain;
 using Clarion.Commands.Gateways;
 using Clarion.Commands.Layer2;
+using Clarion.Commands.Summaries;
 using Clarion.Health.General;
 using Clarion.Inspection.Findings;
 using Clarion.Placement.Reasons;

@@ -1,3 +1,4 @@
+using Clarion.Commands.Summaries;
 using Clarion.Inspection.Findings;
 using Clarion.Model.Pools;
 

@@ -1,5 +1,6 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Networking;
+using Clarion.Commands.Gateways;
 using Clarion.Inspection.Findings;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;

@@ -1,4 +1,5 @@
 using Clarion.Commands.Bgp;
+using Clarion.Commands.Decisions;
 using Clarion.Inspection.Findings;
 using Clarion.Ipam.Reasons;
 using Clarion.Model.Services;

@@ -1,5 +1,4 @@
 using Clarion.Api.Gateways;
-using Clarion.Commands.Explain;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;

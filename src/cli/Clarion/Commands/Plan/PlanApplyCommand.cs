@@ -1,3 +1,4 @@
+using Clarion.Commands.Summaries;
 using Clarion.Commands.Validate;
 using Clarion.Health;
 using Clarion.Inspection.Findings;

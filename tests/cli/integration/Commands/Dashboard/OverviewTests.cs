@@ -1,13 +1,12 @@
 using System.Text.RegularExpressions;
 using Clarion.Api;
-using Clarion.CommandLine;
-using Clarion.Commands;
 using Clarion.Commands.Dashboard;
 using Clarion.Commands.Explain;
 using Clarion.Inspection;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Credentials;
 using Clarion.Output;
+using Clarion.Sessions;
 using Clarion.Testing.Clocks;
 using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Network;

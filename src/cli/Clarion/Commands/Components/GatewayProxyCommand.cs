@@ -1,0 +1,119 @@
+using System.Net;
+using Clarion.Api.Views;
+using Clarion.Components;
+using Clarion.Hosting.Http;
+using Clarion.Hosting.Metrics;
+using Clarion.Hosting.Otlp;
+using Clarion.Proxy;
+using Microsoft.Extensions.Logging;
+
+namespace Clarion.Commands.Components;
+
+/// <summary>
+/// Implements <c>clarion gateway-proxy</c>, which runs the Gateway data plane. Unlike the other components, the proxy
+/// does not connect to the API server.
+/// </summary>
+internal sealed class GatewayProxyCommand : DocumentedCommand
+{
+    private const int DefaultControllerPort = 9443;
+
+    private readonly Setting<DnsEndPoint> controller = new(
+        "--controller", null,
+        "Address of the gateway controller. Default: gateway-controller:9443.",
+        new DnsEndPoint("gateway-controller", DefaultControllerPort),
+        OptionParsers.CreateEndpointParser(DefaultControllerPort))
+    {
+        HelpName = "HOST:PORT",
+    };
+
+    private readonly Setting<string> credentials = new(
+        "--credentials", null,
+        "Directory with the TLS files for the connection to the gateway controller: ca.crt, tls.crt and tls.key. "
+        + "Default: /etc/clarion.",
+        "/etc/clarion", OptionParsers.ParseText)
+    {
+        HelpName = "DIRECTORY",
+    };
+
+    private readonly Setting<string> snapshotFile = new(
+        "--snapshot-file", null,
+        "File in which to cache the configuration, so that the proxy can restart while the gateway controller is "
+        + "unavailable. Default: none.",
+        "", OptionParsers.ParseText)
+    {
+        HelpName = "FILE",
+    };
+
+    private readonly Option<bool> accessLog = new("--access-log")
+    {
+        Description = "Write an access log line for each request.",
+    };
+
+    private readonly Setting<int> healthProbePort = new(
+        "--health-probe-port", null,
+        "Port for /healthz, /readyz and /metrics, from 1 to 65535. Default: 17472.",
+        17472, OptionParsers.CreateIntegerParser(1, 65535))
+    {
+        HelpName = "PORT",
+    };
+
+    private readonly Setting<LogLevel> logLevel = Logging.CreateLevelSetting();
+
+    private readonly Setting<string> otlpEndpoint = Logging.CreateOtlpEndpointSetting();
+
+    private readonly Setting<int> tracePercent = new(
+        "--trace-percent", null,
+        "Percentage of requests without a traceparent header to trace, from 0 to 100. Requires --otlp-endpoint. "
+        + "Default: 1.",
+        1, OptionParsers.CreateIntegerParser(0, 100))
+    {
+        HelpName = "PERCENT",
+    };
+
+    public GatewayProxyCommand()
+        : base("gateway-proxy", "Run the Gateway data plane.", "clarion gateway-proxy")
+    {
+        Option[] options =
+            [controller, credentials, snapshotFile, accessLog, healthProbePort, otlpEndpoint, tracePercent, logLevel];
+        foreach (var option in options)
+            Add(option);
+        NeedsLinux = true;
+        TerminationTimeout = GatewayProxy.TerminationTimeout;
+        SetAction(RunAsync);
+    }
+
+    private async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
+    {
+        using var loggers = Logging.Create(parsed.GetRequiredValue(logLevel));
+        var logger = loggers.CreateLogger("Clarion");
+        ComponentProcess.Initialize(Name, logger);
+        var controllerEndpoint = parsed.GetRequiredValue(controller);
+        // Run socket continuations inline to avoid a thread pool hop per request. This is safe because the proxy's
+        // continuations never block.
+        Environment.SetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1");
+        // The HTTP/2 client buffers a response up to its flow-control window, which otherwise grows to 16 MiB.
+        Environment.SetEnvironmentVariable(
+            "DOTNET_SYSTEM_NET_HTTP_SOCKETSHTTPHANDLER_FLOWCONTROL_MAXSTREAMWINDOWSIZE", "262144");
+        using var proxy = new GatewayProxy(
+            controllerEndpoint, parsed.GetRequiredValue(credentials),
+            parsed.GetRequiredValue(snapshotFile) is { Length: > 0 } file ? file : null, parsed.GetValue(accessLog),
+            TimeProvider.System, logger);
+        var otlp = new OtlpOptions(parsed.GetRequiredValue(otlpEndpoint), Name, Logging.Version)
+        {
+            TracePercent = parsed.GetValue(tracePercent),
+        };
+        using var exporter = OtlpExporter.Start(otlp, proxy.Meter, logger);
+        using var metrics = new MetricsText(proxy.Meter);
+        using var shutdown = new CancellationTokenSource();
+        // The liveness check always passes. A proxy that receives no configuration updates still serves requests, and a
+        // restart would drop its connections.
+        var healthServer = new HealthServer(() => null, () => proxy.NotReadyReason, logger, metrics);
+        healthServer.Handlers[ProxyFailuresView.Path] = proxy.FailuresHandler;
+        var healthTask = healthServer.RunAsync(null, parsed.GetValue(healthProbePort), "", shutdown.Token);
+        await proxy.RunAsync(cancellationToken);
+        await shutdown.CancelAsync();
+        await healthTask;
+        Log.Stopped(logger, Name);
+        return ExitCode.Success;
+    }
+}

@@ -1,0 +1,230 @@
+using System.Text.Json.Nodes;
+using Clarion.Health;
+using Clarion.Inspection.Findings;
+using Clarion.Model.Validation;
+
+namespace Clarion.Commands.Summaries;
+
+/// <summary>Implements <c>clarion status</c>, which shows a one-screen overview of the installation.</summary>
+internal static class StatusCommand
+{
+    /// <summary>
+    /// The row limit that keeps the node and warning tables on one screen. JSON and YAML output has all rows.
+    /// </summary>
+    private const int MaxListedRows = 10;
+
+    public static Command Create(Invocation invocation) => new QueryCommand(
+        invocation,
+        ("status", "Show an overview of the components, Services, pools, nodes and warnings.",
+            ["clarion status", "clarion status -w", "clarion status -o json"]),
+        (session, _, cancellationToken) => Inspector.InspectAsync(
+            session,
+            async dryRun => Report(
+                dryRun,
+                await new GatewayReader(session, cancellationToken).ReadWithFailuresAsync(),
+                await new VipReader(session, dryRun).ReadAsync(cancellationToken)),
+            cancellationToken));
+
+    /// <summary>Returns the summary lines for the components, Services, routing and configuration.</summary>
+    public static Fact[] GetSummaryFacts(DryRun dryRun, GatewayView gateways, VipView vips)
+    {
+        var speakers = dryRun.Pods.Where(pod => pod.IsSpeaker).ToList();
+        var minReadySpeakers = Math.Max(NodeFindings.IsAllocationOnly(dryRun) ? 0 : 1, speakers.Count);
+        List<Fact> facts =
+        [
+            new Fact("Controller", "controller", SummarizeController(dryRun)),
+            new Fact("Speakers", "speakers", SummarizePods(dryRun, speakers, minReadySpeakers)),
+            new Fact("Services", "services", SummarizeServices(dryRun)),
+        ];
+        if (dryRun.Health.Addresses.Count > 0)
+            facts.Add(new Fact("IP health", "health", HealthCells.Summarize(dryRun.Health.Addresses.Values)));
+        if (vips.Addresses.Count > 0)
+            facts.Add(new Fact("API server VIP", "vips", SummarizeVips(vips)));
+        else if (dryRun.Snapshot.VipAgents.Error is not null)
+            facts.Add(new Fact("API server VIP", "vips", new Cell("not checked (cannot list kube-system pods)", null)));
+        if (gateways.Gateways.Count > 0)
+            facts.Add(new Fact("Gateways", "gateways", SummarizeGateways(dryRun, gateways)));
+        else if (!gateways.IsListed("Gateway") || !gateways.IsListed("GatewayClass"))
+            facts.Add(new Fact("Gateways", "gateways", new Cell("not checked", null)));
+        if (gateways.IsIngressEnabled)
+            facts.Add(new Fact("Ingresses", "ingresses", SummarizeIngresses(gateways)));
+        else if (!gateways.IsListed("IngressClass"))
+            facts.Add(new Fact("Ingresses", "ingresses", new Cell("not checked", null)));
+        if (gateways.Objects.TrafficPolicies.Any())
+            facts.Add(new Fact("TrafficPolicies", "trafficPolicies", SummarizePolicies(gateways)));
+        if (gateways.MissingKinds.Count > 0)
+            facts.Add(new Fact("No CRDs for", "absentKinds", Cell.FromList(gateways.MissingKinds)));
+        facts.Add(new Fact("Configuration", "configuration", SummarizeConfiguration(dryRun)));
+        return [.. facts];
+    }
+
+    private static CommandOutcome Report(DryRun dryRun, GatewayView gateways, VipView vips)
+    {
+        var findings = Finding.FindAll(dryRun, gateways, vips);
+        var notChecked = dryRun.CreateNotCheckedSection(
+            [.. dryRun.GetUncheckedHealth(), .. gateways.ReadErrors, .. vips.Unchecked]);
+        var problems = findings.Count(finding => finding.IsError);
+        var isComplete = notChecked.IsEmpty;
+        var summary = new FactsSection("summary",
+        [
+            .. GetSummaryFacts(dryRun, gateways, vips),
+            new Fact("Warnings", "warnings", SummarizeWarnings(problems, findings.Count - problems, isComplete)),
+        ]);
+        return CommandOutcome.FromDocument(
+            new Document(
+                summary,
+                PoolsCommand.CreateTable(dryRun) with { Title = "Pools" },
+                LimitRows(NodesCommand.CreateTable(dryRun), "Nodes", "clarion nodes"),
+                LimitRows(WarningsCommand.CreateTable(findings), "Warnings", "clarion warnings"),
+                notChecked,
+                DryRun.CreateUntestedPathSection(problems > 0)),
+            problems > 0);
+    }
+
+    private static TableSection LimitRows(TableSection table, string title, string fullListCommand) =>
+        table with { Title = title, Limit = (MaxListedRows, fullListCommand) };
+
+    private static Cell SummarizeWarnings(int problems, int notices, bool isComplete)
+    {
+        var countText = problems + notices == 0 ? "none"
+            : $"{Cell.FormatCount(problems, "problem")}, {Cell.FormatCount(notices, "notice")}";
+        var text = isComplete ? countText : $"{countText}, but some checks could not be run (see below)";
+        var tone = Tone.Good;
+        if (problems > 0)
+            tone = Tone.Bad;
+        else if (notices > 0 || !isComplete)
+            tone = Tone.Warning;
+        return new Cell(text, new JsonObject { ["problems"] = problems, ["notices"] = notices }) { Tone = tone };
+    }
+
+    private static Cell SummarizeController(DryRun dryRun)
+    {
+        var cell = SummarizePods(dryRun, [.. dryRun.Pods.Where(pod => !pod.IsSpeaker)], minReady: 1);
+        if (cell.Value is not { } value)
+            return cell;
+        var leader = dryRun.Snapshot.Lease.Single?.Spec.HolderIdentity;
+        value["leader"] = leader;
+        return string.IsNullOrEmpty(leader) ? cell : cell with { Text = $"{cell.Text}, leader {leader}" };
+    }
+
+    private static Cell SummarizePods(DryRun dryRun, List<ComponentPod> pods, int minReady)
+    {
+        if (!dryRun.Snapshot.ClarionPods.IsLoaded)
+            return new Cell("unknown", null);
+        var ready = pods.Count(pod => pod.IsReady);
+        var versions = ComponentPod.GetVersions(pods);
+        var versionText = versions.Count == 0 ? "" : $", version {string.Join(" and ", versions)}";
+        return new Cell($"{ready} of {pods.Count} ready{versionText}", new JsonObject
+        {
+            ["ready"] = ready, ["total"] = pods.Count, ["versions"] = new JsonArray([.. versions]),
+        })
+        {
+            Tone = ready >= minReady ? Tone.Good : Tone.Bad,
+        };
+    }
+
+    private static Cell SummarizeServices(DryRun dryRun)
+    {
+        var services = dryRun.Services;
+        var pending = services.Count(service => service.IsPending && !service.HasAddress);
+        var allocated = services.Count(service => service.HasAddress);
+        var unannounced = services.Count(service => service is
+            { HasAddress: true, Health.State: HealthState.Down, IsAnnounced: false });
+        var text = $"{services.Count} total, {allocated} with an address"
+            + (pending > 0 ? $", {pending} pending" : "")
+            + (unannounced > 0 ? $", {unannounced} not announced" : "");
+        return new Cell(text, new JsonObject
+        {
+            ["total"] = services.Count, ["withAddress"] = allocated, ["waiting"] = pending,
+            ["notAnnounced"] = unannounced,
+        })
+        {
+            Tone = pending + unannounced > 0 ? Tone.Bad : Tone.Plain,
+        };
+    }
+
+    private static Cell SummarizeVips(VipView view)
+    {
+        var texts = view.Addresses.Select(vip => vip.Owners switch
+        {
+            null => $"{vip.Address} (owner not checked)",
+            [] => $"{vip.Address} (no owner)",
+            var owners => $"{vip.Address} on {string.Join(" and ", owners)}",
+        });
+        var values = view.Addresses.Select(vip => new JsonObject
+        {
+            ["address"] = vip.Address.ToString(),
+            ["owners"] = vip.Owners is null ? null : new JsonArray([.. vip.Owners]),
+        });
+        return new Cell(string.Join(", ", texts), new JsonArray([.. values]))
+        {
+            Tone = view.Findings.Count > 0 ? Tone.Bad : Tone.Plain,
+        };
+    }
+
+    private static Cell SummarizeGateways(DryRun dryRun, GatewayView view)
+    {
+        var total = view.Gateways.Count;
+        var withProblems = view.Gateways.Count(gateway => GatewayFindings.FindForGateway(view, gateway).Any()
+            || UnmanagedServiceFindings.FindForGateway(dryRun, view, gateway)
+                .Any(finding => finding.IsError));
+        var staleText = view.Gateways.Any(GatewayFindings.HasStaleProxy) ? ", at least one proxy is stale" : "";
+        return SummarizeObjects(total, withProblems, DescribeProxies(view) + staleText);
+    }
+
+    private static Cell SummarizeIngresses(GatewayView view)
+    {
+        if (!view.IsListed("Ingress"))
+            return new Cell("unknown", null);
+        var failingClosed = view.Ingresses.Count(result => view.FailsClosed(result.Ingress.Metadata.Key));
+        var withProblems = view.Ingresses.Count(result => view.FailsClosed(result.Ingress.Metadata.Key)
+            || IngressFindings.FindUnacknowledged(view, result).Any());
+        var closedText = failingClosed > 0 ? $", {failingClosed} failing closed" : "";
+        var cell = SummarizeObjects(view.Ingresses.Count, withProblems, closedText + DescribeProxies(view));
+        cell.Value!["failingClosed"] = failingClosed;
+        return cell;
+    }
+
+    private static Cell SummarizePolicies(GatewayView view) => SummarizeObjects(
+        view.Objects.TrafficPolicies.Count(),
+        view.Objects.TrafficPolicies.Count(policy => TrafficPolicyFindings.FindForPolicy(view, policy).Any()),
+        "");
+
+    private static string DescribeProxies(GatewayView view)
+    {
+        var proxies = view.Pods?.Where(pod => pod.Component == "gateway-proxy").ToList();
+        return proxies is null ? "" : $", {proxies.Count(pod => pod.IsReady)} of {proxies.Count} proxies ready";
+    }
+
+    private static Cell SummarizeObjects(int total, int withProblems, string suffix)
+    {
+        var text = $"{total} total{(withProblems > 0 ? $", {withProblems} with problems" : "")}{suffix}";
+        return new Cell(text, new JsonObject { ["total"] = total, ["withProblems"] = withProblems })
+        {
+            Tone = withProblems > 0 ? Tone.Bad : Tone.Plain,
+        };
+    }
+
+    private static Cell SummarizeConfiguration(DryRun dryRun)
+    {
+        var isLegacy = dryRun.Configuration.Warnings
+            .Any(warning => warning.Code == nameof(ValidationReason.LegacyConfigMapInUse));
+        var pools = dryRun.Configuration.Pools.Length;
+        var l2Advertisements = dryRun.Configuration.L2Rules.Length;
+        var bgpAdvertisements = dryRun.Configuration.BgpRules.Length;
+        var peers = dryRun.Configuration.Peers.Length;
+        var objects = isLegacy ? $"ConfigMap config (legacy): {Cell.FormatCount(pools, "pool")}"
+            : $"{Cell.FormatCount(pools, "IPAddressPool")}, {Cell.FormatCount(l2Advertisements, "L2Advertisement")}";
+        if (bgpAdvertisements + peers > 0)
+            objects += $", {Cell.FormatCount(bgpAdvertisements, "BGPAdvertisement")}, "
+                + $"{Cell.FormatCount(peers, "BGPPeer")}";
+        return new Cell(objects, new JsonObject
+        {
+            ["isLegacy"] = isLegacy,
+            ["pools"] = pools,
+            ["l2Advertisements"] = l2Advertisements,
+            ["bgpAdvertisements"] = bgpAdvertisements,
+            ["bgpPeers"] = peers,
+        });
+    }
+}
