@@ -33,6 +33,11 @@ public sealed class ProjectDependencyTests
             GetDependencies("Clarion.Proxy"));
 
     [Fact]
+    public void Load_balancer_executable_does_not_depend_on_the_proxy() => Assert.Empty(
+        Repository.FindFiles("src/proxy", "*.csproj").Select(Path.GetFileNameWithoutExtension)
+            .Intersect(GetDependencies("Clarion.LoadBalancer")));
+
+    [Fact]
     public void Vip_agent_does_not_depend_on_the_Kubernetes_client() =>
         Assert.DoesNotContain("Clarion.Kubernetes", GetDependencies("Clarion.Vip"));
 

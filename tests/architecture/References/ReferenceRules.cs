@@ -6,6 +6,7 @@ namespace Clarion.Tests.Architecture.References;
 /// </summary>
 internal static class ReferenceRules
 {
+    /// <summary>The decision logic of all products, which does no I/O (<see cref="CoreAllowList"/>).</summary>
     public static readonly IReadOnlyDictionary<string, string[]> Core = new Dictionary<string, string[]>
     {
         ["Clarion.Primitives"] = [],
@@ -67,11 +68,16 @@ internal static class ReferenceRules
 
     public const string Executable = "clarion";
 
+    public const string LoadBalancerExecutable = "clarion-loadbalancer";
+
+    /// <summary>The released executables, and the commands that they share.</summary>
+    public static readonly string[] Cli = [Executable, LoadBalancerExecutable, "Clarion.Cli.Shared"];
+
     /// <summary>The executable for the lab and the embedded API server. It may use every other assembly.</summary>
     public const string LabExecutable = "clarion-lab";
 
     public static IEnumerable<string> All =>
-        [.. Core.Keys, .. Platform.Keys, .. Shared.Keys, .. Components, .. Lab, Executable, LabExecutable];
+        [.. Core.Keys, .. Platform.Keys, .. Shared.Keys, .. Components, .. Lab, .. Cli, LabExecutable];
 
     /// <summary>Returns one line for each reference that violates the layering.</summary>
     public static IEnumerable<string> FindViolations(AssemblyUsage usage) =>
@@ -87,8 +93,10 @@ internal static class ReferenceRules
             return allowed.Contains(target);
         if (Components.Contains(source))
             return Core.ContainsKey(target) || Platform.ContainsKey(target) || Shared.ContainsKey(target);
-        if (Lab.Contains(source) || source == Executable)
-            return !Lab.Contains(target) && target != Executable && target != LabExecutable;
+        if (Cli.Contains(source))
+            return !Lab.Contains(target) && target != LabExecutable;
+        if (Lab.Contains(source))
+            return !Lab.Contains(target) && !Cli.Contains(target) && target != LabExecutable;
         return source == LabExecutable;
     }
 }

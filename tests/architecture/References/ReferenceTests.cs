@@ -21,6 +21,7 @@ public sealed class ReferenceTests
                 .Select(name => name switch
                 {
                     "Clarion" => ReferenceRules.Executable,
+                    "Clarion.LoadBalancer" => ReferenceRules.LoadBalancerExecutable,
                     "Clarion.LabCli" => ReferenceRules.LabExecutable,
                     _ => name!,
                 })
