@@ -9,14 +9,14 @@ if (args is not [])
 var root = Repository.FindRoot(Directory.GetCurrentDirectory());
 Write(GeneratedFiles.GenerateCrds());
 Write(GeneratedFiles.UpdateVersions(root));
-if (Helm.Executable is null)
+if (Helm.Find() is not { } helm)
 {
     Console.Error.WriteLine("Cannot generate deploy/manifests because helm was not found. Install Helm and run again.");
     return 1;
 }
 
 // Render the manifests last, because the chart contains the CRDs and the version.
-Write(GeneratedFiles.RenderManifests(root));
+Write(GeneratedFiles.RenderManifests(root, helm));
 return 0;
 
 void Write(IReadOnlyDictionary<string, string> files)

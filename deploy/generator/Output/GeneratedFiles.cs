@@ -40,18 +40,18 @@ internal static partial class GeneratedFiles
 
     /// <summary>Renders the Helm chart as plain manifests, for users who install without Helm.</summary>
     /// <param name="root">The repository root, which contains the chart.</param>
-    public static IReadOnlyDictionary<string, string> RenderManifests(string root)
+    public static IReadOnlyDictionary<string, string> RenderManifests(string root, Helm helm)
     {
         var header = CreateHeader(ChartPath);
 
         // As with MetalLB, all objects are in one namespace, so that "kubectl apply -n metallb-system" works.
-        var defaultManifest = Helm.RenderTemplate(root, "--set=vip.rbac.enabled=false");
-        var vipManifest = Helm.RenderTemplate(root, "--show-only=templates/vip.yaml");
+        var defaultManifest = helm.RenderTemplate(root, "--set=vip.rbac.enabled=false");
+        var vipManifest = helm.RenderTemplate(root, "--show-only=templates/vip.yaml");
 
         // These two manifests differ only in their class, so that applying one never disables the other.
         string[] proxies = ["--set=ingress.enabled=true", "--show-only=templates/gateway.yaml"];
-        var ingressManifest = Helm.RenderTemplate(root, [.. proxies, "--show-only=templates/ingress.yaml"]);
-        var gatewayManifest = Helm.RenderTemplate(
+        var ingressManifest = helm.RenderTemplate(root, [.. proxies, "--show-only=templates/ingress.yaml"]);
+        var gatewayManifest = helm.RenderTemplate(
             root, [.. proxies, "--set=gateway.enabled=true", "--api-versions=gateway.networking.k8s.io/v1"]);
         return new Dictionary<string, string>
         {

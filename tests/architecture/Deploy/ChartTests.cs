@@ -1,5 +1,3 @@
-using Clarion.Manifests.Output;
-
 namespace Clarion.Tests.Architecture.Deploy;
 
 /// <summary>Checks how the Helm chart renders and validates its values.</summary>
@@ -8,10 +6,9 @@ public sealed class ChartTests
     [Fact]
     public void Chart_accepts_the_default_values_of_MetalLB_and_changes_only_the_settings_they_specify()
     {
-        SkipIfHelmIsMissing();
         var values = Repository.GetPath("tests/architecture/Deploy/metallb-values.yaml");
-        var changedLines = GetTrimmedLines(Helm.RenderTemplate(Repository.Root)).Except(
-            GetTrimmedLines(Helm.RenderTemplate(Repository.Root, "-f", values)));
+        var changedLines = GetTrimmedLines(Chart.Render()).Except(
+            GetTrimmedLines(Chart.Render("-f", values)));
         Assert.Equal(
             ["prometheus.io/port: \"9120\"", "prometheus.io/scheme: https",
                 "prometheus.io/scrape: \"true\"", "type: Recreate"],
@@ -25,9 +22,7 @@ public sealed class ChartTests
     [InlineData("gateway.enabled=true,gateway.namespace=metallb-system", "Choose another namespace.")]
     public void Chart_rejects_an_unsupported_value_and_names_it(string value, params string[] expectedFragments)
     {
-        SkipIfHelmIsMissing();
-        var exception = Assert.Throws<InvalidOperationException>(
-            () => Helm.RenderTemplate(Repository.Root, $"--set={value}"));
+        var exception = Chart.AssertRejects($"--set={value}");
         Assert.All(expectedFragments, text => Assert.Contains(text, exception.Message, StringComparison.Ordinal));
     }
 
@@ -55,10 +50,9 @@ public sealed class ChartTests
     [InlineData("speaker.extraArgs={--stable-flows}", "add: [NET_RAW, NET_ADMIN]")]
     public void Single_value_enables_a_feature_that_is_off_by_default(string value, string line)
     {
-        SkipIfHelmIsMissing();
         Assert.DoesNotContain(line, File.ReadLines(Repository.GetPath("deploy/manifests/clarion.yaml"))
             .Select(manifestLine => manifestLine.Trim()));
-        Assert.Contains(line, GetTrimmedLines(Helm.RenderTemplate(Repository.Root, $"--set={value}")));
+        Assert.Contains(line, GetTrimmedLines(Chart.Render($"--set={value}")));
     }
 
     [Theory]
@@ -75,8 +69,7 @@ public sealed class ChartTests
     [Fact]
     public void Disabling_the_webhook_removes_its_objects_and_RBAC_permissions()
     {
-        SkipIfHelmIsMissing();
-        var manifest = Helm.RenderTemplate(Repository.Root, "--set=controller.webhookMode=disabled,crds.enabled=false");
+        var manifest = Chart.Render("--set=controller.webhookMode=disabled,crds.enabled=false");
         Assert.Equal(
             ["- --webhook-mode=disabled"],
             GetTrimmedLines(manifest).Where(line => line.Contains("webhook", StringComparison.OrdinalIgnoreCase)));
@@ -85,26 +78,23 @@ public sealed class ChartTests
     [Fact]
     public void Chart_creates_nothing_in_kube_system_without_the_Role_for_the_virtual_IP()
     {
-        SkipIfHelmIsMissing();
-        var manifest = Helm.RenderTemplate(Repository.Root, "--set=vip.rbac.enabled=false");
+        var manifest = Chart.Render("--set=vip.rbac.enabled=false");
         Assert.DoesNotContain("namespace: kube-system", GetTrimmedLines(manifest));
     }
 
     [Fact]
     public void Single_node_value_omits_the_default_disruption_budgets()
     {
-        SkipIfHelmIsMissing();
-        var manifest = Helm.RenderTemplate(
-            Repository.Root, "--set=singleNode=true,gateway.enabled=true,controller.removeDeadEndpoints=true");
+        var manifest = Chart.Render(
+            "--set=singleNode=true,gateway.enabled=true,controller.removeDeadEndpoints=true");
         Assert.DoesNotContain("kind: PodDisruptionBudget", GetTrimmedLines(manifest));
     }
 
     [Fact]
     public void Gateway_namespace_value_moves_every_object_of_the_Gateway_components()
     {
-        SkipIfHelmIsMissing();
-        var manifest = Helm.RenderTemplate(
-            Repository.Root, "--set=gateway.enabled=true,gateway.namespace=edge", "--show-only=templates/gateway.yaml");
+        var manifest = Chart.Render(
+            "--set=gateway.enabled=true,gateway.namespace=edge", "--show-only=templates/gateway.yaml");
         Assert.Equal(
             ["namespace: edge"],
             GetTrimmedLines(manifest).Where(line => line.StartsWith("namespace:", StringComparison.Ordinal))
@@ -114,9 +104,8 @@ public sealed class ChartTests
     [Fact]
     public void Dead_endpoint_removal_covers_Gateway_components_that_are_installed_separately()
     {
-        SkipIfHelmIsMissing();
-        var lines = GetTrimmedLines(Helm.RenderTemplate(
-            Repository.Root, "--set=controller.removeDeadEndpoints=true,gateway.external=true")).ToList();
+        var lines = GetTrimmedLines(Chart.Render(
+            "--set=controller.removeDeadEndpoints=true,gateway.external=true")).ToList();
 
         Assert.Contains("- --gateway-namespace=clarion-gateway", lines);
         // Only the Role and the RoleBinding for listing the proxies are in that namespace.
@@ -136,9 +125,6 @@ public sealed class ChartTests
                 @"\b(lookup|uuidv4|rand[A-Z]\w*|gen(CA|PrivateKey|SelfSigned|Signed)\w*)\b", File.ReadAllText(file));
         }
     }
-
-    internal static void SkipIfHelmIsMissing() =>
-        Assert.SkipWhen(Helm.Executable is null, "Helm is missing. Run ./test, which installs it.");
 
     private static IEnumerable<string> GetTrimmedLines(string manifest) =>
         manifest.Split('\n').Select(line => line.Trim());

@@ -1,5 +1,3 @@
-using Clarion.Manifests.Output;
-
 namespace Clarion.Tests.Architecture.Deploy;
 
 /// <summary>Checks what the <c>ingress</c> values of the Helm chart render.</summary>
@@ -65,9 +63,6 @@ public sealed class IngressChartTests
     public void Load_balancer_class_is_passed_to_the_gateway_controller(string values) => Assert.Contains(
         "- --default-lb-class=example.com/lb", Render($"--set={values},loadBalancerClass=example.com/lb"));
 
-    private static List<string> Render(params string[] arguments)
-    {
-        ChartTests.SkipIfHelmIsMissing();
-        return [.. Helm.RenderTemplate(Repository.Root, arguments).Split('\n').Select(line => line.Trim())];
-    }
+    private static List<string> Render(params string[] arguments) =>
+        [.. Chart.Render(arguments).Split('\n').Select(line => line.Trim())];
 }

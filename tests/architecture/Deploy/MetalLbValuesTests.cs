@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Clarion.Kubernetes.Yaml;
-using Clarion.Manifests.Output;
 
 namespace Clarion.Tests.Architecture.Deploy;
 
@@ -23,8 +22,7 @@ public sealed class MetalLbValuesTests
     [Fact]
     public void Installation_notes_name_the_obsolete_keys()
     {
-        ChartTests.SkipIfHelmIsMissing();
-        var output = Helm.Run(
+        var output = Chart.Helm.Run(
             ["install", "clarion", Repository.GetPath("deploy/chart"), "--dry-run=client", .. ValueFiles]);
         var notes = output[output.LastIndexOf("NOTES:", StringComparison.Ordinal)..];
         string[] keys = ["psp", "controller.tlsMinVersion", "prometheus.speakerMetricsTLSSecret", "speaker.frr"];
@@ -45,8 +43,7 @@ public sealed class MetalLbValuesTests
     [InlineData("prometheus.serviceMonitor.speaker.tlsConfig.insecureSkipVerify=false", "skip verification")]
     public void Chart_accepts_what_MetalLB_accepts_and_warns_if_it_has_no_effect(string value, string? expected)
     {
-        ChartTests.SkipIfHelmIsMissing();
-        var warnings = Helm.RenderTemplate(Repository.Root, $"--set={value}").Split('\n')
+        var warnings = Chart.Render($"--set={value}").Split('\n')
             .Where(line => line.StartsWith("# WARNING: ", StringComparison.Ordinal));
         if (expected is null)
             Assert.Empty(warnings);
@@ -112,8 +109,7 @@ public sealed class MetalLbValuesTests
     [InlineData("speaker.resources.limits.memory=32MB", "is not a quantity")]
     public void Chart_rejects_a_setting_that_would_not_work(string value, string expected)
     {
-        ChartTests.SkipIfHelmIsMissing();
-        var exception = Assert.Throws<InvalidOperationException>(() => Render($"--set={value}"));
+        var exception = Chart.AssertRejects($"--set={value}");
         Assert.Contains(expected, exception.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("hidden", exception.Message, StringComparison.Ordinal);
     }
@@ -173,8 +169,7 @@ public sealed class MetalLbValuesTests
 
     private static List<JsonNode> Render(params string[] options)
     {
-        ChartTests.SkipIfHelmIsMissing();
-        var manifest = Helm.RenderTemplate(Repository.Root, [.. options, "--set=crds.enabled=false"]);
+        var manifest = Chart.Render([.. options, "--set=crds.enabled=false"]);
         var objects = new List<JsonNode>();
         var documents = manifest.Split("---\n").Where(text => text.Contains("\nkind: ", StringComparison.Ordinal));
         foreach (var document in documents)

@@ -10,8 +10,7 @@ public sealed class WorkflowTests
     [Trait("needs", "actionlint")]
     public async Task Workflows_pass_actionlint()
     {
-        var actionlint = TestTools.Find("actionlint");
-        Assert.SkipWhen(actionlint is null, "actionlint is missing. Run tests/rigs/runner/install.");
+        var actionlint = TestTools.GetPath("actionlint");
         var workflows = Repository.FindFiles(".github/workflows", "*.yml").ToList();
         Assert.NotEmpty(workflows);
 

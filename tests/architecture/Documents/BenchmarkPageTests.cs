@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Clarion.Testing.Sources;
 
 namespace Clarion.Tests.Architecture.Documents;
 
@@ -9,12 +10,9 @@ public sealed class BenchmarkPageTests
     [Trait("needs", "python")]
     public async Task Tables_and_charts_match_the_results_file()
     {
-        var directories = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator);
-        var hasPython = directories.Any(directory => File.Exists(Path.Combine(directory, "python3")));
-        Assert.SkipUnless(hasPython, "python3 is not installed.");
-
+        var python = TestTools.GetProgram("python3");
         var cancellation = TestContext.Current.CancellationToken;
-        var startInfo = new ProcessStartInfo("python3", [Repository.GetPath("bench/render"), "--check"])
+        var startInfo = new ProcessStartInfo(python, [Repository.GetPath("bench/render"), "--check"])
         {
             RedirectStandardError = true,
         };

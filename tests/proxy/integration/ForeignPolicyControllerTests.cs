@@ -4,7 +4,6 @@ using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Credentials;
 using Clarion.Kubernetes.Informers;
 using Clarion.Testing.Kubernetes;
-using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Kubernetes;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -51,9 +50,7 @@ public sealed class ForeignPolicyControllerTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        if (!TestTools.TryFindKubernetes(out var folder))
-            Assert.Skip(TestTools.KubernetesSkipReason);
-        server = await LocalApiServer.StartAsync(folder);
+        server = await LocalApiServer.StartAsync();
         await InstallCrdAsync(GatewayGroup, "v1", "GatewayClass", "gatewayclasses");
         await InstallCrdAsync(GatewayGroup, "v1", "Gateway", "gateways");
         await InstallCrdAsync(GatewayGroup, "v1", "HTTPRoute", "httproutes");
@@ -142,18 +139,8 @@ public sealed class ForeignPolicyControllerTests : IAsyncLifetime
     }
 
     private Task<string> InstallCrdAsync(string group, string version, string kind, string plural) =>
-        RunKubectlAsync("create -f -", $$$"""
-            apiVersion: apiextensions.k8s.io/v1
-            kind: CustomResourceDefinition
-            metadata: {name: {{{plural}}}.{{{group}}}, annotations: {api-approved.kubernetes.io: unapproved}}
-            spec:
-              group: {{{group}}}
-              names: {kind: {{{kind}}}, plural: {{{plural}}} }
-              scope: {{{(kind == "GatewayClass" ? "Cluster" : "Namespaced")}}}
-              versions:
-              - {name: {{{version}}}, served: true, storage: true, subresources: {status: {}},
-                 schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}} }
-            """);
+        RunKubectlAsync(
+            "create -f -", MinimalCrds.Create(group, version, kind, plural, isNamespaced: kind != "GatewayClass"));
 
     private Task<string> WaitForReasonsAsync(string expected) =>
         WaitForOutputAsync(expected, "get httproute wiki -o jsonpath={..reason}");

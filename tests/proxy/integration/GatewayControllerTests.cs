@@ -46,23 +46,11 @@ public sealed class GatewayControllerTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        if (!TestTools.TryFindKubernetes(out var folder))
-            Assert.Skip(TestTools.KubernetesSkipReason);
         server = await LocalApiServer.StartAsync(
-            folder, "--feature-gates=ClusterTrustBundle=true",
+            "--feature-gates=ClusterTrustBundle=true",
             "--runtime-config=certificates.k8s.io/v1beta1=true");
-        await RunKubectlAsync("create -f -", string.Join("\n---\n", Objects.Select(resource => $$$"""
-            apiVersion: apiextensions.k8s.io/v1
-            kind: CustomResourceDefinition
-            metadata: {name: {{{resource.Plural}}}.{{{Group}}}, annotations: {api-approved.kubernetes.io: unapproved}}
-            spec:
-              group: {{{Group}}}
-              names: {kind: {{{resource.Kind}}}, plural: {{{resource.Plural}}} }
-              scope: {{{(resource.Kind == "GatewayClass" ? "Cluster" : "Namespaced")}}}
-              versions:
-              - {name: {{{resource.Version}}}, served: true, storage: true, subresources: {status: {}},
-                 schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}} }
-            """)));
+        await RunKubectlAsync("create -f -", string.Join('\n', Objects.Select(resource => MinimalCrds.Create(
+            Group, resource.Version, resource.Kind, resource.Plural, isNamespaced: resource.Kind != "GatewayClass"))));
         await RunKubectlAsync("apply -f -", string.Join("\n---\n", Objects.Select(resource =>
             $"apiVersion: {Group}/{resource.Version}\nkind: {resource.Kind}\nmetadata: {{name: one}}\nspec: "
                 + $"{{{resource.Spec}}}")));

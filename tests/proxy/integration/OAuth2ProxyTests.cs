@@ -121,8 +121,7 @@ public sealed class OAuth2ProxyTests : ProxyTest
 
     private async Task StartAsync(string authPath = "/")
     {
-        var program = TestTools.Find("oauth2-proxy");
-        Assert.SkipWhen(program is null, "oauth2-proxy is missing. Run tests/rigs/runner/install.");
+        var program = TestTools.GetPath("oauth2-proxy");
         providerServer = await TestBackend.StartAsync(provider.HandleAsync);
         backend = await TestBackend.StartAsync(RecordAsync);
         var objects = ReadDocumentedObjects(authPath);

@@ -1,5 +1,4 @@
 using Clarion.Testing.Processes;
-using Clarion.Testing.Sources;
 
 namespace Clarion.Tests.Integration;
 
@@ -11,7 +10,6 @@ internal static class Promtool
     /// </summary>
     public static async Task AssertValidAsync(string text)
     {
-        Assert.SkipUnless(TestTools.IsOnPath("promtool"), TestTools.PackageSkipReason);
         var command = new Command("promtool", "check", "metrics") { Input = text };
         var result = await command.RunAsync(TestContext.Current.CancellationToken);
         // Exit code 3 means that the metrics were parsed but have lint problems.

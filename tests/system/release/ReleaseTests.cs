@@ -16,8 +16,8 @@ public sealed partial class ReleaseTests : IDisposable
     private static readonly string Version = Installation.Version;
     private static readonly string ReleaseFolder = Path.Combine(LabFolder.Repository, "artifacts/release");
 
-    private static readonly string RenderChart =
-        $"{TestTools.Find("helm")} template clarion {ReleaseFolder}/clarion-{Version}.tgz -n metallb-system";
+    private static string RenderChart =>
+        $"{TestTools.GetPath("helm")} template clarion {ReleaseFolder}/clarion-{Version}.tgz -n metallb-system";
 
     /// <summary>The output of file(1) for the executable of each platform, as a regular expression.</summary>
     private static readonly OrderedDictionary<string, string> FileTypes = new()

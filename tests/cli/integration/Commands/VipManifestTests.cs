@@ -41,7 +41,7 @@ public sealed class VipManifestTests
     [Fact]
     public async Task Systemd_accepts_the_unit_without_warnings()
     {
-        Assert.SkipUnless(TestTools.IsOnPath("systemd-analyze"), TestTools.PackageSkipReason);
+        TestTools.RequirePrograms("systemd-analyze");
         var unit = await CreateAsync("--kind", "systemd", "--key-file", UnusualPath);
 
         // The executable of the unit must exist.

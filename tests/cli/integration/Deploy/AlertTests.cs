@@ -36,11 +36,5 @@ public sealed class AlertTests
 
     private static string Read(string path) => File.ReadAllText(Path.Combine(SourceTree.Root, path));
 
-    private static Task<ChartAlerts> RenderAsync()
-    {
-        if (!TestTools.TryFindKubernetes(out var binaries))
-            Assert.Skip(TestTools.KubernetesSkipReason);
-        Assert.SkipUnless(TestTools.IsOnPath("promtool"), TestTools.PackageSkipReason);
-        return ChartAlerts.RenderAsync(binaries, Cancellation);
-    }
+    private static Task<ChartAlerts> RenderAsync() => ChartAlerts.RenderAsync(Cancellation);
 }

@@ -6,45 +6,22 @@ using Clarion.Tests.Integration.Commands.Reading;
 
 namespace Clarion.Tests.Integration.Deploy;
 
-/// <summary>
-/// Provides a real API server for tests that change CRDs. If the Kubernetes binaries are missing, using the fixture
-/// skips the calling test. Initialization must not skip, because xUnit reports every exception from a fixture as a
-/// failure.
-/// </summary>
-public sealed class DeployServer : IAsyncLifetime
+/// <summary>Provides a real API server for tests that change CRDs.</summary>
+public sealed class DeployServer : SkippingFixture
 {
     private LocalApiServer? apiServer;
     private HttpClient? httpClient;
 
-    /// <summary>Whether the Kubernetes binaries were found and the API server was started.</summary>
-    public bool IsRunning => apiServer is not null;
-
     /// <summary>A client with the administrator's credentials.</summary>
-    public HttpClient Api
-    {
-        get
-        {
-            Assert.SkipWhen(httpClient is null, TestTools.KubernetesSkipReason);
-            return httpClient;
-        }
-    }
+    public HttpClient Api => GetOrSkip(httpClient);
 
-    private LocalApiServer ApiServer
-    {
-        get
-        {
-            Assert.SkipWhen(apiServer is null, TestTools.KubernetesSkipReason);
-            return apiServer;
-        }
-    }
+    private LocalApiServer ApiServer => GetOrSkip(apiServer);
 
-    public async ValueTask InitializeAsync()
+    protected override async Task StartAsync()
     {
-        if (!TestTools.TryFindKubernetes(out var folder))
-            return;
         // With this flag, the API server looks up a webhook's endpoints and finds none, instead of calling an
         // unreachable ClusterIP.
-        apiServer = await LocalApiServer.StartAsync(folder, "--enable-aggregator-routing");
+        apiServer = await LocalApiServer.StartAsync("--enable-aggregator-routing");
         httpClient = new HttpClient(new HttpClientHandler
         {
             ServerCertificateCustomValidationCallback = HttpClientHandler.DangerousAcceptAnyServerCertificateValidator,
@@ -58,7 +35,7 @@ public sealed class DeployServer : IAsyncLifetime
         HttpMethod.Post, "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", json,
         TestContext.Current.CancellationToken);
 
-    public async ValueTask DisposeAsync()
+    public override async ValueTask DisposeAsync()
     {
         httpClient?.Dispose();
         if (apiServer is not null)
@@ -94,7 +71,7 @@ public sealed class DeployServer : IAsyncLifetime
     private async Task<string> RunAsync(string tool, string[] connectionFlags, string[] arguments)
     {
         var cancellation = TestContext.Current.CancellationToken;
-        var output = await new Command(Path.Combine(TestTools.Folder, tool), [.. connectionFlags, .. arguments])
+        var output = await new Command(TestTools.GetPath(tool), [.. connectionFlags, .. arguments])
         {
             WorkingDirectory = LabFolder.Repository,
             // The default cache could contain the discovery document of an earlier API server with the same port.

@@ -1,8 +1,8 @@
 using Clarion.CommandLine;
 using Clarion.Output;
 using Clarion.Testing.Clocks;
+using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Processes;
-using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Commands;
 using Clarion.Tests.Integration.Kubernetes;
@@ -23,8 +23,8 @@ public sealed class HelmTestHookTests(DeployServer server) : IClassFixture<Deplo
     [Fact]
     public async Task Hook_reports_sites_without_proxies_and_leaves_no_permissions()
     {
-        await server.RunKubectlAsync(
-            "apply", "--server-side", "-f", Path.Combine(TestTools.Folder, "gateway-api", "standard.yaml"));
+        foreach (var crd in MinimalCrds.GatewayApi)
+            await server.CreateCrdAsync(crd);
         await server.InstallCrdsAsync();
         await server.RunKubectlAsync("create", "ingress", "web", "--class=clarion", "--rule=www.example.com/*=web:80");
         await server.SendAsync(HttpMethod.Post, "/apis/gateway.networking.k8s.io/v1/namespaces/default/gateways", """

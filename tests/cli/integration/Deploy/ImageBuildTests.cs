@@ -2,7 +2,6 @@ using System.Text.RegularExpressions;
 using Clarion.Output;
 using Clarion.Testing.Clusters;
 using Clarion.Testing.Processes;
-using Clarion.Testing.Sources;
 
 namespace Clarion.Tests.Integration.Deploy;
 
@@ -20,8 +19,6 @@ public sealed partial class ImageBuildTests : IDisposable
     [Fact]
     public async Task Image_contains_only_the_required_libraries_and_their_package_metadata()
     {
-        Assert.SkipUnless(
-            TestTools.IsOnPath("dpkg-query") && TestTools.IsOnPath("readelf"), TestTools.PackageSkipReason);
         var path = Path.Combine(folder.FullName, "image.tar");
         await SampleImage.BuildAsync(Executable, path, Cancellation);
         using var archive = await ImageArchive.OpenAsync(path, Cancellation);

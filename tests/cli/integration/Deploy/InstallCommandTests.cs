@@ -36,8 +36,7 @@ public sealed class InstallCommandTests : IDisposable
     [Trait("needs", "image-tools")]
     public async Task Install_pushes_the_image_and_a_second_run_upgrades_it_keeping_the_Helm_values()
     {
-        string[] tools = ["skopeo", "docker-registry", "dpkg-query", "readelf"];
-        Assert.SkipUnless(tools.All(TestTools.IsOnPath), TestTools.PackageSkipReason);
+        TestTools.RequirePrograms("skopeo");
         await using var server = await StartClusterAsync();
         var host = $"127.0.0.1:{FreePorts.Take(1)[0]}";
         await using var registry = await StartRegistryAsync(host);
@@ -80,10 +79,8 @@ public sealed class InstallCommandTests : IDisposable
 
     private async Task<LocalApiServer> StartClusterAsync()
     {
-        if (!TestTools.TryFindKubernetes(out var binaries))
-            Assert.Skip(TestTools.KubernetesSkipReason);
-        var server = await LocalApiServer.StartAsync(binaries);
-        environment["PATH"] = $"{binaries}:{Environment.GetEnvironmentVariable("PATH")}";
+        environment["PATH"] = TestTools.GetSearchPath("kubectl", "helm");
+        var server = await LocalApiServer.StartAsync();
         environment["KUBECONFIG"] = Path.Combine(folder.FullName, "kubeconfig");
         environment["KUBECACHEDIR"] = Path.Combine(folder.FullName, "cache");
         await File.WriteAllTextAsync(environment["KUBECONFIG"], LocalKubeconfig.Create(server), Cancellation);

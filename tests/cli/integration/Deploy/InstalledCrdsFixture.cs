@@ -1,9 +1,7 @@
-using Clarion.Testing.Sources;
-
 namespace Clarion.Tests.Integration.Deploy;
 
 /// <summary>Provides an API server with Clarion's manifests and the example objects applied.</summary>
-public sealed class InstalledCrdsFixture : IAsyncLifetime
+public sealed class InstalledCrdsFixture : SkippingFixture
 {
     private string? applyOutput;
 
@@ -12,20 +10,11 @@ public sealed class InstalledCrdsFixture : IAsyncLifetime
     /// <summary>
     /// The output of <c>kubectl apply</c> for the examples. Skips the test if the Kubernetes binaries are missing.
     /// </summary>
-    public string ApplyOutput
-    {
-        get
-        {
-            Assert.SkipWhen(applyOutput is null, TestTools.KubernetesSkipReason);
-            return applyOutput;
-        }
-    }
+    public string ApplyOutput => GetOrSkip(applyOutput);
 
-    public async ValueTask InitializeAsync()
+    protected override async Task StartAsync()
     {
         await Server.InitializeAsync();
-        if (!Server.IsRunning)
-            return;
         await Server.RunKubectlAsync("apply", "-k", "deploy/manifests");
         await Server.RunKubectlAsync("apply", "-f", "deploy/manifests/clarion-vip-rbac.yaml");
         const string folder = "tests/cli/integration/Deploy/Examples";
@@ -33,5 +22,5 @@ public sealed class InstalledCrdsFixture : IAsyncLifetime
             "apply", "--validate=strict", "-f", $"{folder}/layer2.yaml", "-f", $"{folder}/bgp.yaml");
     }
 
-    public ValueTask DisposeAsync() => Server.DisposeAsync();
+    public override ValueTask DisposeAsync() => Server.DisposeAsync();
 }

@@ -1,5 +1,7 @@
 using System.Text.Json.Nodes;
+using Clarion.Api;
 using Clarion.Output;
+using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Kubernetes;
 
@@ -44,7 +46,7 @@ public sealed class ManifestTests(DeployServer server) : IClassFixture<DeploySer
     public async Task Ingress_manifest_needs_no_Gateway_API_CRDs_and_the_Gateway_manifest_changes_none_of_its_objects()
     {
         await server.RunKubectlAsync("apply", "-f", "deploy/manifests/clarion-ingress.yaml");
-        await server.CreateCrdAsync(SecretIsolationTests.GatewayClassCrd);
+        await server.CreateCrdAsync(MinimalCrds.Create(Kinds.GatewayClass));
         var before = await GetResourceVersionsAsync();
         await server.RunKubectlAsync("apply", "-f", "deploy/manifests/clarion-gateway.yaml");
         Assert.Equal(before, await GetResourceVersionsAsync());

@@ -41,10 +41,8 @@ public sealed class MigrationDocumentTests
     [Fact]
     public async Task Migration_from_kube_vip_and_PureLB_keeps_all_IPs_including_shared_and_dual_stack_IPs()
     {
-        if (!TestTools.TryFindKubernetes(out var binaries))
-            Assert.Skip(TestTools.KubernetesSkipReason);
         var cancellation = TestContext.Current.CancellationToken;
-        await using var controllers = await ControllerPair.InstallAsync(binaries, cancellation);
+        await using var controllers = await ControllerPair.InstallAsync(cancellation);
         var path = Path.Combine(SourceTree.Root, "docs/guides/migrate-from-kube-vip.md");
         var document = await File.ReadAllTextAsync(path, cancellation);
         var blocks = document.Split("```sh\n").Skip(1).Select(text => text.Split("```")[0]);

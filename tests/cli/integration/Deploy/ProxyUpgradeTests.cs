@@ -1,3 +1,5 @@
+using Clarion.Api;
+using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Processes;
 using Clarion.Tests.Integration.Kubernetes;
 
@@ -10,7 +12,7 @@ public sealed class ProxyUpgradeTests(DeployServer server) : IClassFixture<Deplo
     [Fact]
     public async Task Upgrade_removes_a_class_only_if_its_value_is_false_and_a_rollback_keeps_the_namespace()
     {
-        await server.CreateCrdAsync(SecretIsolationTests.GatewayClassCrd);
+        await server.CreateCrdAsync(MinimalCrds.Create(Kinds.GatewayClass));
         await UpgradeAsync("controller.replicas=1");
         await UpgradeAsync("ingress.enabled=true,gateway.enabled=true");
 

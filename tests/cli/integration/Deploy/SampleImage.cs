@@ -19,7 +19,7 @@ internal static class SampleImage
     /// <param name="cancellation">Cancels the build.</param>
     public static Task BuildAsync(string executable, string archive, CancellationToken cancellation)
     {
-        Assert.SkipUnless(File.Exists("/usr/bin/dpkg-query"), "Building the image requires Debian or Ubuntu.");
+        TestTools.RequirePrograms("dpkg-query", "readelf");
         var build = new Command(
             Path.Combine(SourceTree.Root, "deploy/image/build"),
             "--platform", $"linux/{Architecture}",

@@ -1,7 +1,9 @@
 using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
+using Clarion.Api;
 using Clarion.Output;
+using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Kubernetes;
 
@@ -30,16 +32,6 @@ public sealed class SecretIsolationTests(DeployServer server) : IClassFixture<De
     private const string TenantKey = "default/site";
 
     private const string Manifests = "-f deploy/manifests/clarion-native.yaml -f deploy/manifests/clarion-gateway.yaml";
-
-    /// <summary>The manifest contains a GatewayClass, but these tests need no schema.</summary>
-    internal const string GatewayClassCrd = """
-        {"metadata": {"name": "gatewayclasses.gateway.networking.k8s.io",
-           "annotations": {"api-approved.kubernetes.io": "unapproved"}},
-         "spec": {"group": "gateway.networking.k8s.io", "scope": "Cluster",
-           "names": {"kind": "GatewayClass", "plural": "gatewayclasses"},
-           "versions": [{"name": "v1", "served": true, "storage": true,
-             "schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": true}}}]}}
-        """;
 
     private static readonly string[] Accounts = [Controller, Speaker, Viewer, GatewayController, Proxy];
     private static readonly string[] ShippedSecrets = [Gossip, Webhook, Authority, ProxyCredentials, ViewerToken];
@@ -226,7 +218,7 @@ public sealed class SecretIsolationTests(DeployServer server) : IClassFixture<De
     {
         if ((string?)(await server.GetAsync(GetPath("secrets", TenantKey)))["kind"] == "Secret")
             return;
-        await server.CreateCrdAsync(GatewayClassCrd);
+        await server.CreateCrdAsync(MinimalCrds.Create(Kinds.GatewayClass));
         await server.RunKubectlAsync($"apply {Manifests}".Split(' '));
         await CreateSecretAsync(Password);
         await CreateSecretAsync(TenantKey);

@@ -30,7 +30,7 @@ internal static class HostileIngresses
     {
         var generator = new TemplateGenerator(new Random(1));
         var kind = Kinds.TrafficPolicy.Kind;
-        var remaining = TenantSchemas.GetLeaves(kind, TenantSchemas.Tenant.Fields[kind]).ToList();
+        var remaining = TenantSchemas.GetLeaves(kind, TenantSchemas.GetList(kind)).ToList();
         while (remaining is [var field, ..])
         {
             var name = $"policy-{remaining.Count}";

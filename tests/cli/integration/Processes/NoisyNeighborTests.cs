@@ -6,7 +6,6 @@ using Clarion.Kubernetes.Client;
 using Clarion.Output;
 using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Network;
-using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Kubernetes;
 using Clarion.Tests.Integration.Proxy;
@@ -45,22 +44,14 @@ public sealed class NoisyNeighborTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        if (!TestTools.TryFindKubernetes(out var folder))
-            Assert.Skip(TestTools.KubernetesSkipReason);
-        server = await LocalApiServer.StartAsync(folder);
+        server = await LocalApiServer.StartAsync();
         await CustomResources.InstallAsync(
             server, [Kinds.TrafficPolicy.Resource, Kinds.HostOwnership.Resource], Cancellation);
         foreach (var (kind, plural) in Resources)
         {
-            await PostAsync("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", $$"""
-                {"metadata": {"name": "{{plural}}.{{Group}}",
-                  "annotations": {"api-approved.kubernetes.io": "unapproved"} },
-                 "spec": {"group": "{{Group}}", "names": {"kind": "{{kind}}", "plural": "{{plural}}"},
-                  "scope": "{{(kind == "GatewayClass" ? "Cluster" : "Namespaced")}}",
-                  "versions": [{"name": "v1", "served": true, "storage": true, "subresources": {"status": {} },
-                   "schema": {"openAPIV3Schema":
-                    {"type": "object", "x-kubernetes-preserve-unknown-fields": true} } }]} }
-                """);
+            await PostAsync(
+                "/apis/apiextensions.k8s.io/v1/customresourcedefinitions",
+                MinimalCrds.Create(Group, "v1", kind, plural, isNamespaced: kind != "GatewayClass"));
         }
     }
 

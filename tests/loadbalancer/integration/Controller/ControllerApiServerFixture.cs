@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Clarion.Testing.Kubernetes;
-using Clarion.Testing.Sources;
 using Clarion.Tests.Integration.Controller;
 using Clarion.Tests.Integration.Kubernetes;
 
@@ -34,9 +33,7 @@ public sealed class ControllerApiServerFixture : ServerFixture
 
     private async Task<LocalApiServer> StartAsync()
     {
-        if (!TestTools.TryFindKubernetes(out var binariesFolder))
-            Assert.Skip(TestTools.KubernetesSkipReason);
-        var apiServer = await LocalApiServer.StartAsync(binariesFolder);
+        var apiServer = await LocalApiServer.StartAsync();
         await CustomResources.InstallAsync(apiServer, crd => RemoveValidations(crd["spec"]!["versions"]));
         await WaitForWatchCachesAsync(apiServer);
         apiServer.IsShared = IsShared;

@@ -4,7 +4,6 @@ using Clarion.Controller;
 using Clarion.Controller.Conditions;
 using Clarion.Kubernetes.Client;
 using Clarion.Testing.Kubernetes;
-using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Controller;
 using Clarion.Tests.Integration.Kubernetes;
@@ -26,9 +25,7 @@ public sealed class ApiServerOutageTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        if (!TestTools.TryFindKubernetes(out var binaries))
-            Assert.Skip(TestTools.KubernetesSkipReason);
-        server = await LocalApiServer.StartAsync(binaries);
+        server = await LocalApiServer.StartAsync();
     }
 
     public async ValueTask DisposeAsync() => await server.DisposeAsync();

@@ -11,9 +11,7 @@ internal static class Corpus
     /// <summary>Returns the files of a corpus, or skips the test if the corpus is not installed.</summary>
     public static IEnumerable<(string Name, byte[] Bytes)> Read(string corpus)
     {
-        var folder = TestTools.Find(corpus);
-        Assert.SkipWhen(
-            folder is null, "The BGP corpus is missing. Run tests/rigs/runner/install with access to github.com.");
+        var folder = TestTools.GetPath(corpus);
         var files = Directory.GetFiles(folder, "*.bin");
         Assert.NotEmpty(files);
         return files.Order().Select(file => (Path.GetFileName(file), File.ReadAllBytes(file)));

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Processes;
-using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 
 namespace Clarion.Tests.Integration.Proxy.Applications;
@@ -20,14 +19,6 @@ public abstract class ApplicationTest : ProxyTest
         await base.DisposeAsync();
         Directory.Delete(Folder, recursive: true);
         GC.SuppressFinalize(this);
-    }
-
-    /// <summary>Returns the path of a test tool, or skips the test if the tool is missing.</summary>
-    protected static string RequireTool(string name)
-    {
-        var path = TestTools.Find(name);
-        Assert.SkipWhen(path is null, $"{name} is missing. Run tests/rigs/runner/install.");
-        return path;
     }
 
     /// <summary>Creates reproducible data that cannot be compressed.</summary>

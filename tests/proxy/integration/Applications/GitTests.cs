@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 using Clarion.Testing.Processes;
-using Clarion.Testing.Sources;
 using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Tests.Integration.Proxy.Applications;
@@ -16,7 +15,6 @@ public sealed class GitTests : ApplicationTest
     [Fact]
     public async Task Chunked_push_and_clone_transfer_a_commit()
     {
-        Assert.SkipUnless(TestTools.IsOnPath("git"), TestTools.PackageSkipReason);
         await using var server = await TestBackend.StartAsync(RunHttpBackendAsync);
         await RouteToAsync(server.Endpoint);
         await RunGitAsync("init", "--bare", "--initial-branch=main", "server.git");

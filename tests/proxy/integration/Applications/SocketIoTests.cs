@@ -1,5 +1,6 @@
 using Clarion.Testing.Network;
 using Clarion.Testing.Processes;
+using Clarion.Testing.Sources;
 
 namespace Clarion.Tests.Integration.Proxy.Applications;
 
@@ -42,7 +43,7 @@ public sealed class SocketIoTests : ApplicationTest
     [Fact]
     public async Task Client_exchanges_events_with_long_polling_and_upgrades_to_a_WebSocket()
     {
-        var python = RequireTool("python-socketio");
+        var python = TestTools.GetPath("python-socketio");
         var serverPort = FreePorts.Take(1)[0];
         await using var server = new Command(python, "-c", ServerScript, $"{serverPort}").Start();
         await RouteToAsync(server, serverPort);

@@ -31,7 +31,6 @@ public sealed class StorageTests : ApplicationTest
     [Fact]
     public async Task S3_signature_stays_valid_for_keys_with_dot_segments()
     {
-        Assert.SkipUnless(TestTools.IsOnPath("curl"), TestTools.PackageSkipReason);
         await using var server = StartServer("s3", "--auth-key=ann,secret");
         await RouteToAsync(server, serverPort);
 
@@ -60,7 +59,7 @@ public sealed class StorageTests : ApplicationTest
     }
 
     private Command CreateRclone(params string[] arguments) =>
-        new(RequireTool("rclone"), ["--config=", .. arguments])
+        new(TestTools.GetPath("rclone"), ["--config=", .. arguments])
         {
             WorkingDirectory = Folder,
             // The S3 client of rclone fails to start if this variable names a file.

@@ -35,9 +35,7 @@ public sealed class IngressControllerTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        if (!TestTools.TryFindKubernetes(out var folder))
-            Assert.Skip(TestTools.KubernetesSkipReason);
-        server = await LocalApiServer.StartAsync(folder);
+        server = await LocalApiServer.StartAsync();
     }
 
     public async ValueTask DisposeAsync() => await server.DisposeAsync();

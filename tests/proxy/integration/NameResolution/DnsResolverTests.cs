@@ -24,8 +24,7 @@ public sealed class DnsResolverTests
     [Fact]
     public async Task Names_resolve_through_CoreDNS()
     {
-        var program = TestTools.Find("coredns");
-        Assert.SkipWhen(program is null, "CoreDNS is not installed. Run tests/rigs/runner/install.");
+        var program = TestTools.GetPath("coredns");
         var folder = Directory.CreateTempSubdirectory();
         try
         {

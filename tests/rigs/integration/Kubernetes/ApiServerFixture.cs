@@ -1,5 +1,4 @@
 using Clarion.Testing.Kubernetes;
-using Clarion.Testing.Sources;
 
 namespace Clarion.Tests.Integration.Kubernetes;
 
@@ -25,9 +24,7 @@ public sealed class ApiServerFixture : ServerFixture
 
     private async Task<LocalApiServer> StartAsync()
     {
-        if (!TestTools.TryFindKubernetes(out var binaries))
-            Assert.Skip(TestTools.KubernetesSkipReason);
-        var apiServer = await LocalApiServer.StartAsync(binaries);
+        var apiServer = await LocalApiServer.StartAsync();
         await CustomResources.InstallAsync(apiServer);
         apiServer.IsShared = IsShared;
         return apiServer;

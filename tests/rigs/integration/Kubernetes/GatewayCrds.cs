@@ -9,12 +9,7 @@ namespace Clarion.Tests.Integration.Kubernetes;
 internal static class GatewayCrds
 {
     /// <summary>Returns the path of a release channel's manifest, or skips the test if it is missing.</summary>
-    public static string GetPath(string channel)
-    {
-        var path = TestTools.Find($"gateway-api/{channel}.yaml");
-        Assert.SkipWhen(path is null, TestTools.GatewayApiSkipReason);
-        return path;
-    }
+    public static string GetPath(string channel) => TestTools.GetPath($"gateway-api/{channel}.yaml");
 
     /// <summary>Reads all schemas of a release channel, keyed by apiVersion and plural resource name.</summary>
     public static Dictionary<(string ApiVersion, string Plural), SchemaNode> Read(string channel)

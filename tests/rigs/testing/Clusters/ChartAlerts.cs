@@ -10,11 +10,10 @@ namespace Clarion.Testing.Clusters;
 public sealed partial record ChartAlerts(string Rules)
 {
     /// <summary>Renders the alerts from the chart.</summary>
-    /// <param name="toolsFolder">The directory that contains <c>helm</c>.</param>
-    public static async Task<ChartAlerts> RenderAsync(string toolsFolder, CancellationToken cancellation)
+    public static async Task<ChartAlerts> RenderAsync(CancellationToken cancellation)
     {
         var rule = await new Command(
-            Path.Combine(toolsFolder, "helm"), "template", Path.Combine(SourceTree.Root, "deploy/chart"),
+            TestTools.GetPath("helm"), "template", Path.Combine(SourceTree.Root, "deploy/chart"),
             "--show-only=templates/monitoring.yaml", "--set=prometheus.prometheusRule.enabled=true")
             .RunOrThrowAsync(cancellation);
         // The spec of the PrometheusRule object is a valid Prometheus rule file.

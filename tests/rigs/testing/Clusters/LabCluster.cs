@@ -10,6 +10,12 @@ namespace Clarion.Testing.Clusters;
 /// </summary>
 public sealed class LabCluster : IAsyncDisposable
 {
+    private static readonly string[] Tools =
+    [
+        "etcd", "coredns", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy", "kubelet",
+        "kubectl", "helm",
+    ];
+
     private readonly IDisposable? clusterLock;
 
     private readonly Dictionary<string, string> shellEnvironment = new()
@@ -17,8 +23,7 @@ public sealed class LabCluster : IAsyncDisposable
         ["PATH"] = string.Join(
             ':',
             Path.GetDirectoryName(SourceTree.Program),
-            TestTools.Folder,
-            Environment.GetEnvironmentVariable("PATH")),
+            TestTools.GetSearchPath(ExternalCluster.IsUsed ? [] : Tools)),
         ["KUBECONFIG"] = Kubeconfig,
         // With the default setting, kubectl spends about a quarter of its run time on garbage collection.
         ["GOGC"] = "800",

@@ -19,24 +19,19 @@ public sealed class ControllerPair : IAsyncDisposable
     private const int WebhookCount = 6;
     private const string LeasePath = "/apis/coordination.k8s.io/v1/namespaces/metallb-system/leases/clarion-controller";
 
-    private readonly string toolsFolder;
     private readonly Dictionary<string, (ServerProcess Process, int WebhookPort)> controllers = [];
     private int startedCount;
 
-    private ControllerPair(LocalApiServer server, string toolsFolder)
-    {
-        Server = server;
-        this.toolsFolder = toolsFolder;
-    }
+    private ControllerPair(LocalApiServer server) => Server = server;
 
     public LocalApiServer Server { get; }
 
     public IEnumerable<int> WebhookPorts => controllers.Values.Select(controller => controller.WebhookPort);
 
     /// <summary>Starts the API server and applies the manifests, but does not start any controller.</summary>
-    public static async Task<ControllerPair> InstallAsync(string toolsFolder, CancellationToken cancellation)
+    public static async Task<ControllerPair> InstallAsync(CancellationToken cancellation)
     {
-        var pair = new ControllerPair(await LocalApiServer.StartAsync(toolsFolder), toolsFolder);
+        var pair = new ControllerPair(await LocalApiServer.StartAsync());
         await File.WriteAllTextAsync(pair.GetPath("admin"), LocalKubeconfig.Create(pair.Server), cancellation);
         var token = await pair.CreateShellCommand(
             """
@@ -63,7 +58,7 @@ public sealed class ControllerPair : IAsyncDisposable
         TimeLimit = WaitTimeout,
         Environment = new Dictionary<string, string>
         {
-            ["PATH"] = $"{toolsFolder}:{Environment.GetEnvironmentVariable("PATH")}",
+            ["PATH"] = TestTools.GetSearchPath("kubectl"),
             ["KUBECONFIG"] = GetPath("admin"),
             ["KUBECACHEDIR"] = GetPath("kubectl"),
         },

@@ -28,16 +28,17 @@ public sealed class LocalApiServer : TestServer
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
-    private readonly string toolsFolder;
+    private readonly string etcdPath = TestTools.GetPath("etcd");
+    private readonly string serverPath = TestTools.GetPath("kube-apiserver");
+    private readonly string kubectlPath = TestTools.GetPath("kubectl");
     private readonly int etcdPort;
     private readonly int peerPort;
     private readonly IReadOnlyList<string> extraFlags;
     private ServerProcess? etcd;
     private ServerProcess? server;
 
-    private LocalApiServer(string toolsFolder, IReadOnlyList<string> extraFlags)
+    private LocalApiServer(IReadOnlyList<string> extraFlags)
     {
-        this.toolsFolder = toolsFolder;
         this.extraFlags = extraFlags;
         Folder = ServerFolder.Create();
         var ports = FreePorts.Take(3);
@@ -62,11 +63,10 @@ public sealed class LocalApiServer : TestServer
     public ClientCertificateAuthority ClientCa => new(Folder);
 
     /// <summary>Starts etcd and the API server and waits until they are ready.</summary>
-    /// <param name="toolsFolder">The directory of the binaries, from <see cref="TestTools.TryFindKubernetes"/>.</param>
     /// <param name="extraFlags">Additional flags for the API server.</param>
-    public static async Task<LocalApiServer> StartAsync(string toolsFolder, params string[] extraFlags)
+    public static async Task<LocalApiServer> StartAsync(params string[] extraFlags)
     {
-        var apiServer = new LocalApiServer(toolsFolder, extraFlags);
+        var apiServer = new LocalApiServer(extraFlags);
         apiServer.WriteKeys();
         apiServer.StartEtcd();
         await apiServer.StartServerAsync();
@@ -92,7 +92,7 @@ public sealed class LocalApiServer : TestServer
     public async Task<string> RunKubectlAsync(string arguments, string? input, CancellationToken cancellationToken)
     {
         var command = Command.Bash(
-            $"{toolsFolder}/kubectl --server https://127.0.0.1:{Port} --token {Token} -n default "
+            $"{kubectlPath} --server https://127.0.0.1:{Port} --token {Token} -n default "
             + $"--insecure-skip-tls-verify --cache-dir {Folder}/kubectl {arguments}");
         var output = await (command with { Input = input }).RunOrThrowAsync(cancellationToken);
         await WaitForWritesAsync(output, cancellationToken);
@@ -141,7 +141,7 @@ public sealed class LocalApiServer : TestServer
     public async Task StartServerAsync()
     {
         server = ServerProcess.Start(
-            Path.Combine(toolsFolder, "kube-apiserver"),
+            serverPath,
             Path.Combine(Folder, "apiserver.log"),
             [.. GetServerFlags(), .. extraFlags]);
         using var timeout = new CancellationTokenSource(StartTimeout);
@@ -229,7 +229,7 @@ public sealed class LocalApiServer : TestServer
     {
         var clientUrl = $"http://127.0.0.1:{etcdPort}";
         var peerUrl = $"http://127.0.0.1:{peerPort}";
-        etcd = ServerProcess.Start(Path.Combine(toolsFolder, "etcd"), Path.Combine(Folder, "etcd.log"), [
+        etcd = ServerProcess.Start(etcdPath, Path.Combine(Folder, "etcd.log"), [
             "--data-dir", Path.Combine(Folder, "etcd"), "--unsafe-no-fsync",
             "--listen-client-urls", clientUrl, "--advertise-client-urls", clientUrl,
             "--listen-peer-urls", peerUrl, "--initial-advertise-peer-urls", peerUrl, "--initial-cluster",

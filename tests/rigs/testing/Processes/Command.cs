@@ -1,7 +1,9 @@
 namespace Clarion.Testing.Processes;
 
 /// <summary>Describes a process to run: its executable, arguments and timeout.</summary>
-/// <param name="Program">The path of the executable, or a name to look up on the PATH.</param>
+/// <param name="Program">
+/// The path of the executable, or a name to look up on the PATH. If the name is not found, the test is skipped.
+/// </param>
 /// <param name="Arguments">The arguments. They are passed unchanged, without a shell.</param>
 public sealed record Command(string Program, params IReadOnlyList<string> Arguments)
 {

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using Clarion.Testing.Sources;
 
 namespace Clarion.Testing.Processes;
 
@@ -17,7 +18,10 @@ public sealed class RunningCommand : IAsyncDisposable
     internal RunningCommand(Command command)
     {
         this.command = command;
-        var startInfo = process.StartInfo = new ProcessStartInfo(command.Program, command.Arguments)
+        var program = command.Program.Contains('/', StringComparison.Ordinal)
+            ? command.Program
+            : TestTools.GetProgram(command.Program);
+        var startInfo = process.StartInfo = new ProcessStartInfo(program, command.Arguments)
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,

@@ -1,44 +1,47 @@
-using System.Diagnostics.CodeAnalysis;
-
 namespace Clarion.Testing.Sources;
 
-/// <summary>Finds the binaries and data files that <c>tests/rigs/runner/install</c> downloads.</summary>
+/// <summary>
+/// Locates the external programs and data files of the tests. Every method skips the calling test if an item is
+/// missing, by throwing a <see cref="MissingPrerequisiteException"/>.
+/// </summary>
 public static class TestTools
 {
-    /// <summary>The reason to report when a test is skipped because Kubernetes is not installed.</summary>
-    public const string KubernetesSkipReason =
-        "The Kubernetes binaries are missing. Put micromamba on the PATH and run tests/rigs/runner/install.";
-
-    /// <summary>The reason to report when a test is skipped because Gateway API's files are not installed.</summary>
-    public const string GatewayApiSkipReason =
-        "Gateway API's CRDs are missing. Run tests/rigs/runner/install with access to github.com.";
-
-    /// <summary>The reason to report when an integration test is skipped because a package is missing.</summary>
-    public const string PackageSkipReason =
-        "A package is missing. On Debian or Ubuntu, run: sudo tests/rigs/runner/packages cli";
-
-    /// <summary>The folder that holds the tools. The environment variable <c>CLARION_TOOLS</c> overrides it.</summary>
-    public static string Folder { get; } = Environment.GetEnvironmentVariable("CLARION_TOOLS") is { Length: > 0 } folder
-        ? Path.GetFullPath(folder)
+    private static readonly string Folder = Environment.GetEnvironmentVariable("CLARION_TOOLS") is { Length: > 0 } path
+        ? Path.GetFullPath(path)
         : Path.Combine(SourceTree.Root, "artifacts", "tools", "default");
 
-    /// <summary>Returns the path of a tool, or null if it is not installed.</summary>
-    /// <param name="name">The path below <see cref="Folder"/>, such as <c>gateway-api/standard.yaml</c>.</param>
-    public static string? Find(string name)
+    private static string? InheritedSearchPath => Environment.GetEnvironmentVariable("PATH");
+
+    /// <summary>Returns the path of an item that <c>tests/rigs/runner/install</c> downloads.</summary>
+    /// <param name="name">The name of the item, such as <c>helm</c> or <c>gateway-api/standard.yaml</c>.</param>
+    public static string GetPath(string name)
     {
         var path = Path.Combine(Folder, name);
-        return Path.Exists(path) ? path : null;
+        return Path.Exists(path)
+            ? path
+            : throw new MissingPrerequisiteException(
+                $"{name} is missing. Run tests/rigs/runner/install, which installs it or reports why it is unavailable.");
     }
 
-    /// <summary>Returns whether an executable, usually from a Debian package, is on the PATH.</summary>
-    public static bool IsOnPath(string name) => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':')
-        .Any(folder => File.Exists(Path.Combine(folder, name)));
-
-    /// <summary>Gets <see cref="Folder"/> if it contains etcd, kube-apiserver, kubectl and helm.</summary>
-    public static bool TryFindKubernetes([NotNullWhen(true)] out string? folder)
+    /// <summary>Returns the value of PATH for a script that runs the given downloaded tools by name.</summary>
+    public static string GetSearchPath(params string[] names)
     {
-        string[] binaries = ["etcd", "kube-apiserver", "kubectl", "helm"];
-        folder = binaries.All(name => Find(name) is not null) ? Folder : null;
-        return folder is not null;
+        foreach (var name in names)
+            _ = GetPath(name);
+        return $"{Folder}:{InheritedSearchPath}";
+    }
+
+    /// <summary>Returns the path of a program that comes from a package of the distribution.</summary>
+    public static string GetProgram(string name) =>
+        $"{InheritedSearchPath}:/usr/sbin:/sbin".Split(':').Select(folder => Path.Combine(folder, name))
+            .FirstOrDefault(File.Exists)
+        ?? throw new MissingPrerequisiteException(
+            $"{name} is missing. On Debian or Ubuntu, install the suite's packages with sudo tests/rigs/runner/packages.");
+
+    /// <summary>Declares the programs of the distribution that a script runs by name.</summary>
+    public static void RequirePrograms(params string[] names)
+    {
+        foreach (var name in names)
+            _ = GetProgram(name);
     }
 }

@@ -1,3 +1,5 @@
+using Clarion.Testing.Sources;
+
 namespace Clarion.Testing.Waiting;
 
 /// <summary>
@@ -37,7 +39,8 @@ public static class Eventually
                     return result;
                 lastResult = result;
             }
-            catch (Exception exception) when (exception is not OperationCanceledException)
+            catch (Exception exception)
+                when (exception is not (OperationCanceledException or MissingPrerequisiteException))
             {
                 lastResult = exception.Message;
             }

@@ -24,8 +24,6 @@ public sealed partial class HttpsTutorialTests(ClusterFixture fixture) : Cluster
     /// <summary>The IP that the tutorials show for both the Ingress and the Gateway.</summary>
     private const string SiteAddress = "10.89.0.201";
 
-    private static readonly string CrdsPath = Path.Combine(TestTools.Folder, "gateway-api", "standard.yaml");
-
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("clarion-https-");
 
     private string CaPath => Path.Combine(folder.FullName, "ca.crt");
@@ -59,8 +57,8 @@ public sealed partial class HttpsTutorialTests(ClusterFixture fixture) : Cluster
     [Fact]
     public async Task Gateway_passes_the_HTTP01_challenge_and_serves_the_issued_and_the_renewed_certificate()
     {
-        Assert.SkipUnless(File.Exists(CrdsPath), TestTools.GatewayApiSkipReason);
-        await RunShell($"kubectl apply --server-side -f '{CrdsPath}'");
+        // The documented output has the printer columns of the real CRDs.
+        await RunShell($"kubectl apply --server-side -f '{TestTools.GetPath("gateway-api/standard.yaml")}'");
         await RunBlock("gateway.enabled=true", "guides/gateway-install.md");
         await RunBlock("kind: Gateway", GatewayPage);
         await WaitForDocumentedOutput("kubectl get gateway", GatewayPage);

@@ -55,7 +55,7 @@ public sealed class FiveFaultsTests(ClusterFixture fixture) : InstalledClusterTe
     [Fact]
     public async Task Every_fault_is_reported_by_alerts_the_dashboard_Events_and_the_CLI()
     {
-        var alerts = await ChartAlerts.RenderAsync(await RunShell("dirname \"$(command -v helm)\""), Cancellation);
+        var alerts = await ChartAlerts.RenderAsync(Cancellation);
         await using var dashboard = await DashboardProcess.StartAsync(LabCluster.Kubeconfig, Cancellation);
         await RunShell("kubectl create clusterrolebinding scrape --clusterrole=system:monitoring "
             + "--serviceaccount=web:default");

@@ -21,23 +21,16 @@ public sealed partial class ConformanceTests(ClusterFixture fixture) : Installed
 
     private const string UnusableAddress = "192.0.2.1";
 
-    private static readonly string ToolsFolder = Path.Combine(TestTools.Folder, "gateway-api");
-
     /// <summary>The path of the generated report. docs/conformance holds a copy of it.</summary>
     private static readonly string ReportPath =
         Path.Combine(LabFolder.Repository, "artifacts", "test", "gateway-api-conformance.yaml");
 
     private static readonly TimeSpan SuiteTimeout = TimeSpan.FromMinutes(10);
 
+    private readonly string crdsPath = TestTools.GetPath("gateway-api/experimental.yaml");
+    private readonly string suitePath = TestTools.GetPath("gateway-api/gateway-conformance");
+    private readonly string echoServerPath = TestTools.GetPath("gateway-api/echo-basic");
     private readonly string folder = Directory.CreateTempSubdirectory("clarion-conformance-").FullName;
-
-    protected override void SkipIfToolsAreMissing()
-    {
-        string[] names = ["experimental.yaml", "gateway-conformance", "echo-basic"];
-        Assert.SkipUnless(
-            names.All(name => File.Exists(Path.Combine(ToolsFolder, name))),
-            "The conformance suite is missing. Run tests/rigs/runner/install with Go and access to github.com.");
-    }
 
     protected override async Task PrepareAsync()
     {
@@ -49,7 +42,7 @@ public sealed partial class ConformanceTests(ClusterFixture fixture) : Installed
             metadata: {name: static, namespace: metallb-system}
             spec: {addresses: [{{UsableAddress}}/32], autoAssign: false}
             """);
-        await RunShell($"mkdir {folder}/root && cp '{ToolsFolder}/echo-basic' {folder}/root");
+        await RunShell($"mkdir {folder}/root && cp '{echoServerPath}' {folder}/root");
         foreach (var version in new[] { "v0.1.0", "v0.2.0" })
         {
             await LabCluster.RunClusterToolAsync(
@@ -59,7 +52,7 @@ public sealed partial class ConformanceTests(ClusterFixture fixture) : Installed
             ], Cancellation);
         }
 
-        await RunShell($"kubectl apply --server-side -f '{ToolsFolder}/experimental.yaml'");
+        await RunShell($"kubectl apply --server-side -f '{crdsPath}'");
         await RunShell("kubectl apply -f deploy/manifests/clarion-gateway.yaml");
         await RunShell("kubectl wait --for=condition=Accepted gatewayclass/clarion --timeout=60s");
         // The suite runs on the client host, which reaches the API server at a different address.
@@ -79,7 +72,7 @@ public sealed partial class ConformanceTests(ClusterFixture fixture) : Installed
     public async Task Conformance_suite_passes_for_all_Gateway_profiles()
     {
         var suite = Client.CreateCommand(
-            "env", $"KUBECONFIG={folder}/kubeconfig", $"{ToolsFolder}/gateway-conformance",
+            "env", $"KUBECONFIG={folder}/kubeconfig", suitePath,
             "-test.v", "-test.run=^TestConformance$",
             "--gateway-class=clarion", "--cleanup-base-resources=false",
             "--conformance-profiles=GATEWAY-HTTP,GATEWAY-GRPC,GATEWAY-TLS,GATEWAY-TCP,GATEWAY-UDP",

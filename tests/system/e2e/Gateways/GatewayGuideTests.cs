@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using System.Text;
 using Clarion.Testing.Clusters;
 using Clarion.Testing.Lan;
-using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.E2E.Documents;
 using Clarion.Tests.E2E.Setup;
@@ -17,19 +16,14 @@ public sealed class GatewayGuideTests(ClusterFixture fixture) : InstalledCluster
     private const int RequestCount = 10_000;
     private const int ClientCount = 10;
 
-    private static readonly string CrdsPath = Path.Combine(TestTools.Folder, "gateway-api", "standard.yaml");
-
     private readonly string certificateFolder = Directory.CreateTempSubdirectory("clarion-certificate-").FullName;
 
     private Installation GatewayComponents => new(Cluster, "clarion-gateway");
 
-    protected override void SkipIfToolsAreMissing() =>
-        Assert.SkipUnless(File.Exists(CrdsPath), TestTools.GatewayApiSkipReason);
-
     protected override async Task PrepareAsync()
     {
         await base.PrepareAsync();
-        await RunShell($"kubectl apply --server-side -f '{CrdsPath}'");
+        await RunShell(GatewayApiCrds.InstallCommand);
         await RunShell("kubectl create namespace company-a");
         await RunShell("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=company-a "
             + "-addext subjectAltName=DNS:*.company-a.example "
@@ -45,7 +39,7 @@ public sealed class GatewayGuideTests(ClusterFixture fixture) : InstalledCluster
     {
         await RunShell("kubectl delete --ignore-not-found namespace/company-a namespace/company-b; "
             + GatewayRemoval.Commands
-            + $"kubectl delete --ignore-not-found -f '{CrdsPath}'");
+            + GatewayApiCrds.DeleteCommand);
         ExpectHeldAddresses();
         Directory.Delete(certificateFolder, recursive: true);
         await base.CleanUpAsync();

@@ -39,17 +39,12 @@ public sealed class KubectlExecTests(ClusterFixture fixture) : InstalledClusterT
             caCertificateRefs: [{group: "", kind: ConfigMap, name: kube-root-ca.crt}]
         """;
 
-    private static readonly string CrdsPath = Path.Combine(TestTools.Folder, "gateway-api", "standard.yaml");
-
     private readonly string folder = Directory.CreateTempSubdirectory("clarion-exec-").FullName;
-
-    protected override void SkipIfToolsAreMissing() =>
-        Assert.SkipUnless(File.Exists(CrdsPath), TestTools.GatewayApiSkipReason);
 
     protected override async Task PrepareAsync()
     {
         await base.PrepareAsync();
-        await RunShell($"kubectl apply --server-side -f '{CrdsPath}'");
+        await RunShell(GatewayApiCrds.InstallCommand);
         await RunShell("kubectl apply -f deploy/manifests/clarion-gateway.yaml");
         await RunShell($"openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN={Host} "
             + $"-addext subjectAltName=DNS:{Host} -keyout {folder}/tls.key -out {folder}/tls.crt");
@@ -62,7 +57,7 @@ public sealed class KubectlExecTests(ClusterFixture fixture) : InstalledClusterT
         await RunShell("kubectl delete -n default --ignore-not-found --cascade=foreground "
             + "gateway/api httproute/api backendtlspolicy/api secret/api; "
             + GatewayRemoval.Commands
-            + $"kubectl delete --ignore-not-found -f '{CrdsPath}'");
+            + GatewayApiCrds.DeleteCommand);
         ExpectHeldAddresses();
         Directory.Delete(folder, recursive: true);
         await base.CleanUpAsync();
@@ -109,7 +104,7 @@ public sealed class KubectlExecTests(ClusterFixture fixture) : InstalledClusterT
             "env",
             [
                 "no_proxy=*", "NO_PROXY=*", "KUBECONFIG=/dev/null", .. variables,
-                Path.Combine(TestTools.Folder, "kubectl"), $"--server=https://{address}", $"--tls-server-name={Host}",
+                TestTools.GetPath("kubectl"), $"--server=https://{address}", $"--tls-server-name={Host}",
                 $"--certificate-authority={folder}/tls.crt", "--token=admin-token", $"--cache-dir={folder}/cache",
                 .. arguments,
             ]);

@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
 using Clarion.Testing.Clusters;
 using Clarion.Testing.Routers;
-using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.E2E.Documents;
 using Clarion.Tests.E2E.Setup;
@@ -30,7 +29,7 @@ public sealed partial class AlertTests(ClusterFixture fixture) : InstalledCluste
             "bash", "-c", $"while sleep 0.5; do curl -sI -m 2 -X GET -H 'Host: shop.example' {IngressAddress}; done")
             .Start();
         await using var prometheus = new PrometheusServer(Cluster);
-        var rules = (await ChartAlerts.RenderAsync(TestTools.Folder, Cancellation)).Rules;
+        var rules = (await ChartAlerts.RenderAsync(Cancellation)).Rules;
         // Only the pending periods and the rate windows are shortened.
         rules = PendingPeriod().Replace(rules, "for: 5s").Replace("[5m]", "[15s]", StringComparison.Ordinal);
         await prometheus.StartAsync(rules, Cancellation);

@@ -49,7 +49,6 @@ public abstract class ClusterTest(ClusterFixture fixture) : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         await Console.Error.WriteLineAsync($"  {TimeProvider.System.GetLocalNow():HH:mm:ss}  {TestName}");
-        SkipIfToolsAreMissing();
         await fixture.PrepareAsync(Cancellation);
         await RunWithDiagnosticsAsync(async () =>
         {
@@ -69,11 +68,6 @@ public abstract class ClusterTest(ClusterFixture fixture) : IAsyncLifetime
         if (TestContext.Current.TestState?.Result == TestResult.Failed)
             await SaveDiagnosticsAsync();
         await RunWithDiagnosticsAsync(CleanUpAsync);
-    }
-
-    /// <summary>Skips the test if it needs a tool that is not installed. This runs before the cluster starts.</summary>
-    protected virtual void SkipIfToolsAreMissing()
-    {
     }
 
     /// <summary>Creates the cluster state that the test starts from.</summary>

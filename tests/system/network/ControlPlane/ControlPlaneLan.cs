@@ -69,12 +69,12 @@ internal sealed class ControlPlaneLan : IAsyncDisposable
     /// <summary>Connects the nodes, and starts their API servers one after another.</summary>
     public async Task StartAsync(int nodeCount)
     {
-        Assert.SkipUnless(TestTools.TryFindKubernetes(out var tools), TestTools.KubernetesSkipReason);
+        var etcd = TestTools.GetPath("etcd");
         await ConnectAsync(nodeCount);
         using var key = RSA.Create(2048);
         await File.WriteAllTextAsync($"{folder}/sa.key", key.ExportRSAPrivateKeyPem(), Cancellation);
         await File.WriteAllTextAsync($"{folder}/tokens.csv", "admin,admin,1,system:masters\n", Cancellation);
-        Etcd = Start(Hub, $"{tools}/etcd --data-dir {folder}/etcd --unsafe-no-fsync "
+        Etcd = Start(Hub, $"{etcd} --data-dir {folder}/etcd --unsafe-no-fsync "
             + "--listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://127.0.0.1:2379");
         foreach (var node in Nodes)
         {
@@ -134,7 +134,8 @@ internal sealed class ControlPlaneLan : IAsyncDisposable
 
     public NamespacedProcess StartApiServer(LabNode node, string options = "--secure-port=6443") => Start(
         node,
-        $"{TestTools.Folder}/kube-apiserver --etcd-servers=http://10.7.{GetNumber(node)}.254:2379 --cert-dir={folder} "
+        $"{TestTools.GetPath("kube-apiserver")} --etcd-servers=http://10.7.{GetNumber(node)}.254:2379 "
+        + $"--cert-dir={folder} "
         + $"--authorization-mode=RBAC --token-auth-file={folder}/tokens.csv --service-account-issuer=test "
         + $"--service-account-key-file={folder}/sa.key --service-account-signing-key-file={folder}/sa.key {options}");
 
@@ -206,7 +207,7 @@ internal sealed class ControlPlaneLan : IAsyncDisposable
     public Task WaitForKubectlAsync(string host, string arguments = "get namespace default") =>
         Eventually.WaitUntilAsync(
             $"kubectl {arguments} succeeds through {host}", Timeout,
-            _ => Hub.RunAsync($"{TestTools.Folder}/kubectl --kubeconfig /dev/null --server https://{host}:6443 "
+            _ => Hub.RunAsync($"{TestTools.GetPath("kubectl")} --kubeconfig /dev/null --server https://{host}:6443 "
                 + $"--token admin --insecure-skip-tls-verify --cache-dir {folder} --request-timeout 5s {arguments}"),
             result => result.Code == 0, Cancellation);
 

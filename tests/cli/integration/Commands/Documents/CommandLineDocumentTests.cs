@@ -44,11 +44,9 @@ public abstract class CommandLineDocumentTests(ServerFixture api) : IDisposable
     [Fact]
     public async Task Every_documented_command_runs_as_written()
     {
-        if (!TestTools.TryFindKubernetes(out var toolsDirectory))
-            Assert.Skip(TestTools.KubernetesSkipReason);
         var server = await api.GetServerAsync();
         using var kubeconfig = TemporaryKubeconfig.Create(server);
-        PrepareWorkingDirectory(toolsDirectory);
+        PrepareWorkingDirectory();
         await RunInShellAsync(kubeconfig, "kubectl create namespace metallb-system || true");
         await RunInShellAsync(kubeconfig, "kubectl apply -f pools.yaml -f config.yaml");
         try
@@ -90,12 +88,12 @@ public abstract class CommandLineDocumentTests(ServerFixture api) : IDisposable
         return commands;
     }
 
-    private void PrepareWorkingDirectory(string toolsDirectory)
+    private void PrepareWorkingDirectory()
     {
         Directory.CreateDirectory(Path.Combine(folder, "bin"));
         File.CreateSymbolicLink(Path.Combine(folder, "bin", "clarion"), SourceTree.Program);
         File.CreateSymbolicLink(Path.Combine(folder, "bin", "kubectl-clarion"), SourceTree.Program);
-        File.CreateSymbolicLink(Path.Combine(folder, "bin", "kubectl"), Path.Combine(toolsDirectory, "kubectl"));
+        File.CreateSymbolicLink(Path.Combine(folder, "bin", "kubectl"), TestTools.GetPath("kubectl"));
         File.WriteAllText(Path.Combine(folder, "pools.yaml"), PoolsYaml);
         File.WriteAllText(Path.Combine(folder, "config.yaml"), LegacyConfigMapYaml);
     }

@@ -118,8 +118,7 @@ public sealed class MigratePlanTests : IDisposable
     [Fact]
     public async Task Helm_accepts_the_values_file_and_the_manifest_is_valid()
     {
-        var helm = TestTools.Find("helm");
-        Assert.SkipWhen(helm is null, TestTools.KubernetesSkipReason);
+        var helm = TestTools.GetPath("helm");
         var ingress = CreateIngress(1, "auth-url: 'http://auth.login.svc.cluster.local/check'");
         var input = $"{Pool}\n---\ncontroller: {{config: {{use-gzip: true}}}}\n---\n{ingress}";
 

@@ -56,7 +56,7 @@ internal sealed class DifferentialRig : IAsyncDisposable
     public async Task StartAsync(CaseTable table, params string[] traefikArguments)
     {
         await backends.StartAsync();
-        server = await LocalApiServer.StartAsync(TestTools.Folder);
+        server = await LocalApiServer.StartAsync();
         await new ClusterObjects(server).CreateAsync([.. table.Ingresses, new("ready.example")], certificates);
         var command = CreateTraefikCommand(server);
         traefik = (command with { Arguments = [.. command.Arguments, .. traefikArguments] }).Start();
@@ -94,7 +94,7 @@ internal sealed class DifferentialRig : IAsyncDisposable
     {
         const string Provider = "--providers.kubernetesingressnginx";
         return new Command(
-            TestTools.Find("traefik")!, "--global.checknewversion=false", "--log.nocolor",
+            TestTools.GetPath("traefik"), "--global.checknewversion=false", "--log.nocolor",
             "--entrypoints.web.address=:80", "--entrypoints.websecure.address=:443",
             $"{Provider}.httpentrypoint=web", $"{Provider}.httpsentrypoint=websecure",
             $"{Provider}.endpoint=https://127.0.0.1:{apiServer.Port}", $"{Provider}.token={apiServer.Token}",

@@ -20,13 +20,6 @@ internal static class RigNamespaces
     /// <param name="test">Receives a work folder, and returns the text for the test's output.</param>
     public static async Task RunAsync(string className, Func<string, Task<string>> test)
     {
-        if (!TestTools.TryFindKubernetes(out _))
-            Assert.Skip(TestTools.KubernetesSkipReason);
-        if (TestTools.Find("traefik") is null)
-            Assert.Skip("Traefik is missing. Put micromamba on the PATH and run tests/rigs/runner/install.");
-        if (!TestTools.IsOnPath("ip"))
-            Assert.Skip(TestTools.PackageSkipReason);
-
         if (Environment.GetEnvironmentVariable(FolderVariable) is { } folder)
             await File.WriteAllTextAsync(Path.Combine(folder, SummaryFile), await test(folder), Cancellation);
         else
@@ -38,7 +31,7 @@ internal static class RigNamespaces
         string[] options = Environment.IsPrivilegedProcess
             ? ["--net", "--mount"]
             : ["--net", "--mount", "--map-root-user"];
-        var attempt = await new Command("unshare", [.. options, "ip", "link", "set", "lo", "up"])
+        var attempt = await new Command("unshare", [.. options, TestTools.GetProgram("ip"), "link", "set", "lo", "up"])
             .RunAsync(Cancellation);
         if (!attempt.Succeeded)
             Assert.Skip($"The test needs root or unprivileged user namespaces: {attempt.Error}");
@@ -54,13 +47,15 @@ internal static class RigNamespaces
             var executable = Path.Combine(AppContext.BaseDirectory, "Clarion.Tests.Cli");
             var command = new Command(
                 "unshare",
-                [.. options, "sh", "-c", Script, hosts, executable, "-class", $"*.{className}"])
+                [.. options, "sh", "-c", Script, hosts, executable, "-noColor", "-class", $"*.{className}"])
             {
                 Environment = new Dictionary<string, string> { [FolderVariable] = folder.FullName },
                 TimeLimit = TimeSpan.FromMinutes(8),
             };
             var result = await command.RunAsync(Cancellation);
             Assert.True(result.Succeeded, result.Output + result.Error);
+            if (result.Output.Split("[SKIP]\n") is [_, var reason, ..])
+                Assert.Skip(reason.Split('\n')[0].Trim());
             TestContext.Current.TestOutputHelper?.WriteLine(
                 await File.ReadAllTextAsync(Path.Combine(folder.FullName, SummaryFile), Cancellation));
         }

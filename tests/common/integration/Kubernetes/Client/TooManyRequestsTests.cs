@@ -1,7 +1,6 @@
 using Clarion.Api;
 using Clarion.Kubernetes.Client;
 using Clarion.Testing.Kubernetes;
-using Clarion.Testing.Sources;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Clarion.Tests.Integration.Kubernetes.Client;
@@ -27,10 +26,8 @@ public sealed class TooManyRequestsTests
     public async Task Throttled_reads_are_retried_until_all_succeed()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
-        if (!TestTools.TryFindKubernetes(out var binaries))
-            Assert.Skip(TestTools.KubernetesSkipReason);
         await using var server = await LocalApiServer.StartAsync(
-            binaries, "--enable-priority-and-fairness=false", "--max-requests-inflight=2");
+            "--enable-priority-and-fairness=false", "--max-requests-inflight=2");
         await server.SendAsync(
             HttpMethod.Post, "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings", BobAdminBinding,
             cancellationToken);

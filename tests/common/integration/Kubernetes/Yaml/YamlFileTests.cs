@@ -24,10 +24,9 @@ public sealed class YamlFileTests
     [InlineData("[-, http://a:80/b, 2001:db8::1]")]
     public async Task Parser_reads_the_same_value_as_kubectl(string value)
     {
-        var kubectl = TestTools.Find("kubectl");
-        Assert.SkipWhen(kubectl is null, TestTools.KubernetesSkipReason);
+        var kubectl = TestTools.GetPath("kubectl");
         var text = $"apiVersion: v1\nkind: Example\nmetadata: {{name: a}}\nspec: {value}";
-        var command = new Command(kubectl!, "label", "--local", "-f", "-", "a=b", "-o", "json") { Input = text };
+        var command = new Command(kubectl, "label", "--local", "-f", "-", "a=b", "-o", "json") { Input = text };
         var expected = JsonNode.Parse(await command.RunOrThrowAsync(TestContext.Current.CancellationToken))!["spec"];
 
         var actual = Assert.Single(YamlText.ParseFile(text, out _)).Root!["spec"];

@@ -218,7 +218,7 @@ internal sealed class DeadEndpointCluster : IAsyncDisposable
     private async Task InstallRbacAsync()
     {
         var manifest = await new Command(
-            Path.Combine(TestTools.Folder, "helm"),
+            TestTools.GetPath("helm"),
             [
                 "template", Path.Combine(SourceTree.Root, "deploy", "chart"), "-n", Namespace,
                 "--set=controller.removeDeadEndpoints=true,controller.webhookMode=disabled",

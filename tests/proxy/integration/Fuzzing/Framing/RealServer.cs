@@ -31,13 +31,13 @@ internal sealed class RealServer : IAsyncDisposable
         Kind = kind;
         var command = kind switch
         {
-            ServerKind.Nginx => new Command(FindProgram("nginx"), "-p", folder, "-c", WriteNginxConfiguration(folder)),
-            ServerKind.Node => new Command(FindProgram("node"), "node.js", "http1", $"{port}"),
-            ServerKind.NodeH2c => new Command(FindProgram("node"), "node.js", "h2c", $"{port}"),
+            ServerKind.Nginx => new Command("nginx", "-p", folder, "-c", WriteNginxConfiguration(folder)),
+            ServerKind.Node => new Command("node", "node.js", "http1", $"{port}"),
+            ServerKind.NodeH2c => new Command("node", "node.js", "h2c", $"{port}"),
             ServerKind.Gunicorn => new Command(
-                FindProgram("gunicorn"), $"--bind={Endpoint}", "--threads=256", "--keep-alive=600", "--timeout=0",
+                "gunicorn", $"--bind={Endpoint}", "--threads=256", "--keep-alive=600", "--timeout=0",
                 "--log-level=critical", "python:application"),
-            _ => new Command(FindProgram("python3"), "python.py", $"{port}"),
+            _ => new Command("python3", "python.py", $"{port}"),
         };
         process = (command with { WorkingDirectory = Applications }).Start();
     }
@@ -73,15 +73,6 @@ internal sealed class RealServer : IAsyncDisposable
         var fields = document.RootElement;
         return new ParsedRequest(
             fields[0].GetInt32(), fields[1].GetString()!, fields[2].GetString()!, fields[3].GetBoolean());
-    }
-
-    /// <summary>Returns the path of a server program, or skips the test if it is not installed.</summary>
-    public static string FindProgram(string name)
-    {
-        var path = $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin".Split(':')
-            .Select(folder => Path.Combine(folder, name)).FirstOrDefault(File.Exists);
-        Assert.SkipWhen(path is null, $"{name} is missing. Run: sudo tests/rigs/runner/packages proxy");
-        return path;
     }
 
     private string WriteNginxConfiguration(string folder)

@@ -142,7 +142,7 @@ public sealed class LocationFuzzTests : AnnotationTest
                 {{string.Join('\n', servers)}}
             }
             """);
-        return new Command(RealServer.FindProgram("nginx"), "-p", folder, "-c", $"{folder}/nginx.conf").Start();
+        return new Command("nginx", "-p", folder, "-c", $"{folder}/nginx.conf").Start();
     }
 
     private async Task RunAsync(int seed, string folder, bool isShared)

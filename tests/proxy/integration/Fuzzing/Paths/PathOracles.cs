@@ -128,5 +128,5 @@ internal sealed partial class PathOracles : IAsyncDisposable
     }
 
     private void Start(string program, params string[] arguments) => servers.Add(
-        new Command(RealServer.FindProgram(program), arguments) { WorkingDirectory = folder.FullName }.Start());
+        new Command(program, arguments) { WorkingDirectory = folder.FullName }.Start());
 }

@@ -36,7 +36,7 @@ internal sealed class TemplateGenerator(Random random)
     /// <param name="focus">The path of a field to set. By default, all fields are equally likely, however deep.</param>
     public Template? GenerateObject(string kind, string? focus = null)
     {
-        var schema = TenantSchemas.Tenant.Fields[kind].Items!;
+        var schema = TenantSchemas.GetList(kind).Items!;
         focus ??= Pick(TenantSchemas.GetLeaves(kind, schema).ToList());
         return Generate(new Template(kind, kind, schema), focus);
     }
@@ -86,7 +86,7 @@ internal sealed class TemplateGenerator(Random random)
             item = item with { Name = Pick([otherKey, catalogKey, Pick(ClarionKeys)]) };
         }
 
-        var isObject = TenantSchemas.Tenant.Fields.ContainsKey(collection.Path);
+        var isObject = !collection.Path.Contains('.', StringComparison.Ordinal);
         var generated = isObject ? GenerateObject(collection.Path) : Generate(item, focus);
         return generated is null ? [] : [generated];
     }

@@ -109,7 +109,7 @@ public sealed class TenantCoverageTests
     /// <summary>Returns the fields that occur in no generated object that satisfies a condition.</summary>
     private List<string> FindUncoveredFields(string kind, Func<Template, bool> condition)
     {
-        var fields = TenantSchemas.GetLeaves(kind, TenantSchemas.Tenant.Fields[kind]).ToList();
+        var fields = TenantSchemas.GetLeaves(kind, TenantSchemas.GetList(kind)).ToList();
         var covered = new HashSet<string>(StringComparer.Ordinal);
         foreach (var field in fields.Where(field => !covered.Contains(field)))
         {

@@ -15,10 +15,23 @@ internal static class TenantSchemas
     /// <summary>The fields without which an Ingress is invalid or is not served.</summary>
     private static readonly string[] RequiredIngressFields = ["ingressClassName", "paths", "pathType", "backend"];
 
+    private static readonly SchemaNode Policies = ReadPolicies();
+
+    private static readonly SchemaNode Ingresses =
+        CreateList(DescribeIngressField("spec", RoutingApiJson.Default.IngressSpec.Type));
+
     private static readonly Lazy<SchemaNode> LazyTenant = new(ReadTenant);
 
     /// <summary>The schema of a whole tenant, which has a list of objects for each kind.</summary>
     public static SchemaNode Tenant => LazyTenant.Value;
+
+    /// <summary>Returns the schema of a list of objects. Only Gateway API's resources need downloaded CRDs.</summary>
+    public static SchemaNode GetList(string kind) => kind switch
+    {
+        "Ingress" => Ingresses,
+        "TrafficPolicy" => Policies,
+        _ => Tenant.Fields[kind],
+    };
 
     /// <summary>Returns the paths of all scalars and maps in a schema.</summary>
     public static IEnumerable<string> GetLeaves(string path, SchemaNode schema) => schema.Type switch
@@ -28,18 +41,21 @@ internal static class TenantSchemas
         _ => [path],
     };
 
+    private static SchemaNode ReadPolicies()
+    {
+        var policy = CustomResources.ReadDocuments().Select(document => document["spec"]!)
+            .Single(spec => (string?)spec["names"]!["kind"] == Kinds.TrafficPolicy.Kind);
+        var schema = SchemaReader.Read(policy["versions"]![0]!["schema"]!["openAPIV3Schema"]!.AsObject());
+        return CreateList(schema.Fields["spec"]);
+    }
+
     private static SchemaNode ReadTenant()
     {
         var crds = GatewayCrds.Read("experimental");
-        var policy = CustomResources.ReadDocuments().Select(document => document["spec"]!)
-            .Single(spec => (string?)spec["names"]!["kind"] == Kinds.TrafficPolicy.Kind);
-        crds[(Kinds.TrafficPolicy.ApiVersion, Kinds.TrafficPolicy.Plural)] =
-            SchemaReader.Read(policy["versions"]![0]!["schema"]!["openAPIV3Schema"]!.AsObject());
         return CreateObject(
             Read(Kinds.Gateway), Read(Kinds.ListenerSet), Read(Kinds.HttpRoute), Read(Kinds.GrpcRoute),
             Read(Kinds.TlsRoute), Read(Kinds.TcpRoute), Read(Kinds.UdpRoute), Read(Kinds.BackendTlsPolicy),
-            Read(Kinds.ReferenceGrant), Read(Kinds.TrafficPolicy),
-            (Kinds.Ingress.Kind, CreateList(DescribeIngressField("spec", RoutingApiJson.Default.IngressSpec.Type))));
+            Read(Kinds.ReferenceGrant), (Kinds.TrafficPolicy.Kind, Policies), (Kinds.Ingress.Kind, Ingresses));
 
         (string, SchemaNode) Read<T>(ObjectKind<T> kind)
             where T : class, IObject => (kind.Kind, CreateList(crds[(kind.ApiVersion, kind.Plural)].Fields["spec"]));

@@ -1,20 +1,21 @@
 using Clarion.Testing.Clusters;
 using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Processes;
+using Clarion.Testing.Sources;
 
 namespace Clarion.Tests.Integration.Conformance.Kubectl;
 
 /// <summary>Runs the real kubectl with a temporary kubeconfig file, which is deleted on disposal.</summary>
 internal sealed class KubectlSession : IDisposable
 {
+    private readonly string searchPath = TestTools.GetSearchPath("kubectl");
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("clarion-kubectl-");
     private readonly Dictionary<string, string> environment;
 
     /// <summary>Writes the kubeconfig file.</summary>
     /// <param name="server">The server to connect to.</param>
-    /// <param name="kubectlDirectory">The directory that contains kubectl.</param>
     /// <param name="defaultNamespace">The default namespace of the kubeconfig context.</param>
-    public KubectlSession(TestServer server, string kubectlDirectory, string defaultNamespace)
+    public KubectlSession(TestServer server, string defaultNamespace)
     {
         var kubeconfigPath = Path.Combine(folder.FullName, "config");
         File.WriteAllText(kubeconfigPath, $$$"""
@@ -35,7 +36,7 @@ internal sealed class KubectlSession : IDisposable
         {
             ["KUBECONFIG"] = kubeconfigPath,
             ["KUBECACHEDIR"] = Path.Combine(Path.GetDirectoryName(server.CaFile)!, "kubectl-cache"),
-            ["PATH"] = $"{kubectlDirectory}:{Environment.GetEnvironmentVariable("PATH")}",
+            ["PATH"] = searchPath,
         };
     }
 

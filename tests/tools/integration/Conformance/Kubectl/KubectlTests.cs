@@ -1,5 +1,4 @@
 using Clarion.Testing.Processes;
-using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Conformance.Wire;
 using Clarion.Tests.Integration.Kubernetes;
@@ -22,10 +21,8 @@ public abstract class KubectlTests(ServerFixture fixture) : ConformanceTest(fixt
 
     public override async ValueTask InitializeAsync()
     {
-        if (!TestTools.TryFindKubernetes(out var kubectlDirectory))
-            Assert.Skip(TestTools.KubernetesSkipReason);
         await base.InitializeAsync();
-        kubectl = new KubectlSession(await fixture.GetServerAsync(), kubectlDirectory, Namespace);
+        kubectl = new KubectlSession(await fixture.GetServerAsync(), Namespace);
     }
 
     public override ValueTask DisposeAsync()

@@ -1,6 +1,5 @@
 using Clarion.Testing.Network;
 using Clarion.Testing.Processes;
-using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Processes.Differential;
 
@@ -24,7 +23,6 @@ internal sealed class NginxPair : IAsyncDisposable
     /// <summary>Starts the servers with additional directives. By default, they respond with 200.</summary>
     public async Task StartAsync(string oldDirectives, string newDirectives, string newCertificate = "site")
     {
-        Assert.SkipUnless(TestTools.IsOnPath("nginx"), TestTools.PackageSkipReason);
         using var chains = new CertificateChains();
         using var otherChains = new CertificateChains();
         WriteFile("site", $"{chains.GetPem("site")}\n{chains.GetKeyPem("site")}");
