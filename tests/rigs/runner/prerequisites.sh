@@ -96,8 +96,10 @@ find_missing_prerequisite() {
         echo "The Kubernetes binaries are missing. Put micromamba on the PATH and run tests/rigs/runner/install."
     elif [[ $1 =~ ^(kubeadm|release)$ ]] && [ ! -e "$CLARION_TOOLS/kubeadm/kubeadm" ]; then
         echo "kubeadm is missing. Put micromamba on the PATH and run tests/rigs/runner/install tests/system/kubeadm."
+    elif [ "$1" = kubeadm ] && [ ! -e "$CLARION_TOOLS/gateway-api/standard.yaml" ]; then
+        echo "Gateway API's CRDs are missing. Run tests/rigs/runner/install with access to github.com."
     elif [ "$1" = comparison ] && ! has_metallb; then
-        echo "MetalLB is missing. Run tests/rigs/runner/install tests/system/comparison with access to quay.io and github.com."
+        echo "MetalLB is missing. Run tests/rigs/runner/install with access to quay.io and github.com."
     elif [ "$1" = scripts ] && ! has_linters; then
         echo "ShellCheck or Ruff is missing. Put micromamba on the PATH and run tests/rigs/runner/install."
     elif [ "$1" = docs ] && ! has_docs_tools; then

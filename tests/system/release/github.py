@@ -42,7 +42,7 @@ http {{
 
 
 def start():
-    """Starts with private packages and no release. It changes /etc/hosts, so it requires tests/rigs/cluster/isolated."""
+    """Starts with private packages and no release. It changes /etc/hosts, so it needs tests/rigs/cluster/isolated."""
     system.write_file(FOLDER / "users", f"{USER}:{{PLAIN}}{PASSWORD}\n")
     system.run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-noenc", "-subj", "/CN=GitHub",
                "-addext", f"subjectAltName=DNS:ghcr.io,DNS:github.com,IP:{ADDRESS}",

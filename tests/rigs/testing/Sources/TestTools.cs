@@ -20,7 +20,7 @@ public static class TestTools
         return Path.Exists(path)
             ? path
             : throw new MissingPrerequisiteException(
-                $"{name} is missing. Run tests/rigs/runner/install, which installs it or reports why it is unavailable.");
+                $"{name} is missing. Run tests/rigs/runner/install, which installs it or reports why it cannot.");
     }
 
     /// <summary>Returns the value of PATH for a script that runs the given downloaded tools by name.</summary>
@@ -36,7 +36,7 @@ public static class TestTools
         $"{InheritedSearchPath}:/usr/sbin:/sbin".Split(':').Select(folder => Path.Combine(folder, name))
             .FirstOrDefault(File.Exists)
         ?? throw new MissingPrerequisiteException(
-            $"{name} is missing. On Debian or Ubuntu, install the suite's packages with sudo tests/rigs/runner/packages.");
+            $"{name} is missing. On Debian or Ubuntu, install it with sudo tests/rigs/runner/packages.");
 
     /// <summary>Declares the programs of the distribution that a script runs by name.</summary>
     public static void RequirePrograms(params string[] names)
