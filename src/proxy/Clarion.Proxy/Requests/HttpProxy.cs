@@ -132,11 +132,12 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
             : ReviewAndServeAsync(exchange);
     }
 
-    /// <summary>Reviews the connection off the socket thread, because a review can verify a certificate.</summary>
     private async Task ReviewAndServeAsync(Exchange exchange)
     {
         var connection = exchange.Downstream.Connection;
-        await FairScheduler.Shared.WaitForTurn(connection);
+        // The review may verify the certificate again, which must not block a socket thread.
+        if (connection.Grant!.Handshake is { HasClientCertificate: true })
+            await FairScheduler.Shared.WaitForTurn(connection);
         exchange.Snapshot = getSnapshot();
         if (AccessReview.ReviewConnection(connection, exchange.Snapshot))
             await ServeAsync(exchange);

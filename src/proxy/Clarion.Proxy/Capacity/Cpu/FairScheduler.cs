@@ -13,9 +13,10 @@ namespace Clarion.Proxy.Capacity.Cpu;
 /// <item>Each step of a TLS handshake, because a few bytes of input cause a signature or a certificate check.</item>
 /// <item>The input of a busy client while the proxy lags (<see cref="CpuAccount.MustTakeTurns"/>).</item>
 /// <item>Reads from a peer that sends faster than the proxy reads (<see cref="ReadPacer"/>).</item>
+/// <item>The review of a client certificate under a new snapshot.</item>
 /// </list>
-/// A turn lasts until the code awaits an incomplete operation. Each socket waits for at most one turn, so the limits on
-/// connections bound the queues.
+/// A turn lasts until the code awaits an incomplete operation. Each socket or request waits for at most one turn, so
+/// the limits on connections and streams bound the queues.
 /// </remarks>
 internal sealed class FairScheduler
 {

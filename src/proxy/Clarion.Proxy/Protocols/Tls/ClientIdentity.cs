@@ -8,12 +8,10 @@ namespace Clarion.Proxy.Protocols.Tls;
 /// A client's certificate and the result of its verification under one <see cref="ClientValidation"/>. It is the source
 /// of all headers that describe the certificate.
 /// </summary>
-internal sealed class ClientIdentity
+internal sealed record ClientIdentity
 {
     /// <summary>The memory for each byte of a certificate as URL-encoded PEM in UTF-16, in bytes.</summary>
     private const int EscapedBytesPerByte = 4;
-
-    private const string InvalidChain = "InvalidChain";
 
     private readonly byte[] encoded;
     private readonly bool hasAllowedSubject;
@@ -33,17 +31,17 @@ internal sealed class ClientIdentity
         ClientCertHeader = IsVerified ? $":{Convert.ToBase64String(encoded)}:" : null;
     }
 
-    private ClientIdentity(ClientValidation validation, ClientIdentity other)
+    private ClientIdentity(ClientValidation validation, ClientIdentity other, string error)
     {
         Validation = validation;
         encoded = other.encoded;
         Subject = other.Subject;
         Issuer = other.Issuer;
-        Verification = $"FAILED:{InvalidChain}";
+        Verification = $"FAILED:{error}";
     }
 
     /// <summary>The settings under which the certificate was checked. The result applies to no others.</summary>
-    public ClientValidation Validation { get; }
+    public ClientValidation Validation { get; private init; }
 
     public bool IsVerified { get; }
 
@@ -72,7 +70,15 @@ internal sealed class ClientIdentity
         && (settings.Options?.SubjectPattern is null || identity is { hasAllowedSubject: true });
 
     /// <summary>Returns the identity under settings for which no chain could be built.</summary>
-    public ClientIdentity ToUntrusted(ClientValidation settings) => new(settings, this);
+    public ClientIdentity ToUntrusted(ClientValidation settings, CryptographicException cause) =>
+        new(settings, this, Uri.EscapeDataString(cause.Message));
+
+    /// <summary>
+    /// Returns the same result if the settings are equal, and null otherwise. The result refers to the given instance,
+    /// so that later requests do not compare the CA certificates again.
+    /// </summary>
+    public ClientIdentity? ReuseFor(ClientValidation settings) =>
+        Validation == settings ? this with { Validation = settings } : null;
 
     /// <summary>Returns the memory that the header values occupy, in bytes.</summary>
     public long GetSize()
@@ -86,7 +92,7 @@ internal sealed class ClientIdentity
     private static string? FindError(X509Chain? chain, bool isTrusted, int? maxIntermediates)
     {
         if (!isTrusted)
-            return chain?.ChainStatus is [var first, ..] ? first.Status.ToString() : InvalidChain;
+            return chain?.ChainStatus is [var first, ..] ? first.Status.ToString() : "InvalidChain";
         return TrustedCas.ExceedsDepth(chain, maxIntermediates) ? "ChainTooLong" : null;
     }
 }

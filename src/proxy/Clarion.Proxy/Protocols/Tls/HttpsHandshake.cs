@@ -24,6 +24,8 @@ internal sealed class HttpsHandshake(string serverName, ClientValidation? valida
 
     public string ServerName => serverName;
 
+    public bool HasClientCertificate => lastIdentity is not null;
+
     /// <summary>Records the certificates that the client sent, and their verification in the handshake.</summary>
     /// <returns>The memory that the certificates occupy, in bytes.</returns>
     public long Record(X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
@@ -42,7 +44,9 @@ internal sealed class HttpsHandshake(string serverName, ClientValidation? valida
     {
         if (settings is null || lastIdentity is not { } identity)
             return null;
-        return identity.Validation == settings ? identity : Store(Verify(settings));
+        return ReferenceEquals(identity.Validation, settings)
+            ? identity
+            : Store(identity.ReuseFor(settings) ?? Verify(settings));
     }
 
     /// <summary>Returns whether the connection can stay open under a listener's current settings.</summary>
@@ -77,10 +81,10 @@ internal sealed class HttpsHandshake(string serverName, ClientValidation? valida
             chain.ChainPolicy.ExtraStore.AddRange(loaded.Skip(1).ToArray());
             return new ClientIdentity(settings, loaded[0], chain, chain.Build(loaded[0]));
         }
-        catch (CryptographicException)
+        catch (CryptographicException exception)
         {
             // A new handshake would fail in the same way, and Kestrel reports that failure.
-            return lastIdentity!.ToUntrusted(settings);
+            return lastIdentity!.ToUntrusted(settings, exception);
         }
         finally
         {
