@@ -91,6 +91,6 @@ public sealed partial class SuiteSelectionTests
         where !Path.Exists(Repository.GetPath(path))
         select $"tests/rigs/runner/install names {path}, which does not exist. Correct the path.");
 
-    [GeneratedRegex("\"(tests/[^\"]+)\"")]
+    [GeneratedRegex("\"(tests/[^\"*]+)\"")]
     private static partial Regex TestPath();
 }

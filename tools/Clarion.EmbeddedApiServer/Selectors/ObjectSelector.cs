@@ -60,7 +60,7 @@ internal sealed record ObjectSelector(
     /// <param name="namespace">The namespace in the request path, or <c>null</c> for all namespaces.</param>
     public static ApiOutcome<ObjectSelector> Parse(ServedKind kind, string? @namespace, string labels, string fields)
     {
-        var parser = new LabelSelectorParser(labels);
+        var parser = new LabelQueryParser(labels);
         var labelRequirements = parser.Parse();
         if (parser.Error is { } error)
             return ApiFailure.BadRequest($"unable to parse requirement: {error}");

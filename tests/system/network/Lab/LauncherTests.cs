@@ -40,7 +40,7 @@ public sealed class LauncherTests : IAsyncLifetime
         if (!Environment.IsPrivilegedProcess)
             Assert.Skip("Requires root to switch to another user.");
         await RunAsync($$"""
-            mkdir -p bin sdk old clone/{src,deploy/chart}
+            mkdir -p bin sdk old clone/{src,tools,deploy/chart}
             for tool in {{Tools}}; do ln -s "$(PATH=/usr/bin:/bin command -v $tool)" bin/; done
             cp -r '{{SourceTree.Root}}'/{clarion,build,global.json,Directory.Build.props} clone
             touch clone/deploy/chart/clarion-crds.yaml clone/src/Program.cs

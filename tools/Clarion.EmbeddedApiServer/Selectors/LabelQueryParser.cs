@@ -8,7 +8,7 @@ namespace Clarion.EmbeddedApiServer.Selectors;
 internal sealed record LabelRequirement(string Key, Predicate<string?> Matches);
 
 /// <summary>Parses a label selector. Invalid input sets an error and never throws.</summary>
-internal sealed partial class LabelSelectorParser(string text)
+internal sealed partial class LabelQueryParser(string text)
 {
     private const string OperatorCharacters = "=!(),<>";
 
