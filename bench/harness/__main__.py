@@ -50,8 +50,7 @@ def read_output(*command):
 
 def build_image():
     archive = ARTIFACTS / "clarion-image.tar"
-    architecture = read_output("dpkg", "--print-architecture")
-    read_output("deploy/image/build", "--platform", f"linux/{architecture}", "--output", archive)
+    read_output("deploy/image/build", "--output", archive)
     return archive
 
 

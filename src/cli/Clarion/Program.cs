@@ -10,19 +10,19 @@ internal static class Program
     {
         var invocation = Invocation.CreateForCurrentProcess();
         var parsed = CommandTree.Create(invocation).Parse(args);
-        // This executable runs the load balancer's components with less memory (decision 0107).
-        var path = Path.Combine(AppContext.BaseDirectory, "clarion-loadbalancer");
-        if (OperatingSystem.IsLinux() && StartsLoadBalancerComponent(parsed) && File.Exists(path))
+        // clarion-node runs the speaker and the VIP agent with less memory (decision 0107).
+        var path = Path.Combine(AppContext.BaseDirectory, "clarion-node");
+        if (OperatingSystem.IsLinux() && StartsSpeakerOrVipAgent(parsed) && File.Exists(path))
             return Task.FromResult(invocation.Fail(ReplaceProcess(path, args), ExitCode.ProblemFound));
 
         return CommandLineApp.RunAsync(parsed, invocation, CancellationToken.None);
     }
 
     /// <summary>Returns false for help and usage errors, whose text depends on the complete command tree.</summary>
-    private static bool StartsLoadBalancerComponent(ParseResult parsed)
+    private static bool StartsSpeakerOrVipAgent(ParseResult parsed)
     {
         var command = parsed.CommandResult.Command;
-        return command is SpeakerCommand or VipCommand or ControllerCommand && parsed.Action == command.Action;
+        return command is SpeakerCommand or VipCommand && parsed.Action == command.Action;
     }
 
     /// <summary>Keeps <c>clarion</c> as argv[0], so that <c>ps</c> shows the command that the user ran.</summary>

@@ -10,7 +10,7 @@ namespace Clarion.Api;
 
 /// <summary>
 /// Source-generated JSON serialization for the resources of Gateway API and Ingress. Native AOT compiles all types of a
-/// context if one is used, so a separate context keeps these types out of clarion-loadbalancer.
+/// context if one is used, so a separate context keeps these types out of clarion-node.
 /// </summary>
 [JsonSourceGenerationOptions(
     GenerationMode = JsonSourceGenerationMode.Metadata,

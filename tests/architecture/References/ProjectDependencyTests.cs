@@ -33,9 +33,9 @@ public sealed class ProjectDependencyTests
             GetDependencies("Clarion.Proxy"));
 
     [Fact]
-    public void Load_balancer_executable_does_not_depend_on_the_proxy() => Assert.Empty(
+    public void Node_executable_does_not_depend_on_the_proxy() => Assert.Empty(
         Repository.FindFiles("src/proxy", "*.csproj").Select(Path.GetFileNameWithoutExtension)
-            .Intersect(GetDependencies("Clarion.LoadBalancer")));
+            .Intersect(GetDependencies("Clarion.Node")));
 
     [Fact]
     public void Vip_agent_does_not_depend_on_the_Kubernetes_client() =>

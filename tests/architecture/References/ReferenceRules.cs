@@ -68,10 +68,10 @@ internal static class ReferenceRules
 
     public const string Executable = "clarion";
 
-    public const string LoadBalancerExecutable = "clarion-loadbalancer";
+    public const string NodeExecutable = "clarion-node";
 
     /// <summary>The released executables, and the commands that they share.</summary>
-    public static readonly string[] Cli = [Executable, LoadBalancerExecutable, "Clarion.Cli.Shared"];
+    public static readonly string[] Cli = [Executable, NodeExecutable, "Clarion.Cli.Shared"];
 
     /// <summary>The executable for the lab and the embedded API server. It may use every other assembly.</summary>
     public const string LabExecutable = "clarion-lab";

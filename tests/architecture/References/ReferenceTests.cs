@@ -21,7 +21,7 @@ public sealed class ReferenceTests
                 .Select(name => name switch
                 {
                     "Clarion" => ReferenceRules.Executable,
-                    "Clarion.LoadBalancer" => ReferenceRules.LoadBalancerExecutable,
+                    "Clarion.Node" => ReferenceRules.NodeExecutable,
                     "Clarion.LabCli" => ReferenceRules.LabExecutable,
                     _ => name!,
                 })

@@ -32,11 +32,11 @@ public sealed class ImageTests : IAsyncLifetime
     public async Task Speaker_command_runs_an_executable_with_much_less_type_data()
     {
         var clarion = $"{await UnpackRootFileSystemAsync()}/usr/bin/clarion";
-        var sizes = await RunAsync($"size -A {clarion} {clarion}-loadbalancer | awk '/^.hydrated/ {{ print $2 }}'");
+        var sizes = await RunAsync($"size -A {clarion} {clarion}-node | awk '/^.hydrated/ {{ print $2 }}'");
         var bytes = sizes.Split('\n').Select(double.Parse).ToList();
         Assert.InRange(bytes[1] / bytes[0], 0, 0.55);
 
-        var output = await RunAsync($"ln -sf /bin/echo {clarion}-loadbalancer; {clarion} speaker --node-name=n1");
+        var output = await RunAsync($"ln -sf /bin/echo {clarion}-node; {clarion} speaker --node-name=n1");
         Assert.Equal("speaker --node-name=n1", output);
     }
 

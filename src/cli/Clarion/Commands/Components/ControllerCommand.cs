@@ -1,9 +1,9 @@
-using Clarion.CommandLine;
+using Clarion.Components;
 using Clarion.Controller;
 using Clarion.Kubernetes.Client;
 using Microsoft.Extensions.Logging;
 
-namespace Clarion.Components;
+namespace Clarion.Commands.Components;
 
 /// <summary>Implements <c>clarion controller</c>, which runs the controller.</summary>
 internal sealed class ControllerCommand : ComponentCommand

@@ -4,9 +4,9 @@ using Clarion.Tests.Integration.Commands;
 
 namespace Clarion.Tests.Integration.Program;
 
-/// <summary>Verifies which command lines <c>clarion</c> passes on to <c>clarion-loadbalancer</c>.</summary>
+/// <summary>Verifies which command lines <c>clarion</c> passes on to <c>clarion-node</c>.</summary>
 [Trait("needs", "executable")]
-public sealed class LoadBalancerExecutableTests : IAsyncLifetime
+public sealed class NodeExecutableTests : IAsyncLifetime
 {
     private readonly string folder = Directory.CreateTempSubdirectory("clarion-executables-").FullName;
 
@@ -18,15 +18,14 @@ public sealed class LoadBalancerExecutableTests : IAsyncLifetime
         shopt -s nullglob
         cd '{Path.GetDirectoryName(SourceTree.Program)}'
         cp clarion clarion.*.json *.dll {folder}
-        printf '#!/bin/sh\necho "$@"\n' >{folder}/clarion-loadbalancer
-        chmod +x {folder}/clarion-loadbalancer
+        printf '#!/bin/sh\necho "$@"\n' >{folder}/clarion-node
+        chmod +x {folder}/clarion-node
         """).RunOrThrowAsync(Cancellation);
 
     [Theory]
     [InlineData("speaker --node-name n1")]
     [InlineData("vip --address 192.0.2.5 --key-file status")]
-    [InlineData("controller --port=0")]
-    public async Task Components_of_the_load_balancer_are_passed_on(string line) =>
+    public async Task Speaker_and_VIP_agent_are_passed_on(string line) =>
         Assert.Equal(line, await new Command($"{folder}/clarion", line.Split(' ')).RunOrThrowAsync(Cancellation));
 
     [Theory]
