@@ -4,7 +4,6 @@ using Clarion.Testing.Fuzzing;
 using Clarion.Testing.Network;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Waiting;
-using Clarion.Tests.Integration.Proxy.Fuzzing.Framing;
 using Clarion.Tests.Integration.Proxy.Ingresses;
 using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
 

@@ -2,7 +2,6 @@ using System.Text.RegularExpressions;
 using Clarion.Testing.Network;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Waiting;
-using Clarion.Tests.Integration.Proxy.Fuzzing.Framing;
 using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Tests.Integration.Proxy.Fuzzing.Paths;
