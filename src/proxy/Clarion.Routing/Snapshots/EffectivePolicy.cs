@@ -82,7 +82,7 @@ public sealed class EffectivePolicy
         return new EffectivePolicy([.. resolved]);
     }
 
-    private static ProxyPolicy RemoveControls(ProxyPolicy policy, OverridableControls controls)
+    internal static ProxyPolicy RemoveControls(ProxyPolicy policy, OverridableControls controls)
     {
         if (controls.HasFlag(OverridableControls.AllowList))
         {

@@ -159,6 +159,10 @@ public sealed record GatewayListener(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsGuard { get; init; }
 
+    /// <summary>Whether rules are matched against the path as nginx normalizes it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool UsesNginxPaths { get; init; }
+
     /// <summary>The client certificate validation settings, or null if no client certificate is requested.</summary>
     public ClientValidation? ClientValidation { get; init; }
 

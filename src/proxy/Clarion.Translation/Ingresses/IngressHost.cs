@@ -36,6 +36,7 @@ internal sealed class IngressHost
         {
             Policies = rules.RedirectsToHttps ? [IngressNames.HttpsRedirectPolicy] : null,
             Tls = ingressClass.Tls,
+            UsesNginxPaths = shared.Owner is { IsNginxClass: true },
         };
         Part = AddClientValidation(listener);
         if (stream is not null)

@@ -136,6 +136,9 @@ public sealed record GatewayObjects
     /// </summary>
     public string? DefaultLoadBalancerClass { get; init; }
 
+    /// <summary>The domains of each namespace, if multi-tenancy is on.</summary>
+    public Tenancy Tenancy { get; init; } = Tenancy.Off;
+
     /// <summary>The limits of each namespace.</summary>
     public NamespaceBudgets Budgets { get; init; } = NamespaceBudgets.Default;
 

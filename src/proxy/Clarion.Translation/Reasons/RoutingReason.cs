@@ -8,6 +8,7 @@ public enum RoutingReason
     NoMatchingParent,
     NotAllowedByListeners,
     NoMatchingListenerHostname,
+    HostNotAssigned,
     UnsupportedValue,
     BackendNotFound,
     InvalidKind,
@@ -71,6 +72,9 @@ public static class RoutingReasons
         RoutingReason.NoMatchingListenerHostname => (
             "None of the route's hostnames matches a listener of the Gateway.",
             "Use a hostname that matches the hostname of a listener."),
+        RoutingReason.HostNotAssigned => (
+            "Multi-tenancy is on, and a hostname of the object is not assigned to its namespace.",
+            "Use another hostname, or have the cluster operator assign it in the Helm value multiTenancy.domains."),
         RoutingReason.UnsupportedValue => (
             "A rule, filter or annotation has an invalid or unsupported value.",
             "Correct or remove the value that the condition's message names."),

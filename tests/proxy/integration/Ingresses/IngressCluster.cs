@@ -54,6 +54,8 @@ internal sealed class IngressCluster : IAsyncDisposable
 
     public bool AllowsExternalNames { get; set; }
 
+    public Tenancy Tenancy { get; private set; } = Tenancy.Off;
+
     public int FullTranslationCount { get; private set; }
 
     /// <summary>The Secrets whose content has been looked up since the last full translation started.</summary>
@@ -107,6 +109,15 @@ internal sealed class IngressCluster : IAsyncDisposable
     public void ConfigureClass(params string[] settings) => PutClass("clarion", string.Join(", ", settings
         .Select(entry => entry.Split('=', 2)).Select(entry => $"ingress.clarion-lb.dev/{entry[0]}: '{entry[1]}'")
         .Append("ingressclass.kubernetes.io/is-default-class: 'true'")));
+
+    /// <summary>Turns on multi-tenancy.</summary>
+    /// <param name="assignments">Each assignment as DOMAIN=NAMESPACE or DOMAIN=NAMESPACE+NAMESPACE.</param>
+    public void AssignDomains(params string[] assignments)
+    {
+        Tenancy = new Tenancy(assignments.Select(entry => entry.Split('='))
+            .ToDictionary(entry => entry[0], IReadOnlyList<string> (entry) => entry[1].Split('+')));
+        watcher.RequestFullTranslation();
+    }
 
     /// <summary>Creates a Service with port 80, which is named <c>http</c>.</summary>
     /// <param name="targetPorts">The loopback port of each endpoint.</param>
@@ -234,6 +245,7 @@ internal sealed class IngressCluster : IAsyncDisposable
     private GatewayObjects Complete(GatewayObjects objects) => objects with
     {
         Budgets = Budgets,
+        Tenancy = Tenancy,
         FindProxyPort = FindProxyPort,
         Now = DateTimeOffset.UnixEpoch.AddYears(50),
         AllowsExternalNames = AllowsExternalNames,
