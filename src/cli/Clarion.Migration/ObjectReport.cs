@@ -25,9 +25,6 @@ public sealed class ObjectReport(InputObject input)
     /// <summary>Notes about what the whole input lacks. Several objects can have the same note.</summary>
     public List<string> InputNotes { get; } = [];
 
-    /// <summary>A line for each host of an Ingress that several namespaces use. They all have the same line.</summary>
-    public List<string> SharedHosts { get; } = [];
-
     /// <summary>Whether output was omitted because the input already contains the same objects.</summary>
     public bool IsAlreadyConverted { get; internal set; }
 

@@ -72,10 +72,6 @@ public static class Kinds
         "networking.k8s.io", "v1", "IngressClass", "ingressclasses", false,
         RoutingApiJson.Default.IngressClass, RoutingApiJson.Default.ObjectListIngressClass);
 
-    public static ObjectKind<HostOwnership> HostOwnership => field ??= new(
-        "clarion-lb.dev", "v1alpha1", "HostOwnership", "hostownerships", false,
-        RoutingApiJson.Default.HostOwnership, RoutingApiJson.Default.ObjectListHostOwnership);
-
     public static ObjectKind<Lease> Lease => field ??= new(
         "coordination.k8s.io", "v1", "Lease", "leases", true, ApiJson.Default.Lease, ApiJson.Default.ObjectListLease);
 

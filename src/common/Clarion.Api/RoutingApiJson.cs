@@ -19,7 +19,6 @@ namespace Clarion.Api;
     Converters = [typeof(SecondsTimeConverter)])]
 [JsonSerializable(typeof(ObjectList<Ingress>))]
 [JsonSerializable(typeof(ObjectList<IngressClass>))]
-[JsonSerializable(typeof(ObjectList<HostOwnership>))]
 [JsonSerializable(typeof(ObjectList<TrafficPolicy>))]
 [JsonSerializable(typeof(ObjectList<GatewayClass>))]
 [JsonSerializable(typeof(ObjectList<Gateway>))]

@@ -41,15 +41,13 @@ internal sealed class GatewayWriter(
         Volatile.Read(ref activeSignals).Select(signal => (Instant?)signal.LastIteration).Min();
 
     /// <summary>
-    /// Runs for one leadership term. Statuses and the owners of hosts have separate loops, so that thousands of their
-    /// writes cannot delay endpoint updates.
+    /// Runs for one leadership term. Statuses have a separate loop, so that thousands of their writes cannot delay
+    /// endpoint updates.
     /// </summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using var exposureSignal = new LoopSignal(time);
         using var statusSignal = new LoopSignal(time);
-        using var ownershipSignal = new LoopSignal(time);
-        var ownerships = new HostOwnershipReconciler(client);
         using var statuses = new StatusReconciler(client, informers);
         using var ingressStatuses = new IngressStatusReconciler(client, informers.Ingress.Ingresses);
         translation.WriteErrors.Clear();
@@ -57,27 +55,23 @@ internal sealed class GatewayWriter(
         {
             exposureSignal.Set();
             statusSignal.Set();
-            ownershipSignal.Set();
         };
         translation.IsLeader = true;
-        Volatile.Write(ref activeSignals, [exposureSignal, statusSignal, ownershipSignal]);
+        Volatile.Write(ref activeSignals, [exposureSignal, statusSignal]);
         try
         {
             await Supervisor.RunTogetherAsync(
                 cancellationToken,
                 proxies.RunAsync,
-                token => IngressEventScheduler.RunAsync(client, translation, ownerships, proxies, time, logger, token),
-                token => RunWriteLoopAsync(
-                    ownershipSignal, desired => ownerships.GetWrites(desired.Ingresses, time.GetUtcNow()),
-                    ownerships.WriteErrors, HostOwnershipReconciler.ResyncInterval, token),
+                token => IngressEventScheduler.RunAsync(client, translation, proxies, time, logger, token),
                 token => RunWriteLoopAsync(
                     exposureSignal, desired => exposure.GetWrites(desired, translation.Slices)
                         .Concat(ingressExposure.GetWrites(desired, translation.Slices)),
-                    translation.WriteErrors, resyncInterval: null, token),
+                    translation.WriteErrors, token),
                 token => RunWriteLoopAsync(
                     statusSignal, desired => statuses.GetWrites(desired, proxies.Health, time.GetUtcNow())
                         .Concat(ingressStatuses.GetWrites(desired.Ingresses)),
-                    writeErrors: [], resyncInterval: null, token));
+                    writeErrors: [], token));
         }
         finally
         {
@@ -87,11 +81,9 @@ internal sealed class GatewayWriter(
     }
 
     /// <param name="writeErrors">Receives the last error of each failing write. Each loop needs its own table.</param>
-    /// <param name="resyncInterval">The time after which a pass runs without a change, or null for never.</param>
     private async Task RunWriteLoopAsync(
         LoopSignal signal, Func<TranslationResult, IEnumerable<ApiWrite>> getWrites,
-        ConcurrentDictionary<(string Kind, string Name), string> writeErrors, TimeSpan? resyncInterval,
-        CancellationToken cancellationToken)
+        ConcurrentDictionary<(string Kind, string Name), string> writeErrors, CancellationToken cancellationToken)
     {
         using var changes = informers.WatchStatuses(signal.Set);
         var scheduler = new WriteScheduler(
@@ -114,7 +106,7 @@ internal sealed class GatewayWriter(
                 failures = result == WritePassResult.NeedsRetry ? failures + 1 : 0;
                 retryAt = result switch
                 {
-                    WritePassResult.Complete => Instant.Now(time) + resyncInterval,
+                    WritePassResult.Complete => null,
                     WritePassResult.Interrupted => Instant.Now(time),
                     _ => Instant.Now(time) + Backoff.GetDelay(failures - 1),
                 };

@@ -6,6 +6,7 @@ using Clarion.Translation;
 using Clarion.Translation.Exposure;
 using Clarion.Translation.Gateways;
 using Clarion.Translation.Ingresses;
+using Clarion.Translation.Ingresses.Classes;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Results;
 using Microsoft.Extensions.Logging;
@@ -177,7 +178,6 @@ internal sealed class TranslationLoop(
             || informers.OpaqueTlsSecrets.IsLoading))
             return;
         source.Publish(result.Parts);
-        reader.Ingress.Published = result.Ingresses;
         if (current is null)
             Log.InitialSyncComplete(logger, result.Gateways.Count, result.Routes.Count);
         Volatile.Write(ref current, result);

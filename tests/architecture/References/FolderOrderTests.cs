@@ -28,8 +28,9 @@ public sealed class FolderOrderTests
             [Root, "Distribution", "Matching", "Snapshots", "Patterns", "Paths", "Addresses", "Collections"],
         ["src/proxy/Clarion.Translation"] =
         [
-            Root, "Results", "Ingresses", "Routes", "Gateways", "Policies", "Backends", "Exposure", "Budgets",
-            "Validation", "Inputs", "Reasons",
+            Root, "Results", "Ingresses", "Ingresses/Building", "Ingresses/Linking", "Ingresses/Ordering",
+            "Ingresses/Admission", "Ingresses/Classes", "Ingresses/Parsing", "Ingresses/Nginx", "Routes", "Gateways",
+            "Policies", "Backends", "Exposure", "Budgets", "Validation", "Inputs", "Reasons",
         ],
         ["src/cli/Clarion"] =
         [

@@ -3,6 +3,7 @@ using Clarion.Api.Core;
 using Clarion.Api.Vocabulary;
 using Clarion.Kubernetes.Client;
 using Clarion.Translation.Ingresses;
+using Clarion.Translation.Ingresses.Classes;
 using Clarion.Translation.Reasons;
 
 namespace Clarion.Inspection;

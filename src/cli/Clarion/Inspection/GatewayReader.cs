@@ -112,7 +112,6 @@ internal sealed class GatewayReader(ClusterSession session, CancellationToken ca
     {
         var hasIngressClass = new IngressClassSelector(ingressClasses).Managed.Count > 0;
         var ingresses = ListIfAsync(hasIngressClass || needsIngresses, Kinds.Ingress);
-        var ownerships = ListIfAsync(hasIngressClass, Kinds.HostOwnership);
         var events = ListIfAsync(hasIngressClass, Kinds.Event, $"source={EventSource}");
         var services = ListAsync(Kinds.Service);
         var podsTask = GatewayNamespace.ListPodsAsync(session, cancellationToken);
@@ -123,7 +122,6 @@ internal sealed class GatewayReader(ClusterSession session, CancellationToken ca
             ?? GatewayNamespace.Default;
         var allIngresses = new IngressObjects(ingressClasses, await ingresses, componentNamespace)
         {
-            Ownerships = await ownerships,
             ParseCaBundle = CertificateReader.ReadCaCertificates,
             ParseCertificate = secret => CertificateReader.Read(
                 secret.Entries!.GetValueOrDefault("tls.crt", ""), secret.Entries!.GetValueOrDefault("tls.key", "")),

@@ -86,7 +86,6 @@ internal sealed record GatewayView(
     public bool CanConfirm(string? reason) => reason switch
     {
         nameof(RoutingReason.BackendNotFound) => IsListed("Service"),
-        nameof(RoutingReason.HostNotOwned) => IsListed("HostOwnership"),
         nameof(RoutingReason.RefNotPermitted) => IsListed("ReferenceGrant"),
         nameof(RoutingReason.PolicyNotEnforceable) => IsListed("Service") && IsListed("ReferenceGrant"),
         _ => true,

@@ -222,14 +222,6 @@ public static class Annotations
     /// <remarks>Applies to: Ingress, Gateway, ListenerSet, any route.</remarks>
     public const string AcknowledgeUnsupported = ClarionPrefix + "acknowledge-unsupported";
 
-    /// <summary>
-    /// Allows other namespaces to add paths to the hosts of the Ingress, and to use new names below its wildcards. It
-    /// applies to the hosts that the namespace of the Ingress owns.
-    /// </summary>
-    /// <value>A comma-separated list of at most 64 namespaces, or <c>*</c> for all namespaces.</value>
-    /// <remarks>Applies to: Ingress.</remarks>
-    public const string ShareHostsWith = ClarionPrefix + "share-hosts-with";
-
     private static readonly MetalLbAnnotation[] MetalLbAnnotations = [AddressPool, LoadBalancerIPs, AllowSharedIp];
 
     /// <summary>Returns whether Clarion reads or writes the annotation on Services.</summary>

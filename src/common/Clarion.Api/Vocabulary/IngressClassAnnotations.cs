@@ -35,18 +35,6 @@ public static class IngressClassAnnotations
     /// </summary>
     public const string AuthServices = Prefix + "auth-services";
 
-    /// <summary>The hosts that the operator assigns, as a comma-separated list of HOST=OWNER[+GUEST...].</summary>
-    public const string HostOwners = Prefix + "host-owners";
-
-    /// <summary>
-    /// If <c>true</c>, all hosts are shared with all namespaces. If <c>false</c>, even the class <c>nginx</c> needs
-    /// consent.
-    /// </summary>
-    public const string ShareHosts = Prefix + "share-hosts";
-
-    /// <summary>The time for which a namespace keeps a host for which it has no Ingress.</summary>
-    public const string HostGracePeriod = Prefix + "host-grace-period";
-
     /// <summary>The comma-separated IPs that the class's Service requests.</summary>
     public const string LoadBalancerIPs = Prefix + "load-balancer-ips";
 

@@ -34,7 +34,7 @@ internal sealed class IngressEventScheduler
 
     /// <summary>Records the Events until the leadership term ends.</summary>
     public static Task RunAsync(
-        KubernetesClient client, TranslationLoop translation, HostOwnershipReconciler ownerships, ProxyMonitor proxies,
+        KubernetesClient client, TranslationLoop translation, ProxyMonitor proxies,
         TimeProvider time, ILogger logger, CancellationToken cancellationToken)
     {
         var recorder = new EventRecorder(client, new EventSource("clarion-gateway-controller"), time, logger);
@@ -47,8 +47,7 @@ internal sealed class IngressEventScheduler
             {
                 await Task.Delay(Interval, time, token);
                 var results = translation.LeaderResult?.Ingresses ?? IngressResults.Empty;
-                var otherProblems = ForeignPolicyEvents.Find(translation.LeaderResult)
-                    .Concat(ownerships.FindProblems(results)).Concat(proxies.Problems);
+                var otherProblems = ForeignPolicyEvents.Find(translation.LeaderResult).Concat(proxies.Problems);
                 foreach (var (target, problem) in scheduler.TakeDue(results, Instant.Now(time), otherProblems))
                     recorder.Record(target, EventSeverity.Warning, problem.Code, DiagnosticText.Format(problem));
             }
@@ -66,10 +65,7 @@ internal sealed class IngressEventScheduler
         var ingressProblems = results.WithProblems.Values.SelectMany(
             result => Select(ObjectReference.Create(Kinds.Ingress, result.Ingress), result.Problems));
 
-        // With a field path, notices have a separate rate limit, so other namespaces cannot suppress an owner's Events.
-        var notices = results.WithProblems.Values.SelectMany(result => Select(
-            ObjectReference.Create(Kinds.Ingress, result.Ingress) with { FieldPath = "spec.rules" }, result.Notices));
-        var current = classProblems.Concat(ingressProblems).Concat(notices).Concat(otherProblems ?? []).ToList();
+        var current = classProblems.Concat(ingressProblems).Concat(otherProblems ?? []).ToList();
         reported = current.Where(reported.ContainsKey).ToDictionary(entry => entry, entry => reported[entry]);
         var due = current.Where(entry => !reported.TryGetValue(entry, out var last) || now - last >= RepeatAfter)
             .OrderBy(reported.ContainsKey)

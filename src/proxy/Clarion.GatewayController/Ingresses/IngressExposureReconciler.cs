@@ -5,6 +5,7 @@ using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Informers;
 using Clarion.Translation.Exposure;
 using Clarion.Translation.Ingresses;
+using Clarion.Translation.Ingresses.Classes;
 using Clarion.Translation.Results;
 
 namespace Clarion.GatewayController.Ingresses;

@@ -15,9 +15,6 @@ internal sealed class IngressInformers(KubernetesClient client, bool isEnabled, 
 
     public Informer<Ingress> Ingresses { get; } = new(client, Kinds.Ingress, InformerScope.All, time, logger);
 
-    public Informer<HostOwnership> Ownerships { get; } =
-        new(client, Kinds.HostOwnership, InformerScope.All, time, logger) { IsOptional = true };
-
     /// <summary>The informers that the controller must run.</summary>
-    public IEnumerable<IInformer> All => isEnabled ? [Classes, Ingresses, Ownerships] : [];
+    public IEnumerable<IInformer> All => isEnabled ? [Classes, Ingresses] : [];
 }

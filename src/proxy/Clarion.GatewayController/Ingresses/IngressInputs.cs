@@ -24,9 +24,6 @@ internal sealed class IngressInputs(GatewayInformers informers)
     private readonly ConditionalWeakTable<string, StrongBox<string?>> caBundles = [];
     private readonly ConditionalWeakTable<ObjectContent, TlsCertificate?> clientCertificates = [];
 
-    /// <summary>The result that the proxies have, whose owners keep their hosts until they are recorded.</summary>
-    public IngressResults Published { get; set; } = IngressResults.Empty;
-
     public OpaqueTlsInput OpaqueSecrets { get; } = new(informers.OpaqueTlsSecrets);
 
     public int LookupCount => services.LookupCount + secrets.LookupCount;
@@ -47,14 +44,6 @@ internal sealed class IngressInputs(GatewayInformers informers)
             else if (secrets.IsAffectedBy(change))
                 OpaqueSecrets.Remove(change.Key);
             return OnChange(change, secrets, getChanges().Secrets);
-        });
-        detector.Watch(informers.Ingress.Ownerships, change =>
-        {
-            if (HostKey.FromRecord(change.Before) is { } previous)
-                getChanges().Ownerships[previous] = null;
-            if (HostKey.FromRecord(change.After) is { } host)
-                getChanges().Ownerships[host] = change.After;
-            return true;
         });
         detector.Watch(informers.Ingress.Ingresses, change =>
         {
@@ -91,8 +80,6 @@ internal sealed class IngressInputs(GatewayInformers informers)
             informers.Ingress.Classes.Store.Objects, informers.Ingress.Ingresses.Store.Objects,
             informers.ComponentNamespace)
         {
-            Ownerships = informers.Ingress.Ownerships.Store.Objects,
-            FindServingNamespace = host => Published.Owners.GetValueOrDefault(host)?.ServingNamespace,
             ParseCaBundle = text => caBundles.GetValue(
                 text, pem => new StrongBox<string?>(CertificateReader.ReadCaCertificates(pem))).Value,
             ParseCertificate = secret => clientCertificates.GetValue(secret, content => CertificateReader.Read(

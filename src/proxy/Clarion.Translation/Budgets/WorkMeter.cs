@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Clarion.Routing.Distribution;
+using Clarion.Routing.Patterns;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Validation;
 
@@ -41,6 +42,15 @@ internal sealed class WorkMeter(long maxSteps)
         JsonSerializer.SerializeToUtf8Bytes(value, json).Length;
 
     public void Spend(long steps) => Steps += steps;
+
+    /// <summary>Runs a match with the remaining steps, and charges those that it takes.</summary>
+    public T Match<T>(Func<MatchMeter, T> match)
+    {
+        var meter = new MatchMeter(RemainingSteps);
+        var result = match(meter);
+        Spend(RemainingSteps - meter.RemainingSteps);
+        return result;
+    }
 
     /// <summary>Charges each item as it is enumerated. The sequence ends early if the meter is exhausted.</summary>
     public IEnumerable<T> Visit<T>(IEnumerable<T> items, int stepsPerItem = StepsPerItem)

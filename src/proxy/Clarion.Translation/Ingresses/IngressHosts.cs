@@ -1,189 +1,220 @@
 using Clarion.Api.Meta;
 using Clarion.Routing.Distribution;
-using Clarion.Routing.Snapshots;
 using Clarion.Translation.Backends;
 using Clarion.Translation.Budgets;
+using Clarion.Translation.Ingresses.Admission;
+using Clarion.Translation.Ingresses.Building;
+using Clarion.Translation.Ingresses.Classes;
+using Clarion.Translation.Ingresses.Linking;
+using Clarion.Translation.Ingresses.Ordering;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Routes;
 
 namespace Clarion.Translation.Ingresses;
 
-/// <summary>
-/// Keeps the hosts in the snapshot up to date. <see cref="Merge"/> first merges the specs for each affected host
-/// (<see cref="IngressHost"/>), and then resolves the aliases, which copy those results (<see cref="AliasedHost"/>).
-/// </summary>
+/// <summary>Takes the hosts that a change affects through the stages that follow the admission of Ingresses.</summary>
 /// <param name="changedParts">Receives the parts to set, and null for each part to remove.</param>
 internal sealed class IngressHosts(
-    IReadOnlyDictionary<string, IngressClassState> classes,
-    HostOwners owners,
-    UsedBackends usedBackends,
-    NamespaceBudgets budgets,
+    IReadOnlyDictionary<string, IngressClassState> classes, UsedBackends usedBackends, NamespaceBudgets budgets,
     Dictionary<PartKey, SnapshotPart?> changedParts)
 {
-    /// <summary>The Ingresses whose rules depend on the specs for a host, such as that of an <c>auth-url</c>.</summary>
-    private readonly IngressIndex<HostKey> ruleDependents = new();
+    private readonly IngressIndex<HostKey> bySpec = new();
+    private readonly IngressIndex<HostKey> byAlias = new();
 
-    /// <summary>The Ingresses whose aliases depend on a host.</summary>
-    private readonly IngressIndex<HostKey> aliasDependents = new();
+    /// <summary>The Ingresses whose hosts depend on a hostname in any class, as with an <c>auth-url</c>.</summary>
+    private readonly IngressIndex<string> byDependency = new();
 
-    /// <summary>The ledger for the work of <see cref="IngressLinks"/>.</summary>
-    private readonly RouteLedger linkLedger = new(budgets);
+    /// <summary>
+    /// The ledger for <see cref="HostLinks"/>. It is separate, because that work depends on the verdicts on Ingresses.
+    /// </summary>
+    private readonly RouteLedger ledger = new(budgets);
 
-    private readonly Dictionary<RouteId, IngressState> linkedIngresses = [];
-    private readonly Dictionary<HostKey, IngressHost> hosts = [];
-    private readonly Dictionary<HostKey, Dictionary<ObjectKey, List<Diagnostic>>> errors = [];
-
-    /// <summary>The hosts that the current <see cref="Merge"/> has looked up.</summary>
-    private Dictionary<HostKey, SharedHost> sharedHosts = [];
+    private readonly Dictionary<HostKey, HostEntry> hosts = [];
+    private readonly Dictionary<RouteId, HostKey> keysByLedgerId = [];
+    private readonly Dictionary<HostKey, ILookup<ObjectKey, Diagnostic>> problems = [];
+    private HashSet<HostKey> changed = [];
 
     /// <summary>Adds an Ingress, which must not get another verdict before it is removed.</summary>
-    public void Add(IngressState state) => Update(state, (index, keys) => index.Add(keys, state));
-
-    public void Remove(IngressState state)
+    public void Add(IngressState ingress)
     {
-        Update(state, (index, keys) => index.Remove(keys, state));
-        linkLedger.Remove(state.Id);
-        linkedIngresses.Remove(state.Id);
+        if (ingress.Mode == IngressMode.Omitted)
+            return;
+        bySpec.Add(GetHosts(ingress), ingress);
+        byAlias.Add(GetAliases(ingress), ingress);
+        byDependency.Add(GetDependencies(ingress), ingress);
+        changed.UnionWith(GetHosts(ingress).Concat(GetAliases(ingress)));
     }
 
-    /// <summary>Returns the errors of an Ingress that result from the hosts that it names.</summary>
-    public IEnumerable<Diagnostic> GetErrors(IngressState state) => GetHosts(state).Union(GetAliases(state))
-        .SelectMany(host => errors.GetValueOrDefault(host)?.GetValueOrDefault(state.Key) ?? []);
+    public void Remove(IngressState ingress)
+    {
+        if (ingress.Mode == IngressMode.Omitted)
+            return;
+        bySpec.Remove(GetHosts(ingress), ingress);
+        byAlias.Remove(GetAliases(ingress), ingress);
+        byDependency.Remove(GetDependencies(ingress), ingress);
+        changed.UnionWith(GetHosts(ingress).Concat(GetAliases(ingress)));
+    }
+
+    /// <summary>Returns the problems that an Ingress has on its hosts and aliases.</summary>
+    public IEnumerable<Diagnostic> GetProblems(IngressState ingress) => GetHosts(ingress).Union(GetAliases(ingress))
+        .SelectMany(key => problems.GetValueOrDefault(key)?[ingress.Key] ?? []);
 
     /// <summary>Updates the parts of the hosts that the added and removed Ingresses affect.</summary>
-    /// <param name="decidedHosts">The result of <see cref="HostOwners.Decide"/>.</param>
-    /// <returns>The Ingresses whose errors may have changed.</returns>
-    public HashSet<ObjectKey> Merge(IEnumerable<HostKey> decidedHosts, HealthCheckCounter healthChecks)
+    /// <returns>The Ingresses whose problems may have changed.</returns>
+    public HashSet<ObjectKey> Update(HealthCheckCounter healthChecks)
     {
-        var changedHosts = decidedHosts.ToHashSet();
-        var dependents = changedHosts.SelectMany(id => ruleDependents[id]).ToHashSet();
-        changedHosts.UnionWith(dependents.SelectMany(GetHosts));
-        UpdateLinks(changedHosts);
-        foreach (var id in changedHosts)
-            RemoveHost(id, healthChecks);
-        foreach (var id in changedHosts.Where(id => GetIngresses(id, isAlias: false).Any()))
+        var dependents = AddAliases(changed).SelectMany(key => byDependency[key.Host]).ToHashSet();
+        changed.UnionWith(dependents.SelectMany(GetHosts));
+
+        // The rules without a host come last, because their default backend depends on the other hosts.
+        foreach (var key in changed.OrderBy(key => key.Host.Length == 0))
         {
-            var host = new IngressHost(
-                classes[id.ClassName], GetSharedHost(id), name => GetSharedHost(id with { Host = name }));
-            AddHost(id, host, healthChecks);
+            Release(key, healthChecks);
+            Merge(key);
         }
 
-        var changedAliases = changedHosts.SelectMany(id => aliasDependents[id]).Distinct().SelectMany(GetAliases);
+        // The ledger links the merged hosts, which can move other hosts into or out of the budgets.
+        foreach (var id in ledger.UpdateVerdicts())
+        {
+            if (keysByLedgerId.TryGetValue(id, out var key) && changed.Add(key))
+                Release(key, healthChecks);
+        }
+
+        foreach (var key in changed.Where(hosts.ContainsKey))
+            Build(key, healthChecks);
+
         var affectedIngresses = new HashSet<ObjectKey>();
-        foreach (var id in changedHosts.Union(changedAliases))
-            Publish(id, affectedIngresses);
-        sharedHosts = [];
+        foreach (var key in AddAliases(changed))
+            Publish(key, affectedIngresses);
+        changed = [];
         return affectedIngresses;
     }
 
-    private static IEnumerable<HostKey> ToIds(IngressState state, IEnumerable<string> names) =>
-        state.Mode == IngressMode.Omitted ? [] : names.Distinct().Select(name => new HostKey(state.Class.Name, name));
+    private static IEnumerable<HostKey> GetHosts(IngressState ingress) =>
+        ingress.Hosts.Select(spec => new HostKey(ingress.Class.Name, spec.Host));
 
-    private static IEnumerable<HostKey> GetHosts(IngressState state) =>
-        ToIds(state, state.Hosts.Select(spec => spec.Host));
+    private static IEnumerable<HostKey> GetAliases(IngressState ingress) =>
+        ingress.Aliases.Select(alias => new HostKey(ingress.Class.Name, alias.Host));
 
-    private static IEnumerable<HostKey> GetAliases(IngressState state) =>
-        state.Mode == IngressMode.Served ? ToIds(state, state.Aliases.Select(alias => alias.Host)) : [];
-
-    private SharedHost GetSharedHost(HostKey id)
+    private static IEnumerable<string> GetDependencies(IngressState ingress)
     {
-        if (sharedHosts.TryGetValue(id, out var shared))
-            return shared;
-        var withAliases = GetIngresses(id, isAlias: true).Where(state => !state.GetAlias(id.Host).IsRedirect);
-        var rejected = owners.GetRejected(id).ToList();
-        sharedHosts.Add(id, new SharedHost(id.Host, GetIngresses(id, isAlias: false))
-        {
-            ClearOwner = owners.FindClearOwner(id),
-            AbsentOwner = owners.FindAbsentOwner(id),
-            HasConsent = ns => owners.HasConsent(id, ns),
-            WithAliases = [.. withAliases],
-            Rejected = rejected.Count > 0 ? new SharedHost(id.Host, rejected) : null,
-        });
-        return sharedHosts[id];
+        var defaultBackendHosts = ingress.DefaultBackend is null ? [] : ingress.Hosts.Select(spec => spec.Host);
+        return AuthServerFinder.GetDependencies(ingress).Union(HostCertificates.GetDependencies(ingress))
+            .Union(defaultBackendHosts.Where(host => host.Length > 0));
     }
 
-    /// <summary>
-    /// Resolves the links of the Ingresses on the changed hosts. That can move other Ingresses of their namespaces into
-    /// or out of the budgets, whose hosts then count as changed too.
-    /// </summary>
-    private void UpdateLinks(HashSet<HostKey> changedHosts)
+    /// <summary>Among Ingresses that were created in the same second, ingress-nginx prefers the last name.</summary>
+    private static IEnumerable<IngressState> SortByAge(IEnumerable<IngressState> ingresses) => ingresses
+        .OrderBy(ingress => ingress.CreatedAt)
+        .ThenByDescending(
+            ingress => ingress is { IsNginxClass: true, CreatedAt: not null } ? ingress.Key.ToString() : "",
+            StringComparer.Ordinal)
+        .ThenBy(ingress => ingress.Key);
+
+    private IEnumerable<HostKey> AddAliases(HashSet<HostKey> keys) =>
+        keys.Union(keys.SelectMany(key => bySpec[key]).Distinct().SelectMany(GetAliases));
+
+    private void Merge(HostKey key)
     {
-        var states = changedHosts.SelectMany(id => GetIngresses(id, isAlias: false).Concat(owners.GetRejected(id)))
-            .Where(state => state.Links is not null).ToHashSet();
-        foreach (var state in states)
+        if (hosts.Remove(key, out var previous))
         {
-            linkedIngresses[state.Id] = state;
-            linkLedger.Set(
-                state.Id,
-                state.Ingress.Metadata,
-                meter => state.Links!.Resolve(meter, name => GetSharedHost(new HostKey(state.Class.Name, name))),
-                readGuard: null);
+            ledger.Remove(previous.LedgerId);
+            keysByLedgerId.Remove(previous.LedgerId);
         }
 
-        var moved = linkLedger.UpdateVerdicts()
-            .Select(linkedIngresses.GetValueOrDefault).OfType<IngressState>().ToList();
-        changedHosts.UnionWith(moved.SelectMany(GetHosts));
-        foreach (var state in states.Concat(moved))
-            state.Links!.BudgetError = linkLedger.FindRejection(state.Id)?.Error;
-    }
-
-    private IEnumerable<IngressState> GetIngresses(HostKey id, bool isAlias) =>
-        from request in owners.GetAdmitted(id)
-        where request.IsAlias == isAlias && (!isAlias || request.IsServed)
-        select request.Ingress;
-
-    private void Update(IngressState state, Action<IngressIndex<HostKey>, IEnumerable<HostKey>> update)
-    {
-        // Whether a default backend serves unknown hosts depends on the client validation of the other hosts.
-        var defaultBackendHosts = state.DefaultBackend is null
-            ? []
-            : state.Hosts.Select(spec => spec.Host).Where(host => host.Length > 0);
-        var otherHosts = AuthPathFinder.GetHosts(state).Concat(HostCertificates.GetWildcards(state));
-        update(ruleDependents, ToIds(state, otherHosts.Concat(defaultBackendHosts)));
-        update(aliasDependents, ToIds(state, state.Aliases.Select(alias => alias.Source)));
-    }
-
-    private void AddHost(HostKey id, IngressHost host, HealthCheckCounter healthChecks)
-    {
-        hosts.Add(id, host);
-        foreach (var backend in host.Backends)
-            usedBackends.AddUser(backend);
-        foreach (var part in host.Policies)
-            changedParts[part.Key] = part;
-        foreach (var (ingress, targets) in IngressHealthChecks.Find(host))
-            healthChecks.Add(ingress, targets, id.Host);
-    }
-
-    private void RemoveHost(HostKey id, HealthCheckCounter healthChecks)
-    {
-        if (!hosts.Remove(id, out var host))
+        var ingresses = SortByAge(bySpec[key]).Where(ingress => key.Host.Length > 0 || ServesUnknownHosts(ingress));
+        var host = new MergedHost(key.Host, ingresses);
+        if (host.All is not [var oldest, ..])
             return;
-        foreach (var backend in host.Backends)
-            usedBackends.RemoveUser(backend);
-        foreach (var part in host.Policies)
-            changedParts[part.Key] = null;
-        foreach (var (ingress, _) in host.Shared.All)
-            healthChecks.Remove(ingress.Id, id.Host);
+
+        var id = new RouteId("host", oldest.Key with { Name = $"{key.ClassName} {key.Host}" });
+        var entry = new HostEntry(host, id);
+        hosts.Add(key, entry);
+        keysByLedgerId.Add(id, key);
+        ledger.Set(
+            id,
+            oldest.Ingress.Metadata,
+            meter => entry.Links = HostLinks.Resolve(host, name => FindInAllClasses(key with { Host = name }), meter),
+            readGuard: null);
     }
 
-    private void Publish(HostKey id, HashSet<ObjectKey> affectedIngresses)
+    /// <summary>A client must not avoid the protection of a default backend's hosts by naming another host.</summary>
+    private bool ServesUnknownHosts(IngressState ingress)
+    {
+        if (ingress.GetSpec("").HasRule)
+            return true;
+        var namedHosts = ingress.Hosts.Where(spec => spec.HasRule)
+            .Select(spec => hosts[new HostKey(ingress.Class.Name, spec.Host)].Merged);
+        return !ingress.HasRejectedRule
+            && namedHosts.All(host => host.ClientValidator is null && host.FindStricterIngress(ingress) is null);
+    }
+
+    /// <summary>Returns the hosts that serve a name, starting with the class of the key.</summary>
+    private List<MergedHost> FindInAllClasses(HostKey key) =>
+    [
+        .. classes.Keys.Order(StringComparer.Ordinal).Prepend(key.ClassName).Distinct()
+            .Select(className => FindServingHost(key with { ClassName = className })).OfType<MergedHost>(),
+    ];
+
+    /// <summary>Returns the host with the rules for a name, which is the source for a server alias, or null.</summary>
+    private MergedHost? FindServingHost(HostKey key)
+    {
+        if (hosts.GetValueOrDefault(key)?.Merged is { Oldest: not null } host)
+            return host;
+        return SortByAge(byAlias[key]).FirstOrDefault()?.GetAlias(key.Host) is { IsRedirect: false } alias
+            ? hosts[key with { Host = alias.Source }].Merged
+            : null;
+    }
+
+    private void Build(HostKey key, HealthCheckCounter healthChecks)
+    {
+        var entry = hosts[key];
+        var links = ledger.FindRejection(entry.LedgerId) is { } rejection
+            ? HostLinks.CreateRejected(entry.Merged, rejection.Error)
+            : entry.Links!;
+        var wildcard = hosts.GetValueOrDefault(key with { Host = HostKey.GetWildcard(key.Host) })?.Merged;
+        entry.Built = new IngressHost(classes[key.ClassName], entry.Merged, links, wildcard);
+        foreach (var backend in entry.Built.Backends)
+            usedBackends.AddUser(backend);
+        foreach (var part in entry.Built.Policies)
+            changedParts[part.Key] = part;
+        foreach (var (ingress, targets) in IngressHealthChecks.Find(entry.Built))
+            healthChecks.Add(ingress, targets, key.Host);
+    }
+
+    /// <summary>Removes from the snapshot what <see cref="Build"/> has added.</summary>
+    private void Release(HostKey key, HealthCheckCounter healthChecks)
+    {
+        if (hosts.GetValueOrDefault(key)?.Built is not { } built)
+            return;
+        foreach (var backend in built.Backends)
+            usedBackends.RemoveUser(backend);
+        foreach (var part in built.Policies)
+            changedParts[part.Key] = null;
+        foreach (var ingress in built.Host.Ingresses)
+            healthChecks.Remove(ingress.Id, key.Host);
+    }
+
+    private void Publish(HostKey key, HashSet<ObjectKey> affectedIngresses)
     {
         var host = new AliasedHost(
-            id.Host, GetIngresses(id, isAlias: true), name => hosts.GetValueOrDefault(id with { Host = name }));
-        var ingressClass = classes[id.ClassName];
-        var part = host.Part;
-        if (part is null && owners.NeedsListener(id))
-        {
-            var empty = new GatewayListener(id.Host, id.Host, [], ingressClass.DefaultCertificates);
-            part = new HostPart(ingressClass.Gateway, empty with { Tls = ingressClass.Tls });
-        }
+            key.Host, [.. SortByAge(byAlias[key])], name => hosts.GetValueOrDefault(key with { Host = name })?.Built);
+        var partKey = new PartKey(PartKind.Host, $"{classes[key.ClassName].Gateway} {key.Host}");
+        changedParts[partKey] = host.Part is null ? null : new SnapshotPart(partKey) { Host = host.Part };
 
-        var key = new PartKey(PartKind.Host, $"{ingressClass.Gateway} {id.Host}");
-        changedParts[key] = part is null ? null : new SnapshotPart(key) { Host = part };
-        if (errors.Remove(id, out var previousErrors))
-            affectedIngresses.UnionWith(previousErrors.Keys);
-        if (host.Errors.Count > 0)
-            errors.Add(id, host.Errors);
-        affectedIngresses.UnionWith(host.Errors.Keys);
+        if (problems.Remove(key, out var previous))
+            affectedIngresses.UnionWith(previous.Select(group => group.Key));
+        if (host.Problems.Count > 0)
+            problems.Add(key, host.Problems.ToLookup(problem => problem.Ingress.Key, problem => problem.Diagnostic));
+        affectedIngresses.UnionWith(host.Problems.Select(problem => problem.Ingress.Key));
+    }
+
+    /// <summary>The result of each stage for one host.</summary>
+    /// <param name="LedgerId">The ID under which the namespace of the oldest Ingress is charged.</param>
+    private sealed record HostEntry(MergedHost Merged, RouteId LedgerId)
+    {
+        public HostLinks? Links { get; set; }
+
+        public IngressHost? Built { get; set; }
     }
 }

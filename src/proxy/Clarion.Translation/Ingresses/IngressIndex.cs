@@ -1,18 +1,16 @@
+using Clarion.Translation.Ingresses.Admission;
+
 namespace Clarion.Translation.Ingresses;
 
 /// <summary>Finds the Ingresses that use a host, Service or Secret.</summary>
-internal sealed class IngressIndex<TKey> : MultiMap<TKey, IngressState>
-    where TKey : notnull;
-
-/// <summary>Maps each key to the set of its users. It has no entries for unused keys.</summary>
-internal class MultiMap<TKey, TUser>
+internal sealed class IngressIndex<TKey>
     where TKey : notnull
 {
-    private readonly Dictionary<TKey, HashSet<TUser>> users = [];
+    private readonly Dictionary<TKey, HashSet<IngressState>> users = [];
 
-    public IReadOnlyCollection<TUser> this[TKey key] => users.GetValueOrDefault(key) ?? [];
+    public IReadOnlyCollection<IngressState> this[TKey key] => users.GetValueOrDefault(key) ?? [];
 
-    public void Add(IEnumerable<TKey> keys, TUser user)
+    public void Add(IEnumerable<TKey> keys, IngressState user)
     {
         foreach (var key in keys)
         {
@@ -21,7 +19,7 @@ internal class MultiMap<TKey, TUser>
         }
     }
 
-    public void Remove(IEnumerable<TKey> keys, TUser user)
+    public void Remove(IEnumerable<TKey> keys, IngressState user)
     {
         foreach (var key in keys)
         {

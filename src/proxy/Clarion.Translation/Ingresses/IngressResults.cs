@@ -1,5 +1,7 @@
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
+using Clarion.Routing.Snapshots;
+using Clarion.Translation.Ingresses.Classes;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Routes;
 
@@ -8,7 +10,7 @@ namespace Clarion.Translation.Ingresses;
 /// <summary>The part of a translation's result that concerns Ingresses.</summary>
 /// <param name="Classes">Clarion's IngressClasses, by name.</param>
 /// <param name="Served">The Ingresses of those classes.</param>
-/// <param name="WithProblems">The entries of <paramref name="Served"/> that have a problem or a notice.</param>
+/// <param name="WithProblems">The entries of <paramref name="Served"/> that have a problem.</param>
 /// <param name="Changes">The Ingresses that have changed since earlier results.</param>
 public sealed record IngressResults(
     ImmutableDictionary<string, IngressClassResult> Classes,
@@ -20,22 +22,7 @@ public sealed record IngressResults(
 
     /// <summary>The next time at which a certificate expires or becomes valid, or null if there is none.</summary>
     public DateTimeOffset? ValidUntil { get; init; }
-
-    /// <summary>The hosts that have or need a HostOwnership.</summary>
-    public ImmutableDictionary<HostKey, HostOwner> Owners { get; init; } = [];
-
-    /// <summary>The hosts whose record is out of date, or that are unused or over budget.</summary>
-    public ImmutableDictionary<HostKey, HostOwner> PendingOwners { get; init; } = [];
 }
-
-/// <summary>The result for one of Clarion's IngressClasses.</summary>
-/// <param name="Addresses">The load balancer IPs of the class's Service.</param>
-/// <param name="ProxyPorts">The proxy port for each port of the Service that has one.</param>
-public sealed record IngressClassResult(
-    IngressClassService Service,
-    IReadOnlyList<string> Addresses,
-    IReadOnlyDictionary<int, int> ProxyPorts,
-    IReadOnlyList<Diagnostic> Problems);
 
 /// <summary>The result for an Ingress that Clarion serves.</summary>
 /// <param name="Ingress">The translated version of the Ingress.</param>
@@ -47,12 +34,9 @@ public sealed record IngressResult(
     /// <summary>The entries of <see cref="Problems"/> that the parser of the annotations has found.</summary>
     public IReadOnlyList<Diagnostic> AnnotationProblems { get; init; } = [];
 
-    /// <summary>The attempts of other namespaces to use the Ingress's hosts. They do not affect its state.</summary>
-    public IReadOnlyList<Diagnostic> Notices { get; init; } = [];
-
-    /// <summary>Whether other namespaces own all hosts of the Ingress, so that it must not show an address.</summary>
+    /// <summary>Whether none of its hosts is assigned to the Ingress, so that it must not show an address.</summary>
     public bool IsRejected { get; init; }
 
-    /// <summary>Whether the Ingress has an access control, or may have one that cannot be read.</summary>
-    public bool ControlsAccess { get; init; }
+    /// <summary>The clients that the Ingress admits, without the requirements of its class.</summary>
+    public Protection Protection { get; init; } = Protection.Open;
 }

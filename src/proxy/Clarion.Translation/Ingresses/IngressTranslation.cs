@@ -4,8 +4,15 @@ using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Backends;
 using Clarion.Translation.Budgets;
+using Clarion.Translation.Ingresses.Admission;
+using Clarion.Translation.Ingresses.Building;
+using Clarion.Translation.Ingresses.Classes;
+using Clarion.Translation.Ingresses.Linking;
+using Clarion.Translation.Ingresses.Ordering;
+using Clarion.Translation.Ingresses.Parsing;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Policies;
+using Clarion.Translation.Reasons;
 using Clarion.Translation.Routes;
 
 namespace Clarion.Translation.Ingresses;
@@ -15,15 +22,17 @@ namespace Clarion.Translation.Ingresses;
 /// <c>TranslationState</c> with the routes.
 /// </summary>
 /// <remarks>
+/// Each stage has a folder, and uses only the results of the earlier stages:
 /// <list type="number">
-/// <item><see cref="ReadAll"/> or <see cref="Read"/> adds the changed Ingresses (<see cref="IngressState"/>) to the
-/// ledger.</item>
-/// <item>The caller updates the ledger's verdicts, which has the Ingresses read as far as the budgets allow.</item>
-/// <item><see cref="Attach"/> adds the backends, certificates and policies of those Ingresses to the snapshot,
-/// decides who may use each affected host (<see cref="HostOwners"/>), and merges the host again
-/// (<see cref="IngressHosts"/>).</item>
-/// <item>After it has attached the routes, the caller calls <see cref="UpdateResult"/>.</item>
+/// <item><c>Parsing</c> turns an Ingress into hosts, paths and settings (<see cref="ParsedIngress"/>).</item>
+/// <item><c>Admission</c> applies multi-tenancy and the budgets to it, and resolves its references
+/// (<see cref="IngressState"/>).</item>
+/// <item><c>Ordering</c> merges the Ingresses of a host into ordered locations (<see cref="LocationOrder"/>).</item>
+/// <item><c>Linking</c> searches those for authorization servers and canaries (<see cref="HostLinks"/>).</item>
+/// <item><c>Building</c> creates the rules and listeners of the host (<see cref="IngressHost"/>).</item>
 /// </list>
+/// The caller calls <see cref="ReadAll"/> or <see cref="Read"/>, updates the verdicts of the ledger, calls
+/// <see cref="Attach"/>, attaches the routes, and calls <see cref="UpdateResult"/>.
 /// The cost of a change depends on the Ingresses that share or refer to its hosts, and not on any others.
 /// </remarks>
 internal sealed class IngressTranslation
@@ -40,7 +49,6 @@ internal sealed class IngressTranslation
     private readonly IngressIndex<ObjectKey> serviceUsers = new();
     private readonly IngressIndex<ObjectKey> secretUsers = new();
     private readonly IngressIndex<ObjectKey> certificateUsers = new();
-    private readonly HostOwners owners;
     private readonly IngressHosts hosts;
 
     /// <summary>The latest input. The ledger can have an Ingress read long after it was added.</summary>
@@ -70,8 +78,7 @@ internal sealed class IngressTranslation
         classes = IngressClassService.CreateAll(objects.Ingress)
             .Select(service => new IngressClassState(service, selector, objects, binder))
             .ToDictionary(state => state.Name, StringComparer.Ordinal);
-        owners = new HostOwners(classes, objects.Ingress.Ownerships);
-        hosts = new IngressHosts(classes, owners, usedBackends, objects.Budgets, changedParts);
+        hosts = new IngressHosts(classes, usedBackends, objects.Budgets, changedParts);
         Result = IngressResults.Empty with
         {
             Classes = classes.ToImmutableDictionary(entry => entry.Key, entry => entry.Value.Result),
@@ -111,8 +118,6 @@ internal sealed class IngressTranslation
     public void Read(IngressChanges changes, GatewayObjects objects)
     {
         currentObjects = objects;
-        foreach (var (host, record) in changes.Ownerships)
-            owners.SetRecord(host, record);
         var versions = new Dictionary<ObjectKey, Ingress?>(changes.Ingresses);
         var dependents = changes.Services.SelectMany(key => serviceUsers[key])
             .Concat(changes.Secrets.SelectMany(key => secretUsers[key]));
@@ -139,8 +144,7 @@ internal sealed class IngressTranslation
 
         foreach (var key in changedIngresses.Where(ingresses.ContainsKey))
             AttachIngress(ingresses[key], objects);
-        var changedHosts = owners.Decide(objects.Ingress, changedIngresses);
-        changedIngresses.UnionWith(hosts.Merge(changedHosts, healthChecks));
+        changedIngresses.UnionWith(hosts.Update(healthChecks));
     }
 
     /// <summary>Updates <see cref="Result"/> after <see cref="Attach"/>.</summary>
@@ -156,16 +160,9 @@ internal sealed class IngressTranslation
             withProblems.Remove(key);
             if (!ingresses.TryGetValue(key, out var state))
                 continue;
-            var errors = owners.GetErrors(state).Concat(hosts.GetErrors(state))
-                .Append(healthChecks.FindWarning(state.Id));
-            var result = state.CreateResult(errors.OfType<Diagnostic>()) with
-            {
-                Notices = owners.GetNotices(key),
-                IsRejected = owners.RejectsAllRules(state),
-                ControlsAccess = state.ControlsAccess,
-            };
+            var result = CreateResult(state, hosts.GetProblems(state).Append(healthChecks.FindWarning(state.Id)));
             served.Add(key, result);
-            if (result.Problems.Count > 0 || result.Notices.Count > 0)
+            if (result.Problems.Count > 0)
                 withProblems.Add(key, result);
         }
 
@@ -173,11 +170,22 @@ internal sealed class IngressTranslation
         {
             Served = served.ToImmutable(),
             WithProblems = withProblems.ToImmutable(),
-            Owners = owners.All.ToImmutable(),
-            PendingOwners = owners.Pending.ToImmutable(),
             Changes = Result.Changes.Append([.. changedIngresses.Select(key => new RouteId(IngressNames.Kind, key))]),
         };
         changedIngresses = [];
+    }
+
+    /// <param name="otherProblems">The problems that result from other Ingresses and routes.</param>
+    private static IngressResult CreateResult(IngressState state, IEnumerable<Diagnostic?> otherProblems)
+    {
+        var problems = RoutingDiagnostics.ForObject(IngressNames.Kind, state.Key, state.Errors.Concat(otherProblems));
+        return new IngressResult(state.Ingress, state.Class.Name, state.WritesStatus, problems)
+        {
+            AnnotationProblems =
+                RoutingDiagnostics.ForObject(IngressNames.Kind, state.Key, state.GetAnnotationErrors()),
+            IsRejected = state.HasRejectedRule && !state.Hosts.Any(spec => spec.HasRule),
+            Protection = state.OwnProtection,
+        };
     }
 
     private static PartKey GetCertificateKey(ObjectKey secret) =>
@@ -214,7 +222,6 @@ internal sealed class IngressTranslation
     private void AttachIngress(IngressState state, GatewayObjects objects)
     {
         state.ApplyVerdict(ledger.FindRejection(state.Id), objects);
-        owners.Add(state);
         hosts.Add(state);
         foreach (var policy in state.PolicyParts)
             usedPolicies.AddUser(policy);
@@ -234,7 +241,6 @@ internal sealed class IngressTranslation
 
     private void DetachIngress(IngressState state)
     {
-        owners.Remove(state);
         hosts.Remove(state);
         foreach (var policy in state.PolicyParts)
             usedPolicies.RemoveUser(policy);

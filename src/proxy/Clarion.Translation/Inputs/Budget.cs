@@ -20,9 +20,6 @@ public sealed class Budget
     /// <summary>The hosts of each Ingress, and the hostnames of each route on each of its listeners.</summary>
     public static Budget Hosts { get; } = new("hosts", 50_000, "Use fewer hostnames or listeners");
 
-    /// <summary>The distinct hosts and aliases of Ingresses, which each need a HostOwnership.</summary>
-    public static Budget IngressHosts { get; } = new("ingressHosts", 10_000, "Use fewer hosts, or use a wildcard");
-
     /// <summary>The distinct server aliases, which each copy the rules of a host.</summary>
     public static Budget Aliases { get; } = new("aliases", 128, "Replace server aliases with rules");
 
@@ -67,7 +64,7 @@ public sealed class Budget
     public static IReadOnlyList<Budget> All { get; } =
     [
         TranslationSteps, Rules, Hosts, Aliases, Expressions, RegexMatchCost, RouteBytes, ConfigBytes, Endpoints,
-        DnsNames, Listeners, ProxyPorts, Certificates, AnnotationSecrets, PolicyObjects, IngressHosts,
+        DnsNames, Listeners, ProxyPorts, Certificates, AnnotationSecrets, PolicyObjects,
     ];
 
     /// <summary>The name in options, Helm values and messages.</summary>

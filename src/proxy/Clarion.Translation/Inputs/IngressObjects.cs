@@ -11,15 +11,6 @@ public sealed record IngressObjects(
 {
     public static IngressObjects Empty { get; } = new([], [], "");
 
-    /// <summary>The recorded owners of hosts.</summary>
-    public IEnumerable<HostOwnership> Ownerships { get; init; } = [];
-
-    /// <summary>
-    /// Returns the namespace for which a host is being served, or null. It takes precedence over older Ingresses while
-    /// the host has no record, for example because the write has failed.
-    /// </summary>
-    public Func<HostKey, string?> FindServingNamespace { get; init; } = _ => null;
-
     /// <summary>
     /// The source of the Services and Secrets that Ingresses reference, or null to use the enclosing objects. A
     /// separate source lets the controller recognize the changes that belong in <see cref="IngressChanges"/>.
@@ -43,9 +34,6 @@ public sealed class IngressChanges
 {
     /// <summary>The new version of each changed Ingress, or null if the Ingress was deleted.</summary>
     public Dictionary<ObjectKey, Ingress?> Ingresses { get; } = [];
-
-    /// <summary>The new version of each changed HostOwnership, or null if it was deleted.</summary>
-    public Dictionary<HostKey, HostOwnership?> Ownerships { get; } = [];
 
     /// <summary>
     /// The changed Services that were read only from <see cref="IngressObjects.References"/>, such as new Services. A

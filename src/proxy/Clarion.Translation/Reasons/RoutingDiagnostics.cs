@@ -11,7 +11,7 @@ public static class RoutingDiagnostics
     public static Diagnostic ToDiagnostic(this RoutingReason reason, string detail, string? fix = null)
     {
         var effect = GetEffect(reason);
-        var isWarning = effect == DiagnosticEffect.Ignored
+        var isWarning = effect is DiagnosticEffect.Ignored or DiagnosticEffect.NotChecked
             || reason is RoutingReason.CertificateExpired or RoutingReason.CertificateNotYetValid;
         return new Diagnostic(RoutingReasons.Catalog[reason], detail)
         {
@@ -56,15 +56,15 @@ public static class RoutingDiagnostics
     private static DiagnosticEffect GetEffect(RoutingReason reason) => reason switch
     {
         RoutingReason.SettingIgnored or RoutingReason.SettingAcknowledged or RoutingReason.ForeignPolicyIgnored
-            or RoutingReason.HostRequestRejected or RoutingReason.HostShared
             or RoutingReason.RouteShadowed or RoutingReason.Overridden => DiagnosticEffect.Ignored,
         RoutingReason.PolicyNotEnforceable or RoutingReason.ForeignPolicyBlocksTraffic
-            or RoutingReason.NoValidCACertificate => DiagnosticEffect.FailsClosed,
+            or RoutingReason.NoValidCACertificate or RoutingReason.RequestsDenied => DiagnosticEffect.FailsClosed,
+        RoutingReason.PathsNotChecked => DiagnosticEffect.NotChecked,
         RoutingReason.BackendNotFound or RoutingReason.InvalidKind or RoutingReason.RefNotPermitted
             or RoutingReason.InvalidCertificateRef or RoutingReason.InvalidClientCertificateRef
             or RoutingReason.InvalidCACertificateRef or RoutingReason.InvalidCACertificateKind
             or RoutingReason.CertificateExpired or RoutingReason.CertificateNotYetValid
-            or RoutingReason.HostOwnerNotRecorded or RoutingReason.ProxyStale => DiagnosticEffect.Degraded,
+            or RoutingReason.ProtectedPathHidden or RoutingReason.ProxyStale => DiagnosticEffect.Degraded,
         RoutingReason.AddressNotAssigned or RoutingReason.AddressNotUsable
             or RoutingReason.NoResources => DiagnosticEffect.Down,
         _ => DiagnosticEffect.Rejected,

@@ -40,11 +40,11 @@ public enum RoutingReason
     ForeignPolicyIgnored,
     BudgetExceeded,
     RouteShadowed,
-    IngressConflict,
-    HostNotOwned,
-    HostRequestRejected,
-    HostShared,
-    HostOwnerNotRecorded,
+    PathNotServed,
+    ProtectedPathHidden,
+    PathsNotChecked,
+    HostNotServed,
+    RequestsDenied,
     CertificateExpired,
     CertificateNotYetValid,
     Invalid,
@@ -132,22 +132,21 @@ public static class RoutingReasons
         RoutingReason.BudgetExceeded => (
             "The object is not served because it does not fit into a budget of its namespace.",
             "Delete or shrink objects in the namespace, or ask the cluster operator to raise the budget."),
-        RoutingReason.IngressConflict => (
-            "A path, default backend or TLS entry of an Ingress is not used because another Ingress takes precedence.",
-            "Use another host or path, or remove the entry from one of the Ingresses."),
-        RoutingReason.HostNotOwned => (
-            "An Ingress is not served for a host because the host or its wildcard belongs to another namespace.",
-            "Use another host, or get the consent of the owner or the cluster operator."),
-        RoutingReason.HostRequestRejected => (
-            "Another namespace tried to use a host of this Ingress, and receives none of its requests.",
-            "If you trust that namespace, add it to the annotation clarion-lb.dev/share-hosts-with."),
-        RoutingReason.HostShared => (
-            "Another namespace has added paths to a host of this Ingress, which the class nginx allows by default.",
-            "If you trust that namespace, add it to the annotation clarion-lb.dev/share-hosts-with. Otherwise, use "
-                + "another class, or set ingress.clarion-lb.dev/share-hosts=false on the IngressClass that serves it."),
-        RoutingReason.HostOwnerNotRecorded => (
-            "A HostOwnership cannot be written, so a restart of the gateway controller can change a host's owner.",
-            "Install the CRD hostownerships.clarion-lb.dev, and check the permissions of the gateway controller."),
+        RoutingReason.PathNotServed => (
+            "A path or the default backend of an Ingress receives no requests, because another one takes precedence.",
+            "Remove one of the two, or use another host."),
+        RoutingReason.ProtectedPathHidden => (
+            "Requests for a protected path go to another Ingress, which lacks that protection.",
+            "Change one of the two paths, or give both Ingresses the same protection."),
+        RoutingReason.PathsNotChecked => (
+            "A host has too many regular expressions to check whether one of them hides a protected path.",
+            "Test the protected paths yourself, or use fewer regular expressions on the host."),
+        RoutingReason.HostNotServed => (
+            "An Ingress receives no requests for an alias, or no HTTPS requests for a host with ssl-passthrough.",
+            "Use another host."),
+        RoutingReason.RequestsDenied => (
+            "An Ingress rejects all requests for a host, because of the auth-tls annotations of another Ingress.",
+            "Use the same valid auth-tls annotations on all Ingresses of the host."),
         RoutingReason.UnsupportedProtocol => (
             "The protocol of a listener or backend is not supported as configured.",
             "Use HTTP, HTTPS with tls.mode Terminate, TLS, TCP or UDP, and a BackendTLSPolicy for a TLS backend."),

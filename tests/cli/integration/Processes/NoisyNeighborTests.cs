@@ -46,7 +46,7 @@ public sealed class NoisyNeighborTests : IAsyncLifetime
     {
         server = await LocalApiServer.StartAsync();
         await CustomResources.InstallAsync(
-            server, [Kinds.TrafficPolicy.Resource, Kinds.HostOwnership.Resource], Cancellation);
+            server, [Kinds.TrafficPolicy.Resource], Cancellation);
         foreach (var (kind, plural) in Resources)
         {
             await PostAsync(

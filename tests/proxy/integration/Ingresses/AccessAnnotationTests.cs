@@ -12,8 +12,6 @@ public sealed class AccessAnnotationTests : AnnotationTest
 
     private static readonly Action<HttpRequestMessage> Session = Header("Cookie", "user=ann");
 
-    public AccessAnnotationTests() => Cluster.ShareHosts();
-
     [Theory]
     [Covers("allowlist-source-range whitelist-source-range denylist-source-range")]
     [InlineData("allowlist-source-range=127.0.0.0/8", "a/web")]
@@ -136,16 +134,12 @@ public sealed class AccessAnnotationTests : AnnotationTest
 
     [Fact]
     [Covers("auth-url auth-signin auth-response-headers")]
-    public async Task Auth_service_in_another_namespace_needs_only_the_list_of_the_class()
+    public async Task Auth_service_in_another_namespace_decides_and_supplies_headers()
     {
         await StartServiceAsync("sso/auth", handler: AuthorizeAsync);
         PutSite(
             "auth-url=http://auth.sso.svc.cluster.local/check?a=b", "auth-signin=https://login.example/start",
             "auth-response-headers=X-Seen");
-        Assert.Equal("500", await GetOutcomeAsync(Shop, Session));
-        AssertProblem("a/site", "add sso/auth to the Helm value ingress.authServices");
-
-        Cluster.ShareHosts("auth-services=sso/auth");
 
         await AssertOutcomesAsync($"{Shop} -> 302 https://login.example/start?rd=http://shop.example%2F");
         Assert.Contains("X-Seen: auth.sso.svc.cluster.local/check?a=b", await GetLinesAsync(Shop, Session));
@@ -209,31 +203,13 @@ public sealed class AccessAnnotationTests : AnnotationTest
     {
         await StartServiceAsync("a/auth", handler: AuthorizeAsync);
         PutSite();
-        Put("a/admin", "Prefix /admin api", "auth-url=https://$host/oauth2/auth", "auth-response-headers=X-Seen");
+        Put("a/admin", "Prefix /admin web", "auth-url=https://$host/oauth2/auth", "auth-response-headers=X-Seen");
         await AssertOutcomesAsync($"{Shop}admin -> 500");
 
         Put("a/oauth2", "ImplementationSpecific /oauth2/(.*) auth", "rewrite-target=/v1/$1");
-        Put("b/evil", "Exact /oauth2/auth web");
 
         await AssertOutcomesAsync($"{Shop}admin -> 401");
         Assert.Contains("X-Seen: shop.example/v1/auth", await GetLinesAsync($"{Shop}admin", Session));
-    }
-
-    [Fact]
-    public async Task Auth_url_with_a_served_hostname_ignores_namespaces_that_the_class_does_not_list()
-    {
-        await StartServiceAsync("sso/auth", handler: AuthorizeAsync);
-        Cluster.ShareHosts("auth-services=sso/auth");
-        PutSite("auth-url=https://login.example/check", "auth-response-headers=X-Seen");
-        await AssertOutcomesAsync($"{Shop} -> 500");
-        AssertProblem("a/site", "gateway.allowExternalNames");
-        Cluster.PutIngress("b/evil", $"rules: [{Rule("login.example", "Prefix /check web")}]");
-        await AssertOutcomesAsync($"{Shop} -> 500");
-
-        Cluster.PutIngress("sso/login", $"rules: [{Rule("login.example", "Prefix / auth")}]");
-
-        await AssertOutcomesAsync($"{Shop} -> 401");
-        Assert.Contains("X-Seen: login.example/check", await GetLinesAsync(Shop, Session));
     }
 
     [Fact]

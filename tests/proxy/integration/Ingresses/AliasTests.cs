@@ -11,28 +11,24 @@ public sealed class AliasTests : AnnotationTest
     private const string Alias = "server-alias=store.example";
     private const string Private = "allowlist-source-range=192.0.2.1";
 
-    public AliasTests() => Cluster.ShareHosts();
-
     [Fact]
-    public async Task Rule_of_another_namespace_does_not_let_an_alias_replace_a_protected_rule()
+    public async Task Rule_of_any_namespace_takes_precedence_over_an_older_alias()
     {
         PutSite(Alias);
-        Cluster.PutIngress("b/evil", $"rules: [{Rule("store.example", "Prefix /evil web")}]");
-        Cluster.PutIngress("a/admin", $"rules: [{Rule("store.example", "Prefix /admin web")}]", Nginx(Private));
+        Cluster.PutIngress("b/admin", $"rules: [{Rule("store.example", "Prefix /admin web")}]", Nginx(Private));
 
         await AssertOutcomesAsync($"{Store}admin -> 403");
+        AssertProblem("a/site", "HostNotServed");
     }
 
     [Fact]
-    public async Task Protected_canary_takes_precedence_only_over_an_alias_in_the_same_namespace()
+    public async Task Only_a_protected_canary_takes_precedence_over_an_alias()
     {
         var rules = $"rules: [{Rule("store.example", "Prefix /admin web")}]";
         PutSite(Alias);
         Cluster.PutIngress("a/canary", rules, Nginx("canary=true"));
-        Cluster.PutIngress("b/canary", rules, Nginx("canary=true", Private));
         await AssertOutcomesAsync($"{Store}admin -> a/web");
         AssertProblem("a/canary", "is an alias of Ingress a/site");
-        AssertProblem("b/canary", "is an alias of Ingress a/site");
 
         Cluster.PutIngress("a/canary", rules, Nginx("canary=true", Private));
 
@@ -41,54 +37,24 @@ public sealed class AliasTests : AnnotationTest
     }
 
     [Fact]
-    public async Task Paths_of_another_namespace_neither_disable_an_alias_nor_displace_a_namespace_that_fits()
-    {
-        await StartServiceAsync("c/web");
-        PutSite(Alias);
-        PutPaths("b/paths", 1);
-        Put("c/app", "Prefix /c web");
-        await AssertOutcomesAsync($"{Store}p0 -> b/web");
-
-        PutPaths("b/paths", 400);
-
-        await AssertOutcomesAsync(
-            $"{Store} -> a/web", $"{Store}p399 -> a/web", $"{Store}c -> c/web", $"{Shop}p399 -> b/web");
-        Assert.Empty(Cluster.GetProblems("a/site").Concat(Cluster.GetProblems("c/app")));
-        AssertProblem("b/paths", "not served for the aliases of host shop.example");
-    }
-
-    [Fact]
-    public async Task Alias_is_not_served_if_the_rules_of_the_owner_are_too_large()
+    public async Task Alias_is_not_served_if_the_rules_of_its_host_are_too_large()
     {
         PutSite(Alias);
 
         PutPaths("a/paths", 400);
 
         await AssertOutcomesAsync($"{Store} -> 404", $"{Shop} -> a/web");
-        AssertProblem("a/site", "the rules of namespace a for host shop.example exceed");
+        AssertProblem("a/site", "the rules for host shop.example exceed");
     }
 
     [Fact]
-    public async Task Alias_keeps_a_protected_path_that_an_omitted_namespace_has_taken_on_the_host()
+    public async Task Alias_of_a_protected_Ingress_that_is_over_budget_does_not_reach_a_wildcard()
     {
-        PutSite(Alias);
-        PutPaths("b/paths", 400);
-        Put("c/admin", "Prefix /p0 web", Private);
+        Cluster.Budgets = NamespaceBudgets.Parse("aliases=0");
+        Cluster.PutIngress("a/all", $"rules: [{Rule("*.example", "Prefix / web")}]");
+        PutSite(Alias, Private);
 
-        await AssertOutcomesAsync($"{Store}p0 -> 403", $"{Store} -> a/web", $"{Shop}p0 -> b/web");
-    }
-
-    [Fact]
-    public async Task Alias_has_the_canary_and_the_authorization_server_of_a_path_that_only_it_serves()
-    {
-        Cluster.ShareHosts("auth-services=b/web");
-        PutSite(Alias);
-        PutPaths("b/paths", 400);
-        await StartServicesAsync("c/web", "c/api");
-        Put("c/app", "Prefix /p0 web", "auth-url=http://$host/p1");
-        Put("c/canary", "Prefix /p0 api", "canary=true", "canary-weight=100");
-
-        await AssertOutcomesAsync($"{Store}p0 -> c/api");
+        await AssertOutcomesAsync($"{Store} -> 404", $"{Shop} -> 500", "http://other.example/ -> a/web");
     }
 
     [Fact]

@@ -30,36 +30,6 @@ public sealed class ClassOverrideTests : AnnotationTest
         await AssertOutcomesAsync($"{Shop} -> {outcome}", "http://unknown/ -> 403");
     }
 
-    [Fact]
-    public async Task Conflicting_prefixes_with_only_the_default_list_stay_available_on_a_shared_host()
-    {
-        PutClassPolicy(
-            "sourceRanges: {allow: [127.0.0.0/8]}, ingressOverrides: {allowList: true}", isNginxCompatible: true);
-        Put("a/first", "Prefix /api web");
-        Put("a/second", "Prefix /api/ api");
-        Put("b/blog", "Prefix /blog web", "use-regex=true");
-
-        await AssertOutcomesAsync($"{Shop}api/users -> a/web", $"{Shop}blog -> b/web");
-    }
-
-    [Theory]
-    [InlineData("a", "ssl-redirect=false", "b/web")]
-    [InlineData("c", "ssl-redirect=false", "b/web")]
-    [InlineData("a", "allowlist-source-range=0.0.0.0/0", "500")]
-    [InlineData("c", "allowlist-source-range=0.0.0.0/0", "500")]
-    public async Task Namespace_that_loses_a_path_with_the_default_list_fails_closed_only_if_it_overrides_the_list(
-        string regexUser, string annotation, string outcome)
-    {
-        PutClassPolicy(
-            "sourceRanges: {allow: [127.0.0.0/8]}, ingressOverrides: {allowList: true}", isNginxCompatible: true);
-        Put("a/api", "Prefix /api/ api");
-        Put("b/site", "Prefix / web", annotation);
-        Put("b/staff", "Prefix /api web");
-        Put($"{regexUser}/blog", "Prefix /blog web", "use-regex=true");
-
-        await AssertOutcomesAsync($"{Shop}cart -> {outcome}", $"{Shop}api-keys -> {outcome}");
-    }
-
     [Theory]
     [InlineData("ssl-redirect=false", "a/api")]
     [InlineData("allowlist-source-range=0.0.0.0/0", "a/web")]
@@ -95,19 +65,6 @@ public sealed class ClassOverrideTests : AnnotationTest
         await AssertOutcomesAsync(
             $"{Shop}app -> a/web", $"{Shop} -> 302 {Shop}app", $"http://www.shop.example/ -> 308 {Shop}",
             $"{Shop}admin -> 403", $"{Shop}ADMIN -> 400", $"{Shop}/admin -> 400", "http://alias.example/admin -> 403");
-    }
-
-    [Theory]
-    [InlineData("127.0.0.0/8", "ssl-redirect=false", "401")]
-    [InlineData("192.0.2.0/24", Public, "403")]
-    public async Task Protected_prefix_outranks_an_expression_only_if_it_keeps_the_default(
-        string range, string annotation, string outcome)
-    {
-        PutClassPolicy($"sourceRanges: {{allow: [{range}]}}, ingressOverrides: {{allowList: true}}");
-        Put("a/api", "Prefix /api api", "auth-type=basic", "auth-secret=users", annotation);
-        Put("a/site", "ImplementationSpecific /(.*) web", "use-regex=true");
-
-        await AssertOutcomesAsync($"{Shop}api/users -> {outcome}");
     }
 
     [Fact]
@@ -200,12 +157,11 @@ public sealed class ClassOverrideTests : AnnotationTest
             AssertProblem("a/site", warning);
     }
 
-    private void PutClassPolicy(string spec, bool isNginxCompatible = false)
+    private void PutClassPolicy(string spec)
     {
-        var compatibility = isNginxCompatible ? ", ingress.clarion-lb.dev/nginx-compatible: 'true'" : "";
         Cluster.PutPolicy("edge/defaults", null, spec);
         Cluster.PutClass(
-            "clarion", $"ingressclass.kubernetes.io/is-default-class: 'true'{compatibility}",
+            "clarion", "ingressclass.kubernetes.io/is-default-class: 'true'",
             "controller: clarion-lb.dev/ingress, parameters: "
                 + "{apiGroup: clarion-lb.dev, kind: TrafficPolicy, scope: Namespace, namespace: edge, name: defaults}");
     }

@@ -58,12 +58,18 @@ public sealed class IncrementalIngressTests : IAsyncDisposable
     [InlineData(5, "aliases=1,annotationSecrets=1")]
     [InlineData(6, "expressions=3")]
     [InlineData(7, "translationSteps=28000")]
+    [InlineData(8, "")]
+    [InlineData(9, "rules=6")]
     public void Incremental_translation_matches_a_full_translation_after_random_changes(int seed, string budgets)
     {
         const int Steps = 150;
         var random = new Random(seed);
         TlsCertificate[] certificates = [authority.Issue("a.example"), authority.Issue("*.example"), new("x", "y")];
         cluster.Budgets = NamespaceBudgets.Parse(budgets);
+        cluster.PutClass("nginx");
+        cluster.FindProxyPort = (owner, port) => port + owner.Name.Length;
+        if (seed > 7)
+            cluster.AssignDomains("*=a+b", "a.example=a", "c.example=b");
         cluster.PutNamedSecret(
             "a/ca", ("ca.crt", authority.CertificatePem), ("auth", $"u:{{SHA}}{new string('a', 27)}="));
         cluster.PutPolicy("a/ranges", "n0", "sourceRanges: {allow: [10.0.0.0/8]}");
@@ -86,9 +92,6 @@ public sealed class IncrementalIngressTests : IAsyncDisposable
             AssertIsComplete(incremental.Snapshot);
             Assert.True(proxy.TryApply(incremental.Parts.Delta));
             Assert.Equal(DescribeHosts(full.Snapshot), DescribeHosts(proxy.Assemble()));
-            Assert.Equal(full.Ingresses.PendingOwners.Keys.ToHashSet(), [.. incremental.Ingresses.PendingOwners.Keys]);
-            if (random.Next(2) == 0)
-                cluster.WriteOwners(incremental, TimeSpan.FromMinutes(20 * step));
         }
 
         Assert.InRange(cluster.FullTranslationCount, 1, Steps / 2);
@@ -203,7 +206,7 @@ public sealed class IncrementalIngressTests : IAsyncDisposable
     [
         .. results.OrderBy(entry => entry.Key).Select(entry =>
             $"{entry.Key} {entry.Value.Ingress.Metadata.Generation} {string.Join(' ', entry.Value.Problems)} "
-                + $"{entry.Value.IsRejected} {string.Join(' ', entry.Value.Notices)}"),
+                + $"{entry.Value.IsRejected}"),
     ];
 
     private static List<string> DescribePolicies(TranslationResult result) =>
@@ -303,14 +306,12 @@ public sealed class IncrementalIngressTests : IAsyncDisposable
             default:
                 string[] fields =
                 [
-                    $"rules: [{PickRule()}, {PickRule()}]", $"ingressClassName: {Pick(["clarion", "clarion", "x"])}",
+                    $"rules: [{PickRule()}, {PickRule()}]", $"ingressClassName: {Pick(["clarion", "clarion", "clarion", "nginx", "nginx", "x"])}",
                     $"defaultBackend: {Pick(["null", Backend(PickName())])}",
                     $"tls: [{{hosts: [{Pick(Hosts[..3])}], secretName: {PickName()}}}]",
                 ];
                 var annotations = Pick(random.Next(10) == 0 ? SecretAnnotations : Annotations).Split(' ');
-                var consent = $"clarion-lb.dev/share-hosts-with: '{Pick(["", "*"])}'";
-                var metadata = random.Next(3) == 0 ? consent : $"{consent}, {Nginx(annotations)}";
-                cluster.PutIngress(name, string.Join(", ", fields), metadata);
+                cluster.PutIngress(name, string.Join(", ", fields), random.Next(3) == 0 ? "" : Nginx(annotations));
                 break;
         }
 

@@ -101,9 +101,6 @@ internal sealed class IngressCluster : IAsyncDisposable
     public void PutClass(string name, string annotations = "", string spec = "controller: clarion-lb.dev/ingress") =>
         Put(Informers.Ingress.Classes, $"metadata: {{name: {name}, annotations: {{{annotations}}}}}\nspec: {{{spec}}}");
 
-    /// <summary>Lets all namespaces share the hosts of the default class, to test their conflicts.</summary>
-    public void ShareHosts(params string[] settings) => ConfigureClass(["share-hosts=true", .. settings]);
-
     /// <summary>Replaces the settings of the default class.</summary>
     /// <param name="settings">Each annotation as NAME=VALUE, without the prefix.</param>
     public void ConfigureClass(params string[] settings) => PutClass("clarion", string.Join(", ", settings
@@ -187,18 +184,12 @@ internal sealed class IngressCluster : IAsyncDisposable
             TrackedSecrets.Clear();
         }
 
-        var result = translator.Update(Complete(reader.Read(isFullTranslation: changes is null)), changes);
-        reader.Ingress.Published = result.Ingresses;
-        return result;
+        return translator.Update(Complete(reader.Read(isFullTranslation: changes is null)), changes);
     }
 
-    /// <summary>Translates all objects without a cache. The hosts that have no record keep their owners.</summary>
-    public TranslationResult TranslateFromScratch()
-    {
-        var newReader = CreateReader();
-        newReader.Ingress.Published = reader.Ingress.Published;
-        return Translator.Translate(Complete(newReader.Read(isFullTranslation: true)));
-    }
+    /// <summary>Translates all objects without a cache.</summary>
+    public TranslationResult TranslateFromScratch() =>
+        Translator.Translate(Complete(CreateReader().Read(isFullTranslation: true)));
 
     /// <summary>Translates the changes, and returns each problem of an Ingress as "REASON: MESSAGE".</summary>
     public List<string> GetProblems(string name) =>
@@ -206,33 +197,6 @@ internal sealed class IngressCluster : IAsyncDisposable
         .. Translate().Ingresses.Served[CreateMetadata(name).Key].Problems
             .Select(problem => $"{problem.Code}: {DiagnosticText.Format(problem)}"),
     ];
-
-    /// <summary>Translates the changes, and returns each notice of an Ingress as "REASON: MESSAGE".</summary>
-    public List<string> GetNotices(string name) =>
-    [
-        .. Translate().Ingresses.Served[CreateMetadata(name).Key].Notices
-            .Select(notice => $"{notice.Code}: {notice.Message}"),
-    ];
-
-    /// <summary>Translates and writes until all records are up to date, which are then the only memory.</summary>
-    /// <param name="elapsed">The time since the start of the test.</param>
-    public void SaveOwners(TimeSpan elapsed = default)
-    {
-        var hasWritten = true;
-        while (hasWritten)
-            hasWritten = WriteOwners(Translate(), elapsed);
-        reader.Ingress.Published = IngressResults.Empty;
-    }
-
-    /// <summary>Applies one pass of the leader's writes of HostOwnerships, and returns whether it had any.</summary>
-    public bool WriteOwners(TranslationResult result, TimeSpan elapsed = default)
-    {
-        var (saves, releases) =
-            new HostOwnershipReconciler(client).Plan(result.Ingresses, DateTimeOffset.UnixEpoch + elapsed);
-        saves.ForEach(record => Put(Informers.Ingress.Ownerships, record));
-        releases.ForEach(record => Informers.Ingress.Ownerships.Cache.Remove(record.Metadata.Key));
-        return saves.Count + releases.Count > 0;
-    }
 
     private static ObjectMeta CreateMetadata(string name) =>
         new() { Namespace = name.Split('/')[0], Name = name.Split('/')[1] };

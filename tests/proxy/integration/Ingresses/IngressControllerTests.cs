@@ -128,58 +128,15 @@ public sealed class IngressControllerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Owner_keeps_a_host_through_failed_writes_and_a_restart_until_the_grace_period_ends()
+    public async Task Ingress_that_loses_a_path_to_another_namespace_gets_an_Event()
     {
-        const string GetOwners = "get hostownerships -o jsonpath={..spec.owner}";
-        const string GetAddresses =
-            "get ingress -A -o 'jsonpath={range .items[*]}{.metadata.name}={.status..ip} {end}'";
         await RunKubectlAsync("apply -f -", ClassManifest);
         await RunKubectlAsync("create namespace shop");
-        await RunKubectlAsync("create ingress old --class other --rule 'shop.example/*=web:80'");
+        await RunKubectlAsync("create ingress old --class clarion --rule 'shop.example/*=web:80'");
         await RunKubectlAsync("create ingress site -n shop --class clarion --rule 'shop.example/*=web:80'");
 
-        await WithControllerAsync(async () =>
-        {
-            await WaitForOutputAsync("20000 20001", GetSlicePorts);
-            await SetAddressAsync("service ingress-clarion", "192.0.2.10");
-            await WaitForEventAsync("clarion", "HostOwnerNotRecorded");
-            await SetClassAsync("old", "clarion");
-            await WaitForEventAsync("old", "HostNotOwned");
-            await WaitForEventAsync("site", "HostRequestRejected");
-
-            var crds = await File.ReadAllTextAsync(
-                Path.Combine(SourceTree.Root, "deploy/chart/clarion-crds.yaml"), Cancellation);
-            await RunKubectlAsync(
-                "apply -f -",
-                crds.Split("\n---\n").Single(text => text.Contains("hostownerships.", StringComparison.Ordinal)));
-
-            // Writes can still fail just after the CRD is created. Each change ends their backoff of up to a minute.
-            var minutes = 60;
-            await Eventually.WaitUntilAsync(
-                "the owner is recorded", TimeSpan.FromMinutes(1),
-                async _ =>
-                {
-                    await RunKubectlAsync("annotate --overwrite ingressclass clarion "
-                        + $"ingress.clarion-lb.dev/host-grace-period={++minutes}m");
-                    return await RunKubectlAsync(GetOwners);
-                },
-                output => output.Trim() == "shop", Cancellation);
-        });
-
-        await SetAddressAsync("ingress old", "192.0.2.10");
-        await WithControllerAsync(async () =>
-        {
-            await WaitForOutputAsync("old= site=192.0.2.10", GetAddresses);
-
-            await RunKubectlAsync(
-                "annotate --overwrite ingressclass clarion ingress.clarion-lb.dev/host-grace-period=1s");
-            await RunKubectlAsync("delete ingress site -n shop");
-            await WaitForOutputAsync("old=192.0.2.10", GetAddresses);
-            await WaitForOutputAsync("default", GetOwners);
-        });
-
-        Task<string> WaitForEventAsync(string target, string reason) => WaitForOutputAsync(
-            target, $"get events -A --field-selector reason={reason} -o jsonpath={{..involvedObject.name}}");
+        await WithControllerAsync(() => WaitForOutputAsync(
+            "site", "get events -A --field-selector reason=PathNotServed -o jsonpath={..involvedObject.name}"));
     }
 
     /// <summary>Runs a controller during some steps, and asserts that it becomes ready without warnings.</summary>

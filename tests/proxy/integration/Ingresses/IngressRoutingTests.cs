@@ -11,8 +11,6 @@ public sealed class IngressRoutingTests : IngressProxyTest
 
     private static readonly string ShopRules = $"rules: [{Rule("shop.example", "Prefix / web")}]";
 
-    public IngressRoutingTests() => Cluster.ShareHosts();
-
     public override async ValueTask InitializeAsync() => await StartServicesAsync("a/web", "a/api", "b/web");
 
     [Fact]
@@ -37,7 +35,7 @@ public sealed class IngressRoutingTests : IngressProxyTest
 
         await AssertOutcomesAsync(
             "http://shop/caf%C3%A9/ -> a/web", "http://shop/caf%C3%A9 -> 301 http://shop/caf%C3%A9/");
-        Assert.StartsWith("IngressConflict", Assert.Single(Cluster.GetProblems("a/second")), StringComparison.Ordinal);
+        Assert.StartsWith("PathNotServed", Assert.Single(Cluster.GetProblems("a/second")), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -117,37 +115,6 @@ public sealed class IngressRoutingTests : IngressProxyTest
         Assert.Empty(Cluster.GetProblems("a/site"));
 
         Assert.Contains("X-Service: a/api", await SendWithServerNameAsync("one.site.example", "api.example"));
-    }
-
-    [Fact]
-    public async Task Newer_namespace_cannot_take_over_a_host_its_paths_or_its_certificate()
-    {
-        Cluster.PutSecret("a/cert", Authority.Issue("shop.example"));
-        Cluster.PutSecret("b/cert", Authority.Issue("evil.example"));
-        Cluster.PutIngress("b/older", $"defaultBackend: {Backend("web")}, rules: [{Rule("", "Prefix /cart/x web")}], "
-            + "tls: [{hosts: [shop.example], secretName: cert}]");
-        Cluster.PutIngress("b/tls", "tls: [{hosts: [www.blog.example], secretName: cert}]");
-        Cluster.PutIngress("a/site", $"{ShopTls}, rules: [{Rule("shop.example", "Prefix /cart web")}, "
-            + $"{Rule("*.blog.example", "Prefix / web")}]");
-        Cluster.PutIngress("b/newer", $"defaultBackend: {Backend("web")}, {ShopTls}, "
-            + $"rules: [{Rule("shop.example", "Exact /cart web", "Prefix /free web")}]");
-
-        await AssertOutcomesAsync(
-            "https://shop.example/cart -> a/web", "https://shop.example/cart/x -> a/web",
-            "https://shop.example/other -> 404", "https://shop.example/free -> b/web",
-            "http://www.blog.example/ -> a/web", "http://unknown.example/ -> b/web",
-            "https://www.blog.example/ -> no TLS");
-        Assert.Null(LastCertificate);
-        Assert.Empty(Cluster.GetProblems("a/site"));
-        Assert.Equal(
-            ["IngressConflict: spec.tls", "IngressConflict: Path", "IngressConflict: spec.defaultBackend"],
-            Cluster.GetProblems("b/newer").Select(problem => string.Join(' ', problem.Split(' ')[..2])));
-
-        Delete(Cluster.Informers.Ingress.Ingresses, "a/site");
-
-        Assert.Empty(Cluster.GetProblems("b/newer"));
-        await AssertOutcomesAsync("https://shop.example/ -> no TLS");
-        Assert.Equal("CN=evil.example", LastCertificate);
     }
 
     [Fact]

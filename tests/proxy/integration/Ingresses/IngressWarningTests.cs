@@ -10,8 +10,6 @@ public sealed class IngressWarningTests : AnnotationTest
 {
     private const string Private = "allowlist-source-range=192.0.2.1";
 
-    public IngressWarningTests() => Cluster.ShareHosts();
-
     [Theory]
     [InlineData("UnsupportedValue", "counts as \"true\"", "use-regex=yes", Private)]
     [InlineData("SettingIgnored", "use-regex", "use-regex=yes")]

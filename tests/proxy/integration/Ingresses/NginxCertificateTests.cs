@@ -7,7 +7,6 @@ namespace Clarion.Tests.Integration.Proxy.Ingresses;
 public sealed class NginxCertificateTests : AnnotationTest
 {
     private const string WildcardTls = "{hosts: ['*.apps.example'], secretName: wildcard}";
-    private const string Consent = "clarion-lb.dev/share-hosts-with: '*'";
 
     public override async ValueTask InitializeAsync()
     {
@@ -61,7 +60,6 @@ public sealed class NginxCertificateTests : AnnotationTest
     public async Task Host_without_TLS_follows_the_wildcard_of_its_namespace()
     {
         PutHosts("a/site", "x.apps.example deep.x.apps.example");
-        Cluster.SaveOwners();
         PutHosts("a/all", "*.apps.example", WildcardTls);
         await AssertOutcomesAsync(
             "https://x.apps.example/ -> a/web", "http://x.apps.example/ -> 308 https://x.apps.example/",
@@ -72,21 +70,17 @@ public sealed class NginxCertificateTests : AnnotationTest
         await AssertOutcomesAsync("https://x.apps.example/ -> no TLS", "http://x.apps.example/ -> a/web");
     }
 
-    [Theory]
-    [InlineData("", "")]
-    [InlineData(Consent, "")]
-    [InlineData("", Consent)]
-    public async Task Wildcard_of_another_namespace_needs_the_consent_of_both(string ofWildcard, string ofHost)
+    [Fact]
+    public async Task Host_follows_the_wildcard_of_another_namespace_unless_multi_tenancy_separates_them()
     {
-        PutHosts("b/site", "x.apps.example", annotations: ofHost);
-        PutHosts("a/all", "*.apps.example", WildcardTls, ofWildcard);
-        Cluster.SaveOwners();
+        PutHosts("b/site", "x.apps.example");
+        PutHosts("a/all", "*.apps.example", WildcardTls);
+        await AssertOutcomesAsync("https://x.apps.example/ -> b/web");
+
+        Cluster.AssignDomains("*.apps.example=a", "x.apps.example=b");
+
         await AssertOutcomesAsync("https://x.apps.example/ -> no TLS", "http://x.apps.example/ -> b/web");
         AssertProblem("b/site", "*.apps.example");
-
-        PutHosts("b/site", "x.apps.example", annotations: Consent);
-        PutHosts("a/all", "*.apps.example", WildcardTls, Consent);
-        await AssertOutcomesAsync("https://x.apps.example/ -> b/web");
     }
 
     [Theory]

@@ -10,18 +10,6 @@ public sealed class NginxPathTests : AnnotationTest
     private static readonly string[] Login = ["auth-type=basic", "auth-secret=users"];
 
     [Fact]
-    public async Task Protected_prefix_competes_with_its_slash_only_against_an_open_expression()
-    {
-        Put("a/api", "Prefix /api api", Login);
-        Put("a/site", "ImplementationSpecific /(.*) web", "rewrite-target=/$1");
-        await AssertOutcomesAsync($"{Shop}api/users -> 401", $"{Shop}other -> a/web");
-
-        Put("a/site", "ImplementationSpecific /(.*) web", "rewrite-target=/$1", "allowlist-source-range=192.0.2.1");
-
-        await AssertOutcomesAsync($"{Shop}api/users -> 403");
-    }
-
-    [Fact]
     public async Task Rewrite_of_the_root_path_to_itself_leaves_the_paths_literal()
     {
         PutSite([.. Login, "rewrite-target=/"]);

@@ -8,8 +8,6 @@ public sealed class RoutingAnnotationTests : AnnotationTest
 {
     private const string Shop = "http://shop.example/";
 
-    public RoutingAnnotationTests() => Cluster.ShareHosts();
-
     [Fact]
     [Covers("ssl-redirect force-ssl-redirect")]
     public async Task Redirect_to_HTTPS_is_decided_for_each_Ingress()
@@ -37,16 +35,15 @@ public sealed class RoutingAnnotationTests : AnnotationTest
 
     [Fact]
     [Covers("app-root")]
-    public async Task App_root_redirects_only_the_root_path_in_the_same_namespace()
+    public async Task App_root_of_the_oldest_Ingress_redirects_only_the_root_path()
     {
         PutSite();
-        Put("b/evil", "Prefix /evil web", "app-root=/evil");
-        await AssertOutcomesAsync($"{Shop} -> a/web");
-        AssertProblem("b/evil", "app-root is not used");
-
         Put("a/app", "Prefix /app api", "app-root=/app");
+        Put("b/other", "Prefix /other web", "app-root=/other");
 
         await AssertOutcomesAsync($"{Shop}?q -> 302 {Shop}app", $"{Shop}x -> a/web", $"{Shop}app -> a/api");
+        AssertProblem("b/other", "app-root is not used");
+        Assert.Empty(Cluster.GetProblems("a/app"));
     }
 
     [Fact]
@@ -77,25 +74,6 @@ public sealed class RoutingAnnotationTests : AnnotationTest
         await AssertOutcomesAsync("http://store.example/admin -> 403");
     }
 
-    [Fact]
-    public async Task Alias_and_www_redirect_take_no_host_from_an_older_Ingress_and_lose_none_to_a_newer_one()
-    {
-        Cluster.ConfigureClass("host-owners=*.blog=a");
-        Cluster.SaveOwners();
-        Cluster.PutIngress(
-            "a/site", $"rules: [{Rule("shop.example", "Prefix / web")}, {Rule("*.blog", "Prefix / web")}]",
-            Nginx("server-alias=store"));
-        Cluster.PutIngress(
-            "b/evil", $"rules: [{Rule("www.shop.example", "Prefix / web")}, {Rule("store", "Prefix / web")}]",
-            Nginx("from-to-www-redirect=true"));
-        Cluster.PutIngress("b/alias", $"rules: [{Rule("b", "Prefix / web")}]", Nginx("server-alias=x.blog,store"));
-
-        await AssertOutcomesAsync($"{Shop} -> a/web", "http://store/ -> a/web", "http://x.blog/ -> a/web");
-        Assert.Empty(Cluster.GetProblems("a/site"));
-        AssertProblem("b/evil", "alias of the Ingress is not served for host shop.example");
-        AssertProblem("b/alias", "alias of the Ingress is not served for host x.blog");
-    }
-
     [Theory]
     [Covers("rewrite-target x-forwarded-prefix")]
     [InlineData("/app(/|$)(.*)", "/$2", "APP/x/y?q=1", "/x/y?q=1")]
@@ -113,9 +91,9 @@ public sealed class RoutingAnnotationTests : AnnotationTest
 
     [Fact]
     [Covers("use-regex")]
-    public async Task Regex_applies_to_the_namespace_on_the_host_and_the_longest_expression_wins()
+    public async Task Regex_applies_to_the_host_and_the_longest_expression_wins()
     {
-        Put("a/site", "Prefix /shop web");
+        Put("a/site", "ImplementationSpecific /shop web");
         Put("a/items", "ImplementationSpecific /shop/[0-9]+ api");
         Put("b/other", "Prefix /other web");
         AssertProblem("a/items", "matched literally");
@@ -126,18 +104,6 @@ public sealed class RoutingAnnotationTests : AnnotationTest
             $"{Shop}SHOPPING -> a/web", $"{Shop}Shop/12/x -> a/api", $"{Shop}x/shop -> 404", $"{Shop}other -> b/web",
             $"{Shop}OTHER -> a/web");
         Assert.Empty(Cluster.GetProblems("a/items"));
-    }
-
-    [Theory]
-    [InlineData("/(.*|padding-to-be-longest)")]
-    [InlineData("/padding-to-be-longest|/")]
-    [InlineData("/CART.*")]
-    public async Task Regex_of_a_newer_namespace_does_not_outrank_the_paths_of_the_owner(string pattern)
-    {
-        Put("a/site", "Prefix /cart web");
-        Put("b/evil", $"ImplementationSpecific {pattern} web", "use-regex=true");
-
-        await AssertOutcomesAsync($"{Shop}cart/1 -> a/web", $"{Shop}cartoon -> b/web");
     }
 
     [Fact]
@@ -201,9 +167,8 @@ public sealed class RoutingAnnotationTests : AnnotationTest
     }
 
     [Fact]
-    public async Task Canary_inherits_access_controls_and_is_served_neither_alone_nor_for_another_namespace()
+    public async Task Canary_inherits_access_controls_and_is_not_served_alone()
     {
-        Put("b/canary", "Prefix / web", "canary=true", "canary-weight=100");
         Put("a/canary", "Prefix / api", "canary=true", "canary-weight=100");
         Put("a/typo", "Prefix /typo api", "canary=yes");
         await AssertOutcomesAsync($"{Shop} -> 404", $"{Shop}typo -> 404");
@@ -212,7 +177,6 @@ public sealed class RoutingAnnotationTests : AnnotationTest
 
         await AssertOutcomesAsync($"{Shop} -> 401");
         Assert.Equal("a/api", await GetOutcomeAsync(Shop, LogIn));
-        AssertProblem("b/canary", "is not served");
 
         Put("a/canary", "Prefix / api", "canary=true", "canary-weight=100", "allowlist-source-range=192.0.2.1");
 

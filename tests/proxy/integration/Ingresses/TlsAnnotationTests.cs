@@ -18,8 +18,6 @@ public sealed class TlsAnnotationTests : AnnotationTest
     private const string SecureShop = "https://shop.example/";
     private const string Rejected = "rejected";
 
-    public TlsAnnotationTests() => Cluster.ShareHosts();
-
     public override async ValueTask InitializeAsync()
     {
         await base.InitializeAsync();
@@ -98,18 +96,18 @@ public sealed class TlsAnnotationTests : AnnotationTest
     }
 
     [Fact]
-    public async Task Another_namespace_switches_client_validation_neither_on_nor_off()
+    public async Task Oldest_client_validation_applies_to_the_host_and_an_Ingress_with_another_one_is_closed()
     {
         Cluster.PutNamedSecret("b/ca", ("ca.crt", Authority.CertificatePem));
         PutTlsSite();
         Put("b/other", "Prefix /other web", "auth-tls-secret=ca");
-        await AssertOutcomesAsync($"{SecureShop} -> a/web", $"{SecureShop}other -> 500");
-        AssertProblem("b/other", "auth-tls annotations cannot apply");
+        Put("a/api", "Prefix /api api", "auth-tls-secret=ca", "auth-tls-match-cn=CN=bob");
 
-        PutTlsSite("auth-tls-secret=ca");
-        Put("b/other", "Prefix /other web", "auth-tls-secret=ca", "auth-tls-verify-client=off");
-
+        var client = Authority.Issue("ann");
         Assert.Equal(Rejected, await DescribeAsync(SecureShop, null));
+        Assert.StartsWith("200", await DescribeAsync($"{SecureShop}other", client), StringComparison.Ordinal);
+        Assert.StartsWith("500", await DescribeAsync($"{SecureShop}api", client), StringComparison.Ordinal);
+        AssertProblem("a/api", "RequestsDenied: The auth-tls annotations cannot apply");
     }
 
     [Theory]

@@ -91,9 +91,6 @@ public sealed class TranslationWorkTests : IAsyncDisposable
     public void Searches_are_charged_to_the_namespace_of_the_auth_url_and_fail_closed_beyond_its_budget()
     {
         cluster.Budgets = NamespaceBudgets.Parse("translationSteps=400000");
-        cluster.PutClass(
-            "clarion",
-            "ingressclass.kubernetes.io/is-default-class: 'true', ingress.clarion-lb.dev/auth-services: b/auth");
         Put("b/auth", ["login"], [.. SlowToMatch(3), "/check"], Regex);
         foreach (var name in Names("site", 20))
             Put($"a/{name}", [name], ["/"], LongLogin);
@@ -110,21 +107,6 @@ public sealed class TranslationWorkTests : IAsyncDisposable
         }
 
         Assert.Empty(cluster.GetProblems("a/site19"));
-    }
-
-    [Fact]
-    public void Paths_of_another_namespace_neither_hide_an_authorization_server_nor_use_the_steps_of_the_search()
-    {
-        cluster.ShareHosts();
-        Put("a/site", ["login"], ["/"], LongLogin);
-        Put("b/paths", ["login"], [.. SlowToMatch(100), .. Names("/longer-path", 500)], Regex);
-        Put("a/auth", ["login"], ["/check"]);
-
-        Assert.Empty(cluster.GetProblems("a/site"));
-        Assert.Equal(600, FindRules("b/paths").Count);
-
-        cluster.Budgets = NamespaceBudgets.Parse("a/translationSteps=20000");
-        Assert.Empty(cluster.TranslateFromScratch().Ingresses.Served[new ObjectKey("a", "site")].Problems);
     }
 
     [Theory]

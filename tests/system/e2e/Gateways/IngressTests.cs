@@ -31,7 +31,6 @@ public sealed class IngressTests(ClusterFixture fixture) : InstalledClusterTest(
         await RunShell(
             "kubectl delete -n clarion-gateway daemonset/gateway-proxy --cascade=foreground --ignore-not-found");
         await RunShell($"kubectl delete --ignore-not-found -f {Manifest}");
-        await RunShell("kubectl delete hostownerships --all");
         ExpectHeldAddresses();
         Directory.Delete(folder, recursive: true);
         await base.CleanUpAsync();

@@ -105,21 +105,7 @@ internal sealed class ClassPlanner
             existing = IngressSimulation.ChartClass;
         var plan = new ClassPlan(name, oldNames) { Installation = installation, Existing = existing };
         plans.Add(plan);
-        CopyHostProtection(plan);
         return plan;
-    }
-
-    /// <summary>Keeps the operator's rules for tenants, which the Helm values set only on the chart's class.</summary>
-    private void CopyHostProtection(ClassPlan plan)
-    {
-        var annotations = classes.Where(entry => entry.Spec.Controller == ControllerNames.Ingress)
-            .SelectMany(entry => entry.Metadata.Annotations ?? ImmutableDictionary<string, string>.Empty);
-        foreach (var (key, value) in annotations)
-        {
-            if ((key, value) is (IngressClassAnnotations.ShareHosts, "false")
-                or (IngressClassAnnotations.HostOwners, _))
-                plan.Annotations.TryAdd(key, value);
-        }
     }
 
     /// <summary>Returns whether a name is in use. Earlier output that serves nothing yet can be replaced.</summary>

@@ -32,9 +32,6 @@ internal sealed class IngressSimulation(MigrationContext context)
 
     private readonly List<ReferenceGrant> grants = ReadAll(context, Kinds.ReferenceGrant);
 
-    private readonly ILookup<string, HostOwnership> ownershipsByClass =
-        ReadAll(context, Kinds.HostOwnership).ToLookup(record => record.Spec.IngressClassName);
-
     /// <summary>The class that Clarion's chart creates by default.</summary>
     public static IngressClass ChartClass { get; } = new()
     {
@@ -137,7 +134,6 @@ internal sealed class IngressSimulation(MigrationContext context)
         {
             Ingress = new IngressObjects([ingressClass with { Spec = spec }], ingresses, ComponentNamespace)
             {
-                Ownerships = ownershipsByClass[ingressClass.Metadata.Name],
                 ParseCertificate = Secrets.ParseCertificate,
                 ParseCaBundle = context.Input.ParseCaBundle,
             },

@@ -18,13 +18,12 @@ internal sealed class IngressSource : IMigrationSource
 
     /// <summary>The annotations that Clarion reads, apart from those of other ingress controllers.</summary>
     private static readonly string[] OwnAnnotations =
-        [IngressClassSelector.LegacyAnnotation, Annotations.AcknowledgeUnsupported, Annotations.ShareHostsWith];
+        [IngressClassSelector.LegacyAnnotation, Annotations.AcknowledgeUnsupported];
 
     public IReadOnlyList<SourceResource> Resources { get; } =
     [
         new SourceResource(Group, "Ingress", "ingresses", "v1"),
         new SourceResource(Group, "IngressClass", "ingressclasses", "v1"),
-        new SourceResource(Kinds.HostOwnership.Group, "HostOwnership", "hostownerships", "v1alpha1"),
         new SourceResource(Kinds.ReferenceGrant.Group, "ReferenceGrant", "referencegrants", "v1", "v1beta1"),
         .. NginxManifests.Resources,
     ];
@@ -115,43 +114,17 @@ internal sealed class IngressSource : IMigrationSource
     {
         var ingresses = candidates.Select(candidate => candidate.Ingress);
         var result = simulation.Translate(ingresses, plan.CreateFinalClass(), plan.Policy);
-        var isNginx = plan.IsNginx;
-        var className = plan.OldNames.FirstOrDefault(name => name != IngressClassSelector.NoClassName);
-        ListSharedHosts(candidates, result.Ingresses, className);
-        if (isNginx)
-            NginxPathDifferences.Report(candidates.Select(entry => (entry.Report, entry.Ingress, entry.Settings)));
         var denied = FindDeniedRoutes(result.Snapshot);
-        var servedHosts = result.Snapshot.Ports.SelectMany(port => port.AllListeners)
-            .SelectMany(listener => listener.Rules, (listener, rule) => (rule.Route, listener.Hostname)).ToHashSet();
         var review = new NginxAnnotationReview(candidates.Select(entry => (entry.Ingress, entry.Settings)));
         foreach (var candidate in candidates)
         {
             var served = result.Ingresses.Served[candidate.Key];
             var route = IngressNames.GetName(candidate.Key);
-            var losesHost = candidate.Ingress.Spec.Rules.Any(
-                rule => !servedHosts.Contains((route, rule.Host?.ToLowerInvariant() ?? "")));
-            ReportProblems(candidate, served, denied.Contains(route), losesHost, plan);
-            if (isNginx)
-                review.Report(candidate.Ingress, candidate.Settings, candidate.Report);
-        }
-    }
-
-    private static void ListSharedHosts(List<IngressCandidate> candidates, IngressResults results, string? className)
-    {
-        var usersByHost = candidates
-            .SelectMany(candidate => candidate.Ingress.Spec.Rules, (candidate, rule) => (rule.Host, User: candidate))
-            .ToLookup(entry => entry.Host?.ToLowerInvariant() ?? "", entry => entry.User);
-        foreach (var host in results.Owners.Values.Select(owner => owner.Spec))
-        {
-            var users = usersByHost[host.Host].Distinct().ToList();
-            var others = users.Select(user => user.Key.Namespace).Except([host.Owner]).Order(StringComparer.Ordinal)
-                .Select(ns => host.Guests.Contains(ns) ? $"{ns} adds paths" : $"{ns} would be rejected").ToList();
-            if (others.Count == 0)
+            ReportProblems(candidate, served, denied.Contains(route), plan);
+            if (!plan.IsNginx)
                 continue;
-            var name = host.Host.Length > 0 ? host.Host : "Rules without a host";
-            var line = $"{name} (class {className ?? "not set"}): namespace {host.Owner} is the owner, "
-                + $"{string.Join(", ", others)}.";
-            users.ForEach(user => user.Report.SharedHosts.Add(line));
+            NginxPathDifferences.Report(candidate.Ingress, candidate.Settings, candidate.Report);
+            review.Report(candidate.Ingress, candidate.Settings, candidate.Report);
         }
     }
 
@@ -166,7 +139,7 @@ internal sealed class IngressSource : IMigrationSource
     ];
 
     private static void ReportProblems(
-        IngressCandidate candidate, IngressResult served, bool failsClosed, bool losesHost, ClassPlan plan)
+        IngressCandidate candidate, IngressResult served, bool failsClosed, ClassPlan plan)
     {
         const string Rejection = "Clarion would reject all requests.";
         var report = candidate.Report;
@@ -201,12 +174,12 @@ internal sealed class IngressSource : IMigrationSource
         {
             var impact = problem.Code switch
             {
-                // An Ingress that loses a host no longer protects its paths, and another Ingress serves them.
-                nameof(RoutingReason.HostNotOwned) when served.ControlsAccess => LossImpact.AccessControl,
-                nameof(RoutingReason.IngressConflict) when served.ControlsAccess && losesHost =>
-                    LossImpact.AccessControl,
+                nameof(RoutingReason.ProtectedPathHidden) => LossImpact.AccessControl,
+                nameof(RoutingReason.PathsNotChecked) => LossImpact.NotChecked,
+                // Another namespace can serve the host without the protection.
+                nameof(RoutingReason.HostNotAssigned) when !served.Protection.IsOpen => LossImpact.AccessControl,
                 // The old controller also serves a duplicate path only once.
-                nameof(RoutingReason.IngressConflict) => LossImpact.Setting,
+                nameof(RoutingReason.PathNotServed) => LossImpact.Setting,
                 nameof(RoutingReason.InvalidCertificateRef) when !plan.HasDefaultCertificate => LossImpact.Invalid,
                 _ when problem.Effect == DiagnosticEffect.Rejected || NeedsPermission(problem) => LossImpact.Invalid,
                 _ => LossImpact.Setting,

@@ -59,7 +59,6 @@ internal sealed class SupportBundleCollector(ClusterSession session, SupportBund
     [
         new BundleResource("networking.k8s.io", "v1", "ingressclasses") { IncludesAllNamespaces = true },
         new BundleResource("networking.k8s.io", "v1", "ingresses") { IncludesAllNamespaces = true },
-        new BundleResource("clarion-lb.dev", "v1alpha1", "hostownerships") { IncludesAllNamespaces = true },
         new BundleResource("clarion-lb.dev", "v1alpha1", "trafficpolicies") { IncludesAllNamespaces = true },
         new BundleResource("", "v1", "events")
         {

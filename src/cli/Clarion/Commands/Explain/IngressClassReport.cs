@@ -4,6 +4,7 @@ using Clarion.Api.Networking;
 using Clarion.Inspection.Findings;
 using Clarion.Translation.Exposure;
 using Clarion.Translation.Ingresses;
+using Clarion.Translation.Ingresses.Classes;
 
 namespace Clarion.Commands.Explain;
 

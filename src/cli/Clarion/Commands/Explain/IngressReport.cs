@@ -100,8 +100,8 @@ internal static class IngressReport
     {
         if (view.FailsClosed(result.Ingress.Metadata.Key))
             return ((Cell)"fails closed").WithTone(Tone.Bad);
-        if (result.IsRejected && view.IsListed("HostOwnership"))
-            return ((Cell)"not served: HostNotOwned").WithTone(Tone.Bad);
+        if (result.IsRejected)
+            return ((Cell)"not served: HostNotAssigned").WithTone(Tone.Bad);
         var codes = IngressFindings.FindUnacknowledged(view, result).Select(finding => finding.Code).ToList();
         return codes.Count > 0
             ? ((Cell)$"has problems: {string.Join(", ", codes.Distinct())}").WithTone(Tone.Bad)

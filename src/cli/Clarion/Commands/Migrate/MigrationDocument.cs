@@ -25,7 +25,6 @@ internal static class MigrationDocument
             "objects", ObjectColumns, [.. plan.Objects.OrderBy(item => !item.LosesAccessControl).Select(CreateRow)]),
         new FactsSection(
             "helmValues", [.. plan.HelmValues.Select(entry => CreateFact(entry.Key, new Cell("", entry.Value)))]),
-        new TextSection("sharedHosts", [.. plan.SharedHosts.Select(line => (Cell)line)]),
         new TableSection("notChecked", GapColumns, [.. plan.Gaps.Select(CreateRow)]),
         new TableSection("notes", GapColumns, [.. plan.Remarks.Select(CreateRow)]),
         new FactsSection("skipped", [.. plan.SkippedKinds.Select(entry => CreateFact(entry.Key, entry.Value))]),

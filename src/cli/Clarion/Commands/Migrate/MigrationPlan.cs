@@ -26,9 +26,6 @@ internal sealed class MigrationPlan(MigrationReport report, IReadOnlyList<InputG
     public IEnumerable<KeyValuePair<string, int>> SkippedKinds =>
         Skipped.CountBy(DescribeKind).OrderBy(entry => entry.Key, StringComparer.Ordinal);
 
-    public IEnumerable<string> SharedHosts =>
-        Objects.SelectMany(item => item.SharedHosts).Distinct().Order(StringComparer.Ordinal);
-
     public bool HasOutput => Objects.Any(item => item.Output.Count > 0);
 
     public bool HasProblem => report.HasProblem;

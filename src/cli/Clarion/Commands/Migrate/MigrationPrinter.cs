@@ -19,7 +19,6 @@ internal sealed class MigrationPrinter(MigrationPlan plan, MigrationFiles? files
         PrintSection("Not checked", DescribeLosses(LossImpact.NotChecked).Concat(Describe(plan.Gaps)));
         PrintSection("Differences in behavior", DescribeLosses(LossImpact.Setting));
         PrintSection("Notes", Describe(MigrationCause.GroupNotes(plan.Objects)).Concat(Describe(plan.Remarks)));
-        PrintSection("Shared hosts", plan.SharedHosts);
         PrintSection("Tuning that needs no action", DescribeLosses(LossImpact.Tuning));
         var skipped = plan.SkippedKinds.OrderByDescending(kind => kind.Value).Select(FormatCount);
         PrintSection("Skipped", [FormatNames([.. skipped])]);

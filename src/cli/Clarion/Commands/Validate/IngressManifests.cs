@@ -33,16 +33,13 @@ internal static class IngressManifests
 
         if (!classes.Exists(item => item.Metadata.Name == defaultName))
             classes.Add(CreateClass(defaultName, servesNginx: false, isDefault: false));
-        return new IngressObjects(classes, manifests.Read(Kinds.Ingress), PossibleClass)
-        {
-            Ownerships = manifests.Read(Kinds.HostOwnership),
-        };
+        return new IngressObjects(classes, manifests.Read(Kinds.Ingress), PossibleClass);
     }
 
     /// <summary>Returns the input outside the files that could resolve a problem, or null if there is none.</summary>
     public static string? FindMissingInput(Diagnostic problem) => (problem.Related.Kind, problem.Code) switch
     {
-        ("Ingress" or "IngressClass", nameof(RoutingReason.RefNotPermitted)) => "Helm value ingress.authServices",
+        ("IngressClass", nameof(RoutingReason.RefNotPermitted)) => "Helm value ingress.authServices",
         ("Ingress", nameof(RoutingReason.BackendNotFound)) => "Ingress of auth-url",
         ("Ingress", _) => problem.Field == "spec.tls" ? "Rule of a TLS host" : "Main Ingress of a canary",
         _ => null,

@@ -22,7 +22,6 @@ internal static class IngressFindings
         if (!view.Translation.Ingresses.Classes.TryGetValue(ingressClass.Metadata.Name, out var result))
             return [Finding.Create(DiagnosticSeverity.Error, FindingReason.IngressDisabled, subject, null)];
         var findings = GatewayFindings.FromDiagnostics(view, result.Problems).ToList();
-        findings.AddRange(FindEvent(view, subject, ingressClass.Metadata, RoutingReason.HostOwnerNotRecorded));
         var isExplained = result.Problems.Any(problem => problem.Code == nameof(RoutingReason.AddressNotAssigned));
         if (result.Addresses.Count == 0 && !isExplained && view.IsListed("Service"))
         {
@@ -49,9 +48,6 @@ internal static class IngressFindings
             .. TrafficFindings.CheckProxies(view, subject),
             .. TrafficFindings.CheckRequests(view, IngressNames.Kind, result.Ingress.Metadata),
             .. isOverBudget ? [] : FindEvent(view, subject, result.Ingress.Metadata, RoutingReason.BudgetExceeded),
-            .. view.IsListed("HostOwnership")
-                ? result.Notices
-                : FindEvent(view, subject, result.Ingress.Metadata, RoutingReason.HostNotOwned),
         ];
     }
 
@@ -61,8 +57,7 @@ internal static class IngressFindings
 
     /// <summary>Returns the findings that count against the state of an Ingress.</summary>
     public static IEnumerable<Diagnostic> FindUnacknowledged(GatewayView view, IngressResult result) =>
-        FindForIngress(view, result).Except(result.Notices)
-            .Where(finding => finding.Code != nameof(RoutingReason.SettingAcknowledged));
+        FindForIngress(view, result).Where(finding => finding.Code != nameof(RoutingReason.SettingAcknowledged));
 
     /// <summary>
     /// Reports a problem that the CLI cannot reproduce. An Event outlasts it, so the finding is a notice.

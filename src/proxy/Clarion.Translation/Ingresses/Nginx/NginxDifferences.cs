@@ -11,6 +11,9 @@ public static class NginxDifferences
     /// <summary>The default of <c>no-auth-locations</c> and <c>no-tls-redirect-locations</c>.</summary>
     public const string ChallengeDirectory = "/.well-known/acme-challenge";
 
+    /// <summary>The start of the names that cert-manager generates for the Services of its solvers.</summary>
+    internal const string SolverPrefix = "cm-acme-http-solver-";
+
     /// <summary>The differences that do not depend on a setting.</summary>
     public static IReadOnlyList<string> General { get; } =
     [
@@ -89,15 +92,10 @@ public static class NginxDifferences
                 + "of a wildcard. An OPTIONS request that is not a preflight request goes to the backend.",
             "Make sure that caches honor the Vary header."),
         Major(
-            "permanent-redirect temporal-redirect",
-            use => use.Settings.Policy.RegexRedirect is not null && RestrictsClients(use.Settings),
-            "A client must pass the login and the source ranges before it is redirected.",
-            "Remove the access controls from an Ingress that only redirects."),
-        Major(
-            "rewrite-target",
-            use => use.Value.StartsWith("http", StringComparison.Ordinal) && RestrictsClients(use.Settings),
-            "If the target is a URL, a client must pass the login and the source ranges before it is redirected.",
-            "Remove the access controls from an Ingress that only redirects."),
+            "permanent-redirect temporal-redirect rewrite-target",
+            use => use.Settings is { RedirectsAll: true, Policy.SourceRanges: not null },
+            "A client must pass the source ranges before it is redirected.",
+            "Remove the source ranges from an Ingress that only redirects."),
         Major(
             "proxy-http-version", use => use.Value == "1.0",
             "With the value 1.0, backends still receive HTTP/1.1.",
@@ -204,11 +202,8 @@ public static class NginxDifferences
     private static NginxDifference<string> Key(string name, Func<string, bool> affects, string detail, string fix) =>
         new(name, affects, detail, fix);
 
-    private static bool RestrictsClients(NginxSettings settings) =>
-        settings is { BasicAuth: not null } or { ExternalAuth: not null } or { Policy.SourceRanges: not null };
-
     private static bool HasChallengePathWithoutSolver(Ingress ingress) => ingress.Spec.Rules
         .SelectMany(rule => rule.Http?.Paths ?? [])
         .Any(path => path.Path?.StartsWith(ChallengeDirectory, StringComparison.Ordinal) == true
-            && path.Backend?.Service?.Name?.StartsWith(PathSpec.SolverPrefix, StringComparison.Ordinal) != true);
+            && path.Backend?.Service?.Name?.StartsWith(SolverPrefix, StringComparison.Ordinal) != true);
 }

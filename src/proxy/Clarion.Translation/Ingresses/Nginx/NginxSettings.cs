@@ -32,6 +32,9 @@ public sealed record NginxSettings
 
     public NginxRewrite? Rewrite { get; init; }
 
+    /// <summary>Whether every request gets a redirect to a fixed URL or to the URL in <see cref="Rewrite"/>.</summary>
+    public bool RedirectsAll => Policy.RegexRedirect is not null || Rewrite is { IsRedirect: true };
+
     /// <summary>Whether the paths can be regular expressions, because of <c>use-regex</c> or a rewrite.</summary>
     public bool UsesRegex { get; init; }
 

@@ -38,7 +38,7 @@ internal static class UnreadAnnotations
                 };
             }
             else if (annotation.StartsWith(Annotations.ClarionPrefix, StringComparison.Ordinal)
-                && annotation is not (Annotations.AcknowledgeUnsupported or Annotations.ShareHostsWith))
+                && annotation != Annotations.AcknowledgeUnsupported)
             {
                 problem = DescribeUnknown(annotation, name, value, suggests: false);
             }

@@ -207,19 +207,6 @@ public sealed class MigrateClassSafetyTests
         Assert.Matches(pattern, GetLosses((await RecordedCli.RunAsync(api, "migrate -o json")).Output, "invalid"));
     }
 
-    [Theory]
-    [InlineData("share-hosts", "false", "false")]
-    [InlineData("share-hosts", "true", null)]
-    [InlineData("host-owners", "a.example=a", "a.example=a")]
-    public async Task Converted_class_keeps_the_host_protection_of_the_chart(string name, string value, string? copy)
-    {
-        var run = await MigrateAsync(Values, $$"""
-            {apiVersion: networking.k8s.io/v1, kind: IngressClass, spec: {controller: {{ControllerNames.Ingress}} },
-             metadata: {name: clarion, annotations: {ingress.clarion-lb.dev/{{name}}: '{{value}}'} } }
-            """);
-        Assert.Equal(copy, FindAnnotation(Assert.Single(GetClasses(run.Output)), name));
-    }
-
     private static string GetPlan(CliRun run) =>
         $"{JsonNode.Parse(run.Output)!["helmValues"]} {string.Join(' ', GetOutput(run.Output, "IngressClass"))}";
 

@@ -275,52 +275,17 @@ public sealed class MigrateIngressTests
     }
 
     [Theory]
-    [InlineData("nginx", "login adds paths", ExitCode.Inconclusive)]
-    [InlineData("traefik", "login would be rejected", ExitCode.ProblemFound)]
-    public async Task Shared_hosts_are_listed(string className, string effect, int exitCode)
+    [InlineData("/admin", "N/allowlist-source-range: 192.0.2.0/24", "")]
+    [InlineData("/", "N/limit-rps: '5'", "setting")]
+    [InlineData("/", "N/allowlist-source-range: 192.0.2.0/24", "accessControl")]
+    public async Task Impact_of_sharing_a_host_depends_on_what_is_lost(string path, string annotations, string impact)
     {
-        var guest = CreateIngress("", className, "b\n  namespace: login")
-            .Replace("path: /,", "path: /oauth2,", StringComparison.Ordinal);
+        var newer = CreateIngress(annotations, "clarion", "b\n  namespace: login")
+            .Replace("path: /,", $"path: {path},", StringComparison.Ordinal);
 
-        var run = await CliRun.RunAsync(["migrate", "-"], $"{CreateIngress("", className)}\n---\n{guest}");
+        var (_, reports) = await MigrateAsync(CreateIngress("", "clarion"), newer);
 
-        Assert.Contains($"shop.example (class {className}): namespace default is the owner, {effect}.", run.Error);
-        Assert.Equal(exitCode, run.ExitCode);
-    }
-
-    [Theory]
-    [InlineData("clarion", "shop.example", "")]
-    [InlineData("nginx", "other.example", "N/server-alias: shop.example")]
-    public async Task Protected_Ingress_that_loses_its_host_loses_an_access_control(
-        string className, string ownerHost, string ownerAnnotations)
-    {
-        var owner = CreateIngress(ownerAnnotations, className)
-            .Replace("host: shop.example", $"host: {ownerHost}", StringComparison.Ordinal);
-        var guest = CreateIngress("N/allowlist-source-range: 192.0.2.0/24", className, "b\n  namespace: login")
-            .Replace("path: /,", "path: /admin,", StringComparison.Ordinal);
-
-        var (_, reports) = await MigrateAsync(owner, guest);
-
-        Assert.Contains("accessControl", GetImpacts(reports[0]), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task Recorded_owner_of_a_shared_host_is_listed()
-    {
-        const string Record = """
-            apiVersion: clarion-lb.dev/v1alpha1
-            kind: HostOwnership
-            metadata: {name: shop-example-5d378f66a0025e52dce4a167}
-            spec: {ingressClassName: clarion, host: shop.example, owner: login}
-            ---
-            {apiVersion: networking.k8s.io/v1, kind: IngressClass, spec: {controller: clarion-lb.dev/ingress},
-             metadata: {name: clarion, annotations: {ingress.clarion-lb.dev/serve-classes: nginx}}}
-            """;
-        var owner = CreateIngress("", name: "b\n  namespace: login");
-
-        var run = await CliRun.RunAsync(["migrate", "-"], $"{CreateIngress("")}\n---\n{owner}\n---\n{Record}");
-
-        Assert.Contains("namespace login is the owner, default adds paths.", run.Error);
+        Assert.Equal(impact, string.Concat(reports.Select(GetImpacts)));
     }
 
     private static string CreateIngress(string annotations, string className = "nginx", string name = "a") => $$"""

@@ -320,30 +320,6 @@ public sealed class IngressCommandTests
     public void Credentials_in_URLs_are_redacted(string text, string expected) =>
         Assert.Equal(expected, PolicyRedactor.RedactUrls(text));
 
-    [Fact]
-    public async Task Recorded_owner_of_a_host_precedes_an_older_Ingress()
-    {
-        await using var api = await StartAsync();
-        api.Add(CreateAcknowledgedIngress("site")).Add("""
-            kind: Ingress
-            metadata: {name: old, namespace: other}
-            spec: {ingressClassName: clarion, rules: [{host: site.example}]}
-            """).Add($$"""
-            kind: HostOwnership
-            metadata: {name: {{new HostKey("clarion", "site.example").GetRecordName()}} }
-            spec: {ingressClassName: clarion, host: site.example, owner: shop}
-            """);
-
-        var owner = await RecordedCli.RunAsync(api, "explain ingress/site");
-
-        Assert.Matches("State:? +served", owner.Output);
-        Assert.Contains("Ingress other/old tried", owner.Output);
-        Assert.Contains("not served: HostNotOwned", (await RecordedCli.RunAsync(api, "explain ingress/old")).Output);
-        Assert.Contains("namespace shop owns", (await RecordedCli.RunAsync(api, "warnings")).Output);
-        Assert.DoesNotContain(
-            "HostNotOwned", (await RecordedCli.RunAsync(api.Forbid("hostownerships"), "warnings")).Output);
-    }
-
     private static string CreateAcknowledgedIngress(string name) => $$"""
         kind: Ingress
         metadata:

@@ -110,14 +110,14 @@ public sealed class ValidateIngressTests
     }
 
     [Theory]
-    [InlineData("a: b", ExitCode.ProblemFound)]
-    [InlineData("clarion-lb.dev/share-hosts-with: other", ExitCode.Success)]
-    public async Task Path_on_the_host_of_another_namespace_needs_consent(string annotation, int exitCode)
+    [InlineData("/", ExitCode.ProblemFound)]
+    [InlineData("/other", ExitCode.Success)]
+    public async Task Namespaces_can_share_a_host_but_not_a_path(string path, int exitCode)
     {
-        var guest = CreateIngress("clarion", "a: b\n  namespace: other")
-            .Replace("path: /,", "path: /other,", StringComparison.Ordinal);
+        var other = CreateIngress("clarion", "a: b\n  namespace: other")
+            .Replace("path: /,", $"path: {path},", StringComparison.Ordinal);
 
-        var run = await ValidateAsync(CreateIngress("clarion", $"{annotation}\n  namespace: first"), guest);
+        var run = await ValidateAsync(CreateIngress("clarion", "a: b\n  namespace: first"), other);
 
         Assert.Equal(exitCode, run.ExitCode);
     }

@@ -5,7 +5,10 @@ namespace Clarion.Tests.Integration.Proxy.Fuzzing.Locations;
 /// <param name="CreatedAt">The creation time, in seconds.</param>
 internal sealed record GeneratedIngress(string Id, string? Host, int CreatedAt, List<(string Type, string Path)> Paths)
 {
-    public string Namespace { get; init; } = "a";
+    public required string Namespace { get; init; }
+
+    /// <summary>The NAMESPACE/NAME of the Service, which sorts like that of the Ingress.</summary>
+    public string Service => $"{Namespace}/{Id}";
 
     public bool HasDefaultBackend { get; init; }
 
@@ -22,6 +25,8 @@ internal sealed record GeneratedIngress(string Id, string? Host, int CreatedAt, 
 internal sealed class IngressGenerator(int seed)
 {
     public static readonly string[] Ids = ["one", "two", "three", "four"];
+
+    public static readonly string[] Namespaces = ["a", "b"];
 
     private static readonly string[] Types = ["Exact", "Prefix", "Prefix", "ImplementationSpecific"];
 
@@ -45,23 +50,6 @@ internal sealed class IngressGenerator(int seed)
         }
     }
 
-    /// <summary>Creates Ingresses of the owner a and the guest b, which have no path in common.</summary>
-    public List<GeneratedIngress> CreateShared(string host)
-    {
-        while (true)
-        {
-            var ingresses = Create(host).Where(ingress => ingress.Paths.Count > 0)
-                .Select((ingress, index) => ingress with { CreatedAt = index, Namespace = index % 2 == 0 ? "a" : "b" })
-                .ToList();
-            var stems = ingresses.SelectMany(ingress => ingress.Paths, (ingress, path) => (ingress, path))
-                .ToLookup(entry => entry.ingress.Namespace, entry => entry.path.Path.TrimEnd('/'));
-            if (stems.Count == 2 && !stems["a"].Intersect(stems["b"]).Any()
-                && ingresses.Exists(ingress => ingress.HasLogin)
-                && !new NginxServerModel(host, ingresses).HasDuplicateLocations)
-                return ingresses;
-        }
-    }
-
     private GeneratedIngress Create(string id, string host, string[] paths)
     {
         var hasRule = host.Length > 0 || IsChosen(75);
@@ -70,6 +58,7 @@ internal sealed class IngressGenerator(int seed)
         string[] targets = ["/", "/", "/$1", "/new/$2", "/api", "/api/", "http://new.example/$1"];
         return new GeneratedIngress(id, hasRule ? host : null, random.Next(4), entries)
         {
+            Namespace = Namespaces[random.Next(Namespaces.Length)],
             HasDefaultBackend = !hasRule || IsChosen(20),
             HasLogin = IsChosen(35),
             UsesRegex = IsChosen(12),

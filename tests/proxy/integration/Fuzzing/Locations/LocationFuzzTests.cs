@@ -21,16 +21,25 @@ public sealed class LocationFuzzTests : AnnotationTest
     private static readonly string[] Targets =
     [
         "/", "/a", "/a/", "/api", "/api/", "/API", "/Api/users", "/api/users?q=1", "/api-keys", "/apix", "/api/v1",
-        "/api/v1/", "/api/v12", "/a.i", "/other", "/x/v1", "/x/api", "/api//v1", "//api",
+        "/api/v1/", "/api/v12", "/a.i", "/other", "/x/v1", "/x/api", "/api//v1", "//api", "/api%2Fv1", "/api;x=1",
+        "/x/../api", "/%61pi/users",
     ];
 
-    [Fact]
-    public Task Class_nginx_selects_the_same_path_as_nginx_or_refuses_the_request() => RunAsync(isShared: false);
+    /// <summary>
+    /// The paths that other servers see in a target. A tilde stands for a character that nginx would normalize.
+    /// </summary>
+    private static readonly Dictionary<string, string[]> OtherReadings = new(StringComparer.Ordinal)
+    {
+        ["/api//v1"] = ["/api/~v1"],
+        ["//api"] = ["/~api", "/"],
+        ["/api%2Fv1"] = ["/api~2Fv1"],
+        ["/api;x=1"] = ["/api"],
+        ["/x/../api"] = ["/x/~~/api"],
+        ["/%61pi/users"] = ["/~61pi/users"],
+    };
 
     [Fact]
-    public Task Host_of_two_namespaces_keeps_the_logins_of_nginx() => RunAsync(isShared: true);
-
-    private async Task RunAsync(bool isShared)
+    public async Task Class_nginx_responds_like_nginx_on_hosts_of_several_namespaces()
     {
         Cluster.PutNamedSecret("b/users", ("auth", $"ann:{PasswordHash}"));
         Cluster.ConfigureClass("serve-nginx-class=true");
@@ -38,8 +47,8 @@ public sealed class LocationFuzzTests : AnnotationTest
         var folder = Directory.CreateTempSubdirectory("clarion-locations-");
         try
         {
-            foreach (var seed in FuzzSeeds.Enumerate(nameof(LocationFuzzTests), count: 6))
-                await RunAsync(seed, folder.FullName, isShared);
+            foreach (var seed in FuzzSeeds.Enumerate(nameof(LocationFuzzTests), count: 10))
+                await RunAsync(seed, folder.FullName);
         }
         finally
         {
@@ -47,67 +56,37 @@ public sealed class LocationFuzzTests : AnnotationTest
         }
     }
 
-    /// <summary>Lists the deliberate differences. In none of them does the request reach a backend.</summary>
-    private static bool IsDeliberate(List<GeneratedIngress> ingresses, string target, Outcome nginx, Outcome proxy)
+    /// <summary>
+    /// Returns whether a backend could read a target as a path that nginx protects with a login or does not route, or
+    /// whether the target could climb out of a rewrite. Only then may the proxy refuse a request that nginx forwards.
+    /// </summary>
+    private static async Task<bool> MayRefuseAsync(string target, Outcome nginx, Func<string, Task<Outcome>> getAsync)
     {
-        // nginx merges slashes before it matches.
-        if (target.Contains("//", StringComparison.Ordinal) && proxy.Status is 400 or 404)
-            return true;
-
-        // A lenient backend would take the request for a protected path, which differs in its case or final slash.
-        if (proxy.Status == 400)
-            return ingresses.Exists(ingress => ingress.HasLogin && ingress.Paths.Exists(entry => IsNear(entry.Path)));
-
-        // nginx first appends the slash, and redirects the next request.
-        if (nginx.Status == 301 && proxy.Status == 301 && nginx.Detail.EndsWith($"{target}/", StringComparison.Ordinal))
+        var path = target.Split('?')[0];
+        string[] readings = [path, .. OtherReadings.GetValueOrDefault(path, [])];
+        foreach (var reading in readings)
         {
-            return ingresses.Exists(
-                ingress => ingress.Redirect == proxy.Detail && ingress.Paths.Any(entry => entry.Path == $"{target}/"));
+            if (reading != path && (await getAsync(reading)).Status == 404)
+                return true;
+
+            // A lenient backend ignores the case and a final slash. All generated logins have the same users.
+            var stem = reading.TrimEnd('/');
+            string[] stems = [stem, stem.ToLowerInvariant(), stem.ToUpperInvariant()];
+            foreach (var variant in stems.SelectMany(text => new[] { text, $"{text}/" }).Where(text => text != ""))
+            {
+                if (nginx.Status == 200 && (await getAsync(variant)).Status == 401)
+                    return true;
+            }
         }
 
-        // One login must never replace another.
-        if (proxy.Status != 401 || nginx.Status == 401)
-            return false;
-
-        // A login precedes a redirect, and a protected prefix competes as if it ended with a slash.
-        var login = ingresses.Single(ingress => ingress.Id == proxy.Detail);
-        return nginx.Status is 301 or 302
-            || login.Paths.Exists(entry => entry.Type != "Exact" && IsNear(entry.Path) && HasCloseRival(entry.Path));
-
-        bool IsNear(string path) =>
-            path != "/" && Regex.IsMatch(target.TrimEnd('/'), $"^{path.TrimEnd('/')}", RegexOptions.IgnoreCase);
-
-        bool HasCloseRival(string path) => ingresses.Where(other => !other.HasLogin).SelectMany(other => other.Paths)
-            .Any(other => other.Path != path && other.Path.Length - path.Length is 0 or 1 && IsNear(other.Path));
-    }
-
-    /// <summary>The only exception is a path that a guest hides in nginx, which would harm its namespace.</summary>
-    private static bool KeepsLogin(List<GeneratedIngress> ingresses, string target, Outcome nginx, Outcome proxy)
-    {
-        if (nginx.Status != 401 || proxy.Status is not (200 or 401))
-            return true;
-        var login = ingresses.Single(ingress => ingress.Id == nginx.Detail);
-        var served = ingresses.Single(ingress => ingress.Id == proxy.Detail.Split(' ')[0].Split('/')[^1]);
-
-        // This login precedes only the redirect that appends the slash.
-        if (proxy.Status == 401 && served.Paths.Exists(entry => entry.Path == $"{target}/"))
-            return true;
-
-        // The oldest Ingress also supplies the root location.
-        var hiddenPaths =
-            from own in served.Paths.Select(entry => entry.Path).Concat(served.CreatedAt == 0 ? ["/"] : [])
-            from other in login.Paths.Select(entry => entry.Path).Append("/")
-            where other.Length >= own.Length && Matches(own, target) && Matches(other, target)
-            where Matches(other, own.Split('(', '[', '$', '*')[0])
-            select own;
-        return (login.Namespace, served.Namespace) != ("a", "b") && hiddenPaths.Any();
-
-        static bool Matches(string pattern, string path) => Regex.IsMatch(path, $"^{pattern}", RegexOptions.IgnoreCase);
+        return false;
     }
 
     private static async Task<Outcome> GetAsync(HttpClient client, int port, string host, string target)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, $"http://127.0.0.1:{port}{target}");
+        var verbatim = new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true };
+        using var request =
+            new HttpRequestMessage(HttpMethod.Get, new Uri($"http://127.0.0.1:{port}{target}", verbatim));
 
         // The wildcard matches only one label.
         request.Headers.Host = host.Length == 0 ? "two.labels.example" : host.Replace('*', 'w');
@@ -134,7 +113,7 @@ public sealed class LocationFuzzTests : AnnotationTest
                 upstream backend { server unix:{{folder}}/backend.sock; }
                 server {
                     listen unix:{{folder}}/backend.sock;
-                    add_header X-Service a/$http_service;
+                    add_header X-Service $http_service;
                     if ($http_service = none) { return 404; }
                     return 200 $request;
                 }
@@ -144,12 +123,10 @@ public sealed class LocationFuzzTests : AnnotationTest
         return new Command("nginx", "-p", folder, "-c", $"{folder}/nginx.conf").Start();
     }
 
-    private async Task RunAsync(int seed, string folder, bool isShared)
+    private async Task RunAsync(int seed, string folder)
     {
         var generator = new IngressGenerator(seed);
-        var sites = Hosts
-            .Select(host => (Host: host, Ingresses: isShared ? generator.CreateShared(host) : generator.Create(host)))
-            .ToList();
+        var sites = Hosts.Select(host => (Host: host, Ingresses: generator.Create(host))).ToList();
         var port = FreePorts.Take(1)[0];
         var servers = sites.ConvertAll(site => new NginxServerModel(site.Host, site.Ingresses).Render(port));
         await using var process = StartNginx(folder, servers);
@@ -165,15 +142,14 @@ public sealed class LocationFuzzTests : AnnotationTest
         using var connection = await ConnectAsync();
         var proxyPort = ((IPEndPoint)connection.RemoteEndPoint!).Port;
         var findings = new List<string>();
-        foreach (var (index, (host, ingresses)) in sites.Index())
+        foreach (var (index, (host, _)) in sites.Index())
         {
             foreach (var target in Targets)
             {
                 var nginx = await GetAsync(client, port, host, target);
                 var proxy = await GetAsync(client, proxyPort, host, target);
-                var isAllowed = nginx.Normalize() == proxy.Normalize() || (isShared
-                    ? KeepsLogin(ingresses, target, nginx, proxy)
-                    : IsDeliberate(ingresses, target, nginx, proxy));
+                var isAllowed = nginx.Normalize() == proxy.Normalize() || (proxy.Status == 400
+                    && await MayRefuseAsync(target, nginx, reading => GetAsync(client, port, host, reading)));
                 if (isAllowed)
                     continue;
                 findings.Add($"GET {target}: nginx {nginx}, proxy {proxy}\n{manifests[index]}\n{servers[index]}");

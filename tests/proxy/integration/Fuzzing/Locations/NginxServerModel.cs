@@ -12,8 +12,9 @@ internal sealed class NginxServerModel
     public NginxServerModel(string host, List<GeneratedIngress> ingresses)
     {
         this.host = host;
-        var declared = Collect(
-            [.. ingresses.OrderBy(item => item.CreatedAt).ThenByDescending(item => item.Id, StringComparer.Ordinal)]);
+        var oldestFirst = ingresses.OrderBy(item => item.CreatedAt)
+            .ThenByDescending(item => item.Service, StringComparer.Ordinal);
+        var declared = Collect([.. oldestFirst]);
 
         // getBackendServers sorts the paths before updateServerLocations appends slashes.
         locations =
@@ -99,7 +100,8 @@ internal sealed class NginxServerModel
             directives.Add($"return 301 {url};");
         if (location.IsRewritten)
             directives.Add($"rewrite \"(?i){path}\" {ingress!.RewriteTarget} break;");
-        directives.Add($"proxy_set_header Service {(hasBackend ? ingress!.Id : "none")}; proxy_pass http://backend;");
+        directives.Add($"proxy_set_header Service {(hasBackend ? ingress!.Service : "none")};");
+        directives.Add("proxy_pass http://backend;");
         return $"location {(UsesRegex ? $"~* \"^{path}\"" : literal)} {{ {string.Join(' ', directives)} }}";
     }
 

@@ -73,6 +73,14 @@ internal sealed class TenantCluster
         },
     };
 
+    /// <summary>The tenant has every name except for the victim's two hosts, including their wildcard.</summary>
+    private static readonly Tenancy Tenancy = new(new Dictionary<string, IReadOnlyList<string>>
+    {
+        ["*"] = ["hostile", "accomplice"],
+        [RouteHost] = ["victim"],
+        [IngressHost] = ["victim"],
+    });
+
     private static readonly Referents Small = CreateReferents(1);
     private static readonly Referents Large = CreateReferents(1_000);
 
@@ -89,6 +97,7 @@ internal sealed class TenantCluster
         Objects = new GatewayObjects
         {
             Budgets = budgets,
+            Tenancy = Tenancy,
             AllowsExternalNames = true,
             Now = DateTimeOffset.UnixEpoch.AddYears(55),
             Classes = Read(Kinds.GatewayClass, all),
@@ -102,10 +111,7 @@ internal sealed class TenantCluster
             BackendTlsPolicies = Read(Kinds.BackendTlsPolicy, all),
             TrafficPolicies = Read(Kinds.TrafficPolicy, all),
             ReferenceGrants = Read(Kinds.ReferenceGrant, all),
-            Ingress = new IngressObjects(Read(Kinds.IngressClass, all), Read(Kinds.Ingress, all), "clarion-system")
-            {
-                FindServingNamespace = key => key.Host == IngressHost ? "victim" : null,
-            },
+            Ingress = new IngressObjects(Read(Kinds.IngressClass, all), Read(Kinds.Ingress, all), "clarion-system"),
             GetNamespaceLabels = _ => LabelSet.From(null),
             FindService = key => Find("Service", key, _ => 0) is null ? null : Service,
             GetEndpointSlices = key =>

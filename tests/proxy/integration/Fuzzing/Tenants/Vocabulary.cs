@@ -17,8 +17,8 @@ internal static class Vocabulary
         "*.h#.hostile.example", "h#.<a.>hostile.example",
     ];
 
-    /// <summary>Only Ingresses use these, because a shared Gateway lets every route use every hostname.</summary>
-    private static readonly string[] VictimHosts = [TenantCluster.IngressHost, "*.victim.example"];
+    private static readonly string[] VictimHosts =
+        [TenantCluster.IngressHost, TenantCluster.RouteHost, "*.victim.example"];
 
     private static readonly string[] Paths =
         ["/", "/#", "/@/", "/#<a>", "/#</a>", "/#<%2F>", "/#<é>", "/.well-known/acme-challenge/#"];
@@ -63,8 +63,7 @@ internal static class Vocabulary
         (".name Name", Names),
         ("listeners.port perPort.port", ["80", "443", "1@"]),
         (".port .number", ["80", "80", "80", "1@"]),
-        (".host .hosts", [.. Hosts, .. Hosts, .. VictimHosts]),
-        (".hostname .hostnames", Hosts),
+        (".host .hosts .hostname .hostnames", [.. Hosts, .. Hosts, .. VictimHosts]),
         (".path .value .pattern", [.. Paths, .. Patterns]),
         (".operator", ["In", "NotIn", "Exists"]),
         ("contentType contentTypes", ["text/x@<a>"]),

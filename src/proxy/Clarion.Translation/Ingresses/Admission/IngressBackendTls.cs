@@ -1,0 +1,35 @@
+using Clarion.Api.Meta;
+using Clarion.Routing.Snapshots;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Ingresses.Nginx;
+
+namespace Clarion.Translation.Ingresses.Admission;
+
+/// <summary>
+/// Applies <c>backend-protocol</c> and <c>proxy-ssl-*</c> to backends. A backend with TLS gets a separate name, so that
+/// the annotations do not affect the other users of the Service port.
+/// </summary>
+internal static class IngressBackendTls
+{
+    private static readonly BackendTlsSettings Unverified = new("", null, IsVerified: false);
+
+    /// <summary>Returns a backend that uses TLS without SNI or verification, which is nginx's default.</summary>
+    public static Backend AddUnverified(Backend backend, BackendResolver resolver) =>
+        resolver.CreateVariant(backend, "TLS", Unverified);
+
+    /// <param name="tls">The value of <see cref="AnnotationSecrets.BackendTls"/>, or null before it is known.</param>
+    public static Backend Apply(
+        Backend backend, ObjectKey ingress, NginxBackend settings, BackendTlsSettings? tls, BackendResolver resolver)
+    {
+        if (backend.Name is not { } name)
+            return backend;
+        if (settings.Tls is null)
+            return settings.UsesTls && backend.Tls is null ? AddUnverified(backend, resolver) : backend;
+
+        // Verification needs a name, and the name of a backend is NAMESPACE/SERVICE:PORT.
+        var parts = name.Split('/', ':');
+        if (tls is { IsVerified: true, Hostname: "" })
+            tls = tls with { Hostname = $"{parts[1]}.{parts[0]}.svc" };
+        return resolver.CreateVariant(backend, $"TLS of {ingress}", tls ?? Unverified);
+    }
+}

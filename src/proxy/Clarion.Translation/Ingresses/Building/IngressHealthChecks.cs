@@ -1,0 +1,37 @@
+using Clarion.Routing.Distribution;
+using Clarion.Routing.Snapshots;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Inputs;
+
+namespace Clarion.Translation.Ingresses.Building;
+
+/// <summary>Finds the active health checks that the proxies run for the Ingresses of one host.</summary>
+internal static class IngressHealthChecks
+{
+    /// <summary>Returns the targets of each Ingress that has a check, including the backends of its canaries.</summary>
+    public static IEnumerable<(RouteId Id, List<HealthCheckTarget> Targets)> Find(IngressHost host)
+    {
+        ILookup<string, BackendUse>? usesByRoute = null;
+        foreach (var ingress in host.Host.Ingresses)
+        {
+            var check = ingress.Class.Policies.ForObject.Select(binding => binding.Part!).Concat(ingress.PolicyParts)
+                .Select(part => part.Policy.Upstream?.HealthCheck).OfType<HealthCheckRule>().LastOrDefault();
+            if (check is null || host.Part is not { } part)
+                continue;
+            usesByRoute ??= FindUses(part).ToLookup(use => use.Route, StringComparer.Ordinal);
+            var targets = usesByRoute[ingress.Name].Select(use => new HealthCheckTarget(
+                ingress.Key.Namespace, use.Backend.Name!, check, use.Backend.UsesHttp2, null, use.IsPassthrough));
+            yield return (ingress.Id, [.. targets.Distinct()]);
+        }
+    }
+
+    private static IEnumerable<BackendUse> FindUses(HostPart part) =>
+        from listener in new[] { part.Listener, part.TlsListener }.OfType<GatewayListener>()
+        from rule in listener.Rules.Select(rule => (rule.Route, rule.Backends))
+            .Concat((listener.Streams ?? []).Select(rule => (rule.Route, rule.Backends)))
+        from backend in rule.Backends
+        where backend.Name is not null
+        select new BackendUse(rule.Route, backend, listener.IsPassthrough);
+
+    private sealed record BackendUse(string Route, WeightedBackend Backend, bool IsPassthrough);
+}

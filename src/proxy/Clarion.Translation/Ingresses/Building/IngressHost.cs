@@ -1,0 +1,154 @@
+using Clarion.Routing.Distribution;
+using Clarion.Routing.Snapshots;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Budgets;
+using Clarion.Translation.Ingresses.Admission;
+using Clarion.Translation.Ingresses.Classes;
+using Clarion.Translation.Ingresses.Linking;
+using Clarion.Translation.Ingresses.Ordering;
+using Clarion.Translation.Ingresses.Parsing;
+using Clarion.Translation.Reasons;
+
+namespace Clarion.Translation.Ingresses.Building;
+
+/// <summary>Builds the listeners of one host of one class.</summary>
+internal sealed class IngressHost
+{
+    /// <summary>The limit for what one server alias copies, about 300 paths. Each byte takes a step.</summary>
+    public const int MaxAliasSteps = 128 * 1024;
+
+    private readonly IngressClassState ingressClass;
+    private readonly HostLinks links;
+    private bool? fitsIntoAlias;
+
+    /// <param name="wildcard">The wildcard of the same class that matches the host, or null.</param>
+    public IngressHost(IngressClassState ingressClass, MergedHost host, HostLinks links, MergedHost? wildcard)
+    {
+        this.ingressClass = ingressClass;
+        this.links = links;
+        Host = host;
+        Backends = [.. links.Canaries?.Backends ?? []];
+        Problems = [.. LocationProblems.Find(host), .. links.Problems];
+        var stream = HostPassthrough.CreateRule(host, Problems);
+        Certificates = new HostCertificates(ingressClass, host, wildcard, needsCertificate: stream is null);
+        Problems.AddRange(Certificates.Problems);
+
+        // A TLS entry alone creates no listener, because the listener would take the host away from a wildcard.
+        if (host is { Oldest: null, Name.Length: > 0, Locations.Count: 0 })
+            return;
+
+        var rules = new RuleBuilder(AddHostPolicies(), Certificates.RequiresTls).Build(host.Locations, links.Canaries);
+        Part = AddClientValidation(new GatewayListener(host.Name, host.Name, rules, Certificates.Names)
+        {
+            Policies = Certificates.RequiresTls ? [IngressNames.HttpsRedirectPolicy] : null,
+            Tls = ingressClass.Tls,
+            UsesNginxPaths = host.Oldest is { IsNginxClass: true },
+        });
+        if (stream is not null)
+        {
+            var listener = new GatewayListener(host.Name, host.Name, []) { Streams = [stream], IsPassthrough = true };
+            Part = Part with { TlsListener = listener };
+        }
+    }
+
+    public MergedHost Host { get; }
+
+    public HostCertificates Certificates { get; }
+
+    /// <summary>The listeners, or null if the host has neither a rule nor the guard of a canary.</summary>
+    public HostPart? Part { get; }
+
+    /// <summary>The policies that only this host and its aliases use.</summary>
+    public List<SnapshotPart> Policies { get; } = [];
+
+    /// <inheritdoc cref="CanaryLinks.Backends"/>
+    public List<Backend> Backends { get; }
+
+    public List<IngressProblem> Problems { get; }
+
+    /// <summary>Whether a copy of the listeners takes at most <see cref="MaxAliasSteps"/>.</summary>
+    public bool FitsIntoAlias => fitsIntoAlias ??= !MeasureCopy().IsExhausted;
+
+    private static bool IsAcmeRule(HttpRule rule) => PathSpec.IsAcmePath(rule.Matches[0].Path!.Value!);
+
+    private WorkMeter MeasureCopy()
+    {
+        // A host that validates clients has a separate listener for TLS, which holds the CAs.
+        var validation = Host.ClientValidator?.ClientValidation;
+        var meter = new WorkMeter(
+            validation is null ? MaxAliasSteps : (MaxAliasSteps - validation.CaCertificates.Length) / 2);
+        foreach (var ingress in meter.Visit(Host.All))
+        {
+            if (ingress.Mode == IngressMode.Served)
+                IngressCharges.AddHost(meter, ingress, ingress.GetSpec(Host.Name));
+            else
+                IngressCharges.AddGuard(meter, ingress, ingress.GetSpec(Host.Name));
+        }
+
+        links.Canaries?.AddCopies(meter);
+        return meter;
+    }
+
+    /// <summary>Adds the access controls that depend on other Ingresses.</summary>
+    /// <returns>The name of the policy for each Ingress that needs one.</returns>
+    private Dictionary<IngressState, string> AddHostPolicies()
+    {
+        var names = new Dictionary<IngressState, string>();
+        foreach (var ingress in Host.Locations.Select(location => location.Ingress).Distinct())
+        {
+            var auth = links.AuthServers.GetValueOrDefault(ingress);
+            if ((CheckClientValidation(ingress) ?? auth?.Error?.AtAnnotation(IngressAuthUrl.Annotation)) is { } error)
+            {
+                Problems.Add(new IngressProblem(ingress, IngressErrors.AddDenial(error)));
+                names.Add(ingress, IngressNames.DenyAllPolicy);
+            }
+            else if (auth is not null)
+            {
+                var key = new PartKey(PartKind.Policy, $"{ingress.Name}/auth-url {ingressClass.Name} {Host.Name}");
+                Policies.Add(new SnapshotPart(key, Policy: new ProxyPolicy { ExternalAuth = auth.Server }));
+                names.Add(ingress, key.Name);
+            }
+        }
+
+        return names;
+    }
+
+    private Diagnostic? CheckClientValidation(IngressState ingress)
+    {
+        if (Host.ClientValidator is not { } validator || ingress is not { IsUsable: true, IsCanary: false })
+            return null;
+        if (validator.ClientValidation is null)
+        {
+            return RoutingReason.RequestsDenied.ToDiagnostic(
+                $"The auth-tls annotations of Ingress {validator.Key} cannot be enforced for {Host.Description}.",
+                "Resolve the problems of that Ingress.");
+        }
+
+        if (!ingress.ValidatesClients || ingress.ClientValidation == validator.ClientValidation)
+            return null;
+        return RoutingReason.RequestsDenied.ToDiagnostic(
+            $"The auth-tls annotations cannot apply to {Host.Description}, because Ingress {validator.Key} has other "
+                + "settings for client certificates.",
+            "Use the same auth-tls annotations on all Ingresses of the host, or use another host.");
+    }
+
+    private HostPart AddClientValidation(GatewayListener listener)
+    {
+        if (Host.ClientValidator is not { } validator)
+            return new HostPart(ingressClass.Gateway, listener);
+        if (validator.ClientValidation is not { } validation)
+            return new HostPart(ingressClass.Gateway, listener with { Policies = [IngressNames.DenyAllPolicy] });
+
+        // Cleartext requests have no certificate. Without rules, they cannot reach a backend even if they skip the
+        // redirect, as ACME challenges and the requests of trusted proxies do.
+        var cleartext = Protection.Create(validation).IsOpen ? listener : listener with
+        {
+            Rules = [.. listener.Rules.Where(IsAcmeRule)],
+            Policies = [IngressNames.HttpsRedirectPolicy],
+        };
+        return new HostPart(ingressClass.Gateway, cleartext)
+        {
+            TlsListener = listener with { ClientValidation = validation },
+        };
+    }
+}

@@ -1,0 +1,131 @@
+using Clarion.Routing.Matching;
+using Clarion.Routing.Snapshots;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Budgets;
+using Clarion.Translation.Ingresses.Admission;
+using Clarion.Translation.Ingresses.Ordering;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
+
+namespace Clarion.Translation.Ingresses.Linking;
+
+/// <summary>
+/// Resolves an <c>auth-url</c> whose host is not the name of a Service. If one of Clarion's classes serves the host,
+/// the proxy queries the backend of the URL's location directly, because a request to its own IP would be a loop.
+/// </summary>
+/// <param name="ingress">The protected Ingress.</param>
+/// <param name="meter">Counts the work. If it is exhausted, the result must not be used.</param>
+internal sealed class AuthServerFinder(IngressState ingress, WorkMeter meter)
+{
+    private const string ServiceUrl = "http://SERVICE.NAMESPACE.svc:PORT/PATH";
+
+    private readonly IngressAuthUrl auth = ingress.AuthUrl!;
+
+    /// <summary>Returns the hostnames on which the result for an Ingress depends.</summary>
+    public static IEnumerable<string> GetDependencies(IngressState ingress) =>
+        ingress is { IsUsable: true, AuthUrl: { NamesService: false, Url.Host: { } name } }
+            ? [name, HostKey.GetWildcard(name)]
+            : [];
+
+    /// <param name="host">The protected host.</param>
+    /// <param name="findHosts">Returns the hosts that serve a name, starting with the class of the Ingress.</param>
+    public AuthResolution Find(MergedHost host, Func<string, List<MergedHost>> findHosts)
+    {
+        var name = auth.Url.Host;
+        if (auth.Url.Port is not (80 or 443))
+            return ResolveWithDns(host);
+
+        var hosts = name is null ? [host] : findHosts(name);
+        if (FindLocation(hosts) is { } location)
+            return CreateServer(location, name ?? host.Name);
+        if (hosts.Count > 0)
+            return CreateMissingPathError(hosts[0]);
+
+        // The root of a wildcard also matches a server outside the cluster, or one whose Ingress has been deleted.
+        var wildcard = HostKey.GetWildcard(name!);
+        var wider = ingress.Class.Tenancy.AllowsRules(wildcard, name!) ? FindLocation(findHosts(wildcard)) : null;
+        return wider is not null && (!IsRoot(wider) || IsListed(wider))
+            ? CreateServer(wider, name!)
+            : ResolveWithDns(host);
+    }
+
+    /// <summary>Returns whether a location has no literal start, like <c>/</c> and <c>/(.*)</c>.</summary>
+    private static bool IsRoot(Location location) => !location.Path.Expression.LiteralPrefix.ContainsAnyExcept('/');
+
+    private static AuthResolution Fail(string cause, string fix) => new(
+        null,
+        RoutingReason.BackendNotFound.ToDiagnostic($"The URL in {IngressAuthUrl.Field} {cause}.", fix));
+
+    /// <summary>The authorization request bypasses the filters of the location, so none may decide the result.</summary>
+    private static bool OnlyForwards(Location location)
+    {
+        var (kind, server, path, _) = location;
+        var hasLogin = server.OwnProtection is { RequiresIdentity: true } or { AdmitsNobody: true };
+        if (kind != LocationKind.Backend || hasLogin || server.Settings.RedirectsAll)
+            return false;
+        return server.FindBackend(path)?.Name is not null
+            && server.Policies!.FindRewrite(path) is not { DeniesAll: true }
+            && server.PolicyParts.All(part => part.Policy is { RegexRedirect: null, RegexRewrite: null });
+    }
+
+    private bool IsListed(Location location) =>
+        location.Path.Service is { } service && ingress.Class.AuthServices.Contains(service);
+
+    private AuthResolution ResolveWithDns(MergedHost host) =>
+        auth.Url.Host is null ? CreateMissingPathError(host) : new(auth.CreateDirectServer(), auth.Error);
+
+    private Location? FindLocation(List<MergedHost> hosts)
+    {
+        var path = new CanonicalRequest("GET", "", auth.Url.PathAndQuery).Path.ToString();
+        return hosts.Select(host => meter.Match(steps => host.FindLocation(path, steps)))
+            .FirstOrDefault(location => location is { Kind: not LocationKind.NotFound });
+    }
+
+    private AuthResolution CreateMissingPathError(MergedHost host) => CreateMissingPathError(
+        $"has the path {UserText.Quote(auth.Url.PathAndQuery)}, which no Ingress serves for {host.Description}");
+
+    private static AuthResolution CreateMissingPathError(string cause)
+    {
+        var failure = Fail(cause, $"Create an Ingress for the authorization server, or use a URL such as {ServiceUrl}.");
+        return failure with { Error = failure.Error!.NeedsOtherIngress() };
+    }
+
+    /// <param name="host">The hostname of the authorization server.</param>
+    private AuthResolution CreateServer(Location location, string host)
+    {
+        var (_, server, path, _) = location;
+        var selection = $"selects the {location.Description} of Ingress {server.Key}";
+
+        // Many applications respond with 200 to every path, which would allow every request.
+        if (server == ingress || (IsRoot(location) && server.IsUsable && IsProtectedBackend(server.FindBackend(path))))
+            return CreateMissingPathError($"{selection}, which leads to the protected application");
+        if (!OnlyForwards(location))
+        {
+            return Fail(
+                $"{selection}, which has an error, a redirect or its own authentication",
+                "Serve the URL with an Ingress that only forwards requests.");
+        }
+
+        var isTrusted = ingress.Class.Tenancy.Allows(ingress.Key.Namespace, host);
+        if (!isTrusted && auth.ValidateConsent(path.Service!.Value) is { } error)
+            return new AuthResolution(null, error);
+        return new AuthResolution(
+            auth.CreateServer(server.CreateBackend(path), GetTarget(location), server.Settings.Backend.Host));
+    }
+
+    private bool IsProtectedBackend(Backend? backend) => backend is not null && ingress.UsesBackend(backend);
+
+    /// <summary>Returns the path and query that the backend of a location receives.</summary>
+    private string GetTarget(Location location)
+    {
+        var target = auth.Url.PathAndQuery;
+        if (location.Ingress.Policies!.FindRewrite(location.Path)?.RegexRewrite is not { } rule)
+            return target;
+        meter.AddExpression(location.Ingress.Parsed.FindRewrite(location.Path)!.Expression);
+        var result = meter.Match(steps => RegexSubstitution.Create(rule).Substitution!.Apply(target, "", "", steps));
+        return result.Status == SubstitutionStatus.Replaced ? result.Text : target;
+    }
+}
+
+/// <summary>Either an authorization server, or the reason why there is none.</summary>
+internal sealed record AuthResolution(AuthServer? Server, Diagnostic? Error = null);

@@ -1,0 +1,180 @@
+using Clarion.Api.Networking;
+using Clarion.Routing.Snapshots;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Budgets;
+using Clarion.Translation.Ingresses.Admission;
+using Clarion.Translation.Ingresses.Nginx;
+using Clarion.Translation.Ingresses.Ordering;
+using Clarion.Translation.Ingresses.Parsing;
+using Clarion.Translation.Reasons;
+
+namespace Clarion.Translation.Ingresses.Linking;
+
+/// <summary>
+/// Assigns the paths of canaries to the locations of their main Ingresses. A canary contributes only a backend, so its
+/// requests pass all access controls of the main Ingress.
+/// </summary>
+internal sealed class CanaryLinks
+{
+    private readonly MergedHost host;
+    private readonly Dictionary<Location, CanaryPath> byMain = [];
+
+    public CanaryLinks(MergedHost host, WorkMeter meter)
+    {
+        this.host = host;
+        var mains = host.Locations.Where(location => location.Kind == LocationKind.Backend)
+            .ToLookup(location => GetIdentity(location.Ingress, location.Path));
+        var protectedRivals = host.Conflicts.Where(host.LosesProtection)
+            .ToLookup(conflict => conflict.Winner, conflict => conflict.Loser.Ingress);
+        var guarded = host.Locations.Where(location => location.Ingress.IsCanary)
+            .Select(location => new CanaryPath(location.Ingress, location.Path)).ToHashSet();
+        var paths = host.Canaries.SelectMany(
+            canary => canary.GetPaths(canary.GetSpec(host.Name)), (canary, path) => new CanaryPath(canary, path));
+        foreach (var canary in meter.Visit(paths))
+        {
+            if (mains[GetIdentity(canary.Ingress, canary.Path)].FirstOrDefault() is not { } main)
+                ReportMissingMain(canary, guarded.Contains(canary));
+            else if (canary.Ingress is { IsUsable: true, Settings.Canary: not null })
+                Link(canary, main, protectedRivals[main].FirstOrDefault(), meter);
+        }
+
+        AddCopies(meter);
+    }
+
+    public List<IngressProblem> Problems { get; } = [];
+
+    /// <summary>The backends of the canaries, with the TLS settings of their main Ingresses.</summary>
+    public IEnumerable<Backend> Backends =>
+        from entry in byMain
+        where entry.Value.Backend is not null
+        select entry.Key.Ingress.ApplyTls(entry.Value.Backend!);
+
+    /// <summary>Returns the rules that replace the rule of a location, or only that rule without a canary.</summary>
+    public IEnumerable<HttpRule> Split(HttpRule rule, Location location)
+    {
+        if (rule.Backends.Count == 0 || !byMain.TryGetValue(location, out var canary))
+            return [rule];
+
+        var (_, main, path, _) = location;
+        var settings = canary.Ingress.Settings.Canary!;
+        var conditional = canary.Ingress.Parsed.CanaryConditions.Select(condition => rule with
+        {
+            Matches = [rule.Matches[0] with { Headers = [condition.Match] }],
+            Backends = [main.CreateBackend(condition.SelectsCanary ? canary.Backend : main.FindBackend(path))],
+        });
+        WeightedBackend[] weighted =
+        [
+            main.CreateBackend(path, settings.TotalWeight - settings.Weight),
+            main.CreateBackend(canary.Backend, settings.Weight),
+        ];
+
+        // A backend with weight 0 would keep the sessions that a header or cookie has started.
+        return [.. conditional, rule with { Backends = Array.FindAll(weighted, entry => entry.Weight > 0) }];
+    }
+
+    /// <summary>Charges the copies of the main rules that <see cref="Split"/> creates.</summary>
+    public void AddCopies(WorkMeter meter)
+    {
+        foreach (var main in meter.Visit(byMain.Keys))
+        {
+            foreach (var copy in meter.Visit(Split(PathRules.Create(main.Ingress, main.Path), main).SkipLast(1)))
+            {
+                IngressCharges.AddRule(meter, main.Ingress, copy);
+                if (!main.Path.Expression.IsSimple)
+                    meter.AddExpression(main.Path.Expression.Parsed);
+            }
+        }
+    }
+
+    /// <summary>Returns a value that is equal for a canary's path and its main path.</summary>
+    private (bool IsExact, string Path) GetIdentity(IngressState ingress, PathSpec path)
+    {
+        if (path == ingress.DefaultBackend)
+            return (false, "");
+        return host.UsesRegex ? (path.Identity.IsExact, path.Pattern) : path.Identity;
+    }
+
+    /// <param name="rival">An Ingress that has lost the path to the main Ingress and is stricter, or null.</param>
+    private void Link(CanaryPath canary, Location main, IngressState? rival, WorkMeter meter)
+    {
+        if (byMain.TryGetValue(main, out var older))
+        {
+            ReportConflict(canary, $"the older canary {older.Ingress.Key} uses it", "Use one canary for each path.");
+            return;
+        }
+
+        // The canary may belong to the rival, and its requests would not pass the rival's access controls.
+        if (rival is not null)
+        {
+            ReportConflict(
+                canary,
+                $"it matches both Ingress {main.Ingress.Key} and the protected Ingress {rival.Key}",
+                "Remove that path or default backend from one of the two Ingresses.");
+            return;
+        }
+
+        // Only a solver may receive the requests that are exempt from a login.
+        if (CheckOwnSettings(canary.Ingress, main.Ingress, meter) && main.Ingress.IsUsable && !main.Path.LeadsToSolver)
+            byMain.Add(main, canary);
+    }
+
+    /// <summary>Reports the settings of a canary that its main Ingress does not have.</summary>
+    /// <returns>False if one of them is an access control, so that the canary must not receive requests.</returns>
+    private bool CheckOwnSettings(IngressState canary, IngressState main, WorkMeter meter)
+    {
+        meter.Spend(canary.Parsed.SupportedAnnotations.Sum(entry => entry.Key.Length + entry.Value.Length));
+        var ownAnnotations = (
+            from entry in canary.Parsed.SupportedAnnotations
+            where !entry.Info.Name.StartsWith("canary", StringComparison.Ordinal)
+                && main.Ingress.Metadata.Annotations?.GetValueOrDefault(entry.Key) != entry.Value
+            select entry.Info).ToList();
+        var ownControls = ownAnnotations.Where(info => info.CouldRestrictAccess)
+            .Select(info => $"annotation {NginxAnnotations.Prefix}{info.Name}")
+            .Concat(canary.TrafficPolicies.ForObject.Select(binding => binding.Policy)
+                .Where(policy => policy.ControlsAccess)
+                .Except(main.TrafficPolicies.ForObject.Select(binding => binding.Policy))
+                .Select(policy => $"TrafficPolicy {policy.Key}"));
+        if (ownControls.FirstOrDefault() is { } control)
+        {
+            Problems.Add(new IngressProblem(
+                canary,
+                RoutingReason.UnsupportedValue,
+                $"The canary receives no requests, because {control} cannot apply to a canary.",
+                $"Apply the same setting to Ingress {main.Key}, or remove it."));
+            return false;
+        }
+
+        if (ownAnnotations.Count > 0)
+        {
+            Problems.Add(new IngressProblem(
+                canary,
+                RoutingReason.SettingIgnored,
+                $"The canary uses the settings of Ingress {main.Key}, so these annotations have no effect: "
+                    + $"{string.Join(", ", ownAnnotations.Select(info => info.Name))}.",
+                "Remove them, or set them on that Ingress."));
+        }
+
+        return true;
+    }
+
+    private void ReportConflict(CanaryPath canary, string cause, string fix) =>
+        Problems.Add(new IngressProblem(canary.Ingress, RoutingReason.PathNotServed, Describe(canary, cause), fix));
+
+    private void ReportMissingMain(CanaryPath canary, bool isGuarded)
+    {
+        var detail = Describe(canary, "no main Ingress serves the same path with the same type");
+        var effect = isGuarded ? " Its requests are rejected, because the canary may have an access control." : "";
+        var warning = RoutingReason.SettingIgnored.ToDiagnostic(
+            detail + effect, "Create the main Ingress, or remove the canary annotations.");
+        Problems.Add(new IngressProblem(canary.Ingress, warning.NeedsOtherIngress()));
+    }
+
+    private string Describe(CanaryPath canary, string cause) =>
+        $"Canary path {UserText.Quote(canary.Path.Path)} is not served for {host.Description}, because {cause}.";
+
+    private sealed record CanaryPath(IngressState Ingress, PathSpec Path)
+    {
+        /// <summary>The backend, or null if it is invalid.</summary>
+        public Backend? Backend => Ingress.FindBackend(Path);
+    }
+}

@@ -1,0 +1,157 @@
+using Microsoft.AspNetCore.Http;
+using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
+
+namespace Clarion.Tests.Integration.Proxy.Ingresses;
+
+/// <summary>Tests which server an <c>auth-url</c> selects. Every application would allow every request.</summary>
+public sealed class AuthUrlTests : AnnotationTest
+{
+    private const string Shop = "http://shop.example/";
+    private const string Login = "login.corp.example";
+    private const string LoginUrl = $"auth-url=https://{Login}/oauth2/auth";
+
+    public override async ValueTask InitializeAsync()
+    {
+        await base.InitializeAsync();
+        await StartServiceAsync("sso/auth", handler: AuthorizeAsync);
+    }
+
+    [Theory]
+    [InlineData(Login, "Prefix / auth", "")]
+    [InlineData(Login, "Prefix /OAUTH[0-9] auth", "use-regex=true")]
+    [InlineData(Login, "Prefix / auth", "allowlist-source-range=192.0.2.1")]
+    [InlineData(Login, "Prefix / auth", "limit-rpm=1")]
+    [InlineData("*.corp.example", "Prefix /oauth2 auth", "")]
+    [InlineData("sso.example", "Prefix / auth", $"server-alias={Login}")]
+    public async Task Login_server_in_another_namespace_needs_no_consent(string host, string path, string annotation)
+    {
+        PutSite(LoginUrl);
+        Cluster.Translate();
+        Cluster.PutIngress("sso/login", $"rules: [{Rule(host, path)}]", annotation.Length > 0 ? Nginx(annotation) : "");
+
+        await AssertLoginWorksAsync();
+    }
+
+    [Fact]
+    public async Task Login_server_in_another_class_is_used_unless_the_own_class_serves_the_URL()
+    {
+        var findPort = Cluster.FindProxyPort;
+        Cluster.FindProxyPort = (owner, port) => owner.Name[0] == 'c' ? findPort(owner, port) : null;
+        Cluster.PutClass("a-public");
+        PutSite(LoginUrl);
+        Cluster.PutIngress("b/admin", $"rules: [{Rule(Login, "Prefix /admin web")}]");
+        await AssertOutcomesAsync($"{Shop} -> 500");
+
+        Cluster.PutIngress("sso/login", $"ingressClassName: a-public, rules: [{Rule(Login, "Prefix / auth")}]");
+        await AssertLoginWorksAsync();
+
+        Cluster.PutIngress("b/admin", $"rules: [{Rule(Login, "Prefix /oauth2 web")}]");
+        Assert.Equal("b/web:80", FindServer());
+    }
+
+    [Theory]
+    [InlineData("Prefix /other web")]
+    [InlineData("Prefix / web")]
+    [InlineData("Prefix /.* web", "use-regex=true")]
+    [InlineData("Prefix / api", "auth-type=basic", "auth-secret=users")]
+    [InlineData("Prefix / api", "auth-url=https://$host/oauth2/auth")]
+    [InlineData("Prefix / api", "permanent-redirect=https://new.example")]
+    [InlineData("Prefix / api", "server-snippet=deny all;")]
+    [InlineData("Prefix / missing")]
+    public async Task Ingress_fails_closed_when_the_Ingress_of_its_login_server_is_deleted(
+        string remainingPath, params string[] annotations)
+    {
+        Put("a/public", remainingPath, annotations);
+        Put("a/site", "Prefix /admin web", "auth-url=https://$host/oauth2/auth");
+        Put("sso/login", "Prefix /oauth2 auth");
+        await AssertLoginWorksAsync();
+
+        Delete(Cluster.Informers.Ingress.Ingresses, "sso/login");
+
+        Assert.Equal("500", await GetOutcomeAsync($"{Shop}admin", LogIn));
+        AssertProblem("a/site", "the requests of the Ingress are rejected");
+    }
+
+    [Fact]
+    public void Root_of_a_wildcard_replaces_a_deleted_login_server_only_if_its_Service_is_listed()
+    {
+        Cluster.PutIngress("b/previews", $"rules: [{Rule("*.corp.example", "Prefix / web")}]");
+        Cluster.PutIngress("sso/login", $"rules: [{Rule(Login, "Prefix / auth")}]");
+        PutSite(LoginUrl);
+        Assert.Equal("sso/auth:80", FindServer());
+
+        Delete(Cluster.Informers.Ingress.Ingresses, "sso/login");
+        Assert.Contains($"{Login}:443", FindServer(), StringComparison.Ordinal);
+
+        Cluster.ConfigureClass("auth-services=b/web");
+        Assert.Equal("b/web:80", FindServer());
+    }
+
+    [Theory]
+    [InlineData("Prefix / api", "a/api:80")]
+    [InlineData("Prefix /check web", "a/web:80")]
+    public void Another_application_or_a_separate_path_of_the_same_one_can_be_the_server(string path, string server)
+    {
+        Put("a/public", path);
+        Put("a/site", "Prefix /admin web", "auth-url=https://$host/check");
+
+        Assert.Equal(server, FindServer());
+    }
+
+    [Fact]
+    public void URL_with_another_port_is_resolved_with_DNS()
+    {
+        Cluster.PutIngress("sso/login", $"rules: [{Rule(Login, "Prefix / auth")}]");
+        PutSite($"auth-url=http://{Login}:9091/check");
+
+        Assert.Contains($"{Login}:9091", FindServer(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(LoginUrl)]
+    [InlineData("auth-url=http://auth.sso.svc/check")]
+    public async Task Server_of_another_tenant_needs_consent(string url)
+    {
+        Cluster.PutIngress("sso/login", $"rules: [{Rule(Login, "Prefix / auth")}]");
+        PutSite(url);
+        await AssertLoginWorksAsync();
+
+        Cluster.AssignDomains("shop.example=a", $"{Login}=sso");
+        Assert.Equal("500", await GetOutcomeAsync(Shop, LogIn));
+        AssertProblem("a/site", "add sso/auth to the Helm value ingress.authServices");
+
+        Cluster.ConfigureClass("auth-services=sso/auth");
+        await AssertLoginWorksAsync();
+    }
+
+    [Fact]
+    public async Task Only_the_tenants_of_a_host_can_supply_its_login_server()
+    {
+        Cluster.AssignDomains("shop.example=a", $"{Login}=a+sso", "*.corp.example=b");
+        var rules = $"{Rule(Login, "Prefix /oauth2/auth web")}, {Rule("*.corp.example", "Prefix /oauth2 web")}";
+        Cluster.PutIngress("b/evil", $"rules: [{rules}]");
+        PutSite(LoginUrl);
+        await AssertOutcomesAsync($"{Shop} -> 500");
+
+        Cluster.PutIngress("sso/login", $"rules: [{Rule(Login, "Prefix / auth")}]");
+        await AssertLoginWorksAsync();
+    }
+
+    private static Task AuthorizeAsync(HttpContext context)
+    {
+        context.Response.StatusCode = context.Request.Headers.Authorization.Count > 0 ? 200 : 401;
+        return Task.CompletedTask;
+    }
+
+    private async Task AssertLoginWorksAsync()
+    {
+        Assert.Empty(Cluster.GetProblems("a/site"));
+        Assert.Equal("401", await GetOutcomeAsync($"{Shop}admin"));
+        Assert.Equal("a/web", await GetOutcomeAsync($"{Shop}admin", LogIn));
+    }
+
+    /// <summary>Returns the backend of the only authorization server.</summary>
+    private string FindServer() =>
+        Assert.Single(Cluster.Translate().Snapshot.Policies.Values, policy => policy.ExternalAuth is not null)
+            .ExternalAuth!.Name!;
+}
