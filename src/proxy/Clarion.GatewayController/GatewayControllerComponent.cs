@@ -78,11 +78,11 @@ public sealed class GatewayControllerComponent : IDisposable
         init => translation.Budgets = value;
     }
 
-    /// <summary>Whether backends can be given by DNS name, for example with ExternalName Services.</summary>
-    public bool AllowsExternalNames
+    /// <summary>The trust that the operator has declared.</summary>
+    public TrustOptions Trust
     {
-        get => translation.AllowsExternalNames;
-        init => translation.AllowsExternalNames = value;
+        get => translation.Trust;
+        init => translation.Trust = value;
     }
 
     /// <summary>

@@ -48,8 +48,8 @@ internal sealed class TranslationLoop(
     /// <summary>The limits of each namespace. They must not change while the loop runs.</summary>
     public NamespaceBudgets Budgets { get; set; } = NamespaceBudgets.Default;
 
-    /// <summary>Whether backends can be given by DNS name. The value must not change while the loop runs.</summary>
-    public bool AllowsExternalNames { get; set; }
+    /// <summary>The trust that the operator has declared. The value must not change while the loop runs.</summary>
+    public TrustOptions Trust { get; set; } = TrustOptions.Default;
 
     /// <summary>The default class of the Services, or null. The value must not change while the loop runs.</summary>
     public string? DefaultLoadBalancerClass { get; set; }
@@ -148,11 +148,10 @@ internal sealed class TranslationLoop(
     {
         if (changes is not null && (current is null || translator.NeedsFullTranslation(changes)))
             changes = null;
-        var objects = reader.Read(isFullTranslation: changes is null) with
+        var objects = Trust.ApplyTo(reader.Read(isFullTranslation: changes is null)) with
         {
             Now = time.GetUtcNow(),
             Budgets = Budgets,
-            AllowsExternalNames = AllowsExternalNames,
             DefaultLoadBalancerClass = DefaultLoadBalancerClass,
             FindServiceWriteError = service => WriteErrors.GetValueOrDefault((Kinds.Service.Kind, $"{service}")),
             FindProxyPort = (gateway, port) => ports.Find(gateway, port),

@@ -71,9 +71,10 @@ internal sealed class TranslationState
         var ports = gateways.Values.SelectMany(AddGateway).ToList();
         foreach (var policy in backends.Policies)
             SetDiagnostics("BackendTLSPolicy", policy.Key, policy.Diagnostics);
+        var parts = changedParts.Values.OfType<SnapshotPart>().Select(part => AddTrust(part, objects));
         var previousParts = previous?.Result.Parts ?? PartitionedSnapshot.Empty;
         Result = new TranslationResult(
-            previousParts.ReplaceAll(changedParts.Values.OfType<SnapshotPart>()),
+            previousParts.ReplaceAll(parts),
             objects.GetManagedClasses(),
             gateways.ToImmutableDictionary(gateway => gateway.Key, gateway => gateway.Value.Status),
             gateways.ToImmutableDictionary(gateway => gateway.Key, gateway => gateway.Value.ExposedPorts),
@@ -105,9 +106,10 @@ internal sealed class TranslationState
         && !changes.Ingress.Secrets.Any(ingresses.IsDefaultSecret)
         && !changes.Ingress.Ingresses.Any(change => ingresses.NeedsFullTranslation(change.Key, change.Value));
 
-    /// <summary>Returns whether the changed endpoints can move a TrafficPolicy into or out of its budget.</summary>
-    public bool AffectsPolicyBudgets(TranslationChanges changes, GatewayObjects objects) =>
-        trafficPolicies.Endpoints.AffectsVerdicts(changes.EndpointServices, objects);
+    /// <summary>Returns whether the changed endpoints can change whether a policy or a backend is rejected.</summary>
+    public bool AffectsVerdicts(TranslationChanges changes, GatewayObjects objects) =>
+        trafficPolicies.Endpoints.AffectsVerdicts(changes.EndpointServices, objects)
+        || changes.EndpointServices.Any(service => backends.AffectsBlockedPorts(objects, service));
 
     /// <summary>Applies changes to routes and endpoints, and updates <see cref="Result"/>.</summary>
     public void Apply(TranslationChanges changes, GatewayObjects objects)
@@ -248,6 +250,20 @@ internal sealed class TranslationState
         if (ports.Count > 0)
             changedParts[key] = new SnapshotPart(key, ports);
         return ports;
+    }
+
+    /// <summary>Adds the limits that the proxies enforce to the ports of a Gateway or IngressClass.</summary>
+    private SnapshotPart AddTrust(SnapshotPart part, GatewayObjects objects)
+    {
+        if (part.Ports is null)
+            return part;
+        var tenancy = objects.Tenancy.IsEnabled ? objects.Tenancy : null;
+        var ports = part.Ports.Select(port => port with
+        {
+            ApiServerEndpoints = backends.ControlPlane.Endpoints,
+            Tenancy = port.Protocol is PortProtocol.Http or PortProtocol.Tls ? tenancy : null,
+        });
+        return part with { Ports = [.. ports] };
     }
 
     private void UpdateResult(List<RouteId> changedRoutes)

@@ -64,7 +64,7 @@ public sealed class Translator
     {
         ArgumentNullException.ThrowIfNull(objects);
         if (translation is null || changes is null || NeedsFullTranslation(changes)
-            || translation.AffectsPolicyBudgets(changes, objects))
+            || translation.AffectsVerdicts(changes, objects))
             translation = new TranslationState(GatewayAdmission.Apply(objects), translation);
         else
             translation.Apply(changes, objects);

@@ -12,6 +12,7 @@ using Clarion.Testing.Network;
 using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Kubernetes;
+using Clarion.Translation.Inputs;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Clarion.Tests.Integration.Proxy;
@@ -303,7 +304,7 @@ public sealed class GatewayControllerTests : IAsyncLifetime
         using var controller = new GatewayControllerComponent(
             pod, "default", proxyPort, client, clock, NullLoggerFactory.Instance)
         {
-            AllowsExternalNames = true,
+            Trust = TrustOptions.Default with { AllowsExternalNames = true },
         };
         await controller.RunAsync(cancellationToken);
     }

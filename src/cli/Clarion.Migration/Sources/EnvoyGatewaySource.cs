@@ -74,7 +74,7 @@ internal sealed class EnvoyGatewaySource : IMigrationSource
     {
         "basicAuth" => Equivalent.Policy("basicAuth"),
         "jwt" => new Equivalent(
-            "Use jwt in a TrafficPolicy. A JWKS URL with a private address needs the Helm value "
+            "Use jwt in a TrafficPolicy. With multi-tenancy, a JWKS URL with a private address needs the Helm value "
                 + "gateway.allowExternalNames."),
         "extAuth" => Equivalent.Policy("externalAuth"),
         "oidc" => Equivalent.Policy("externalAuth with oauth2-proxy"),

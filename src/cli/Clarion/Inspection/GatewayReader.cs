@@ -84,11 +84,12 @@ internal sealed class GatewayReader(ClusterSession session, CancellationToken ca
         return controllers.Count == 0 ? null : controllers.Exists(pod => ComponentContainer.HasFlag(pod.Object, flag));
     }
 
-    /// <summary>Returns the budgets of the newest gateway controller, or the defaults if they are unknown.</summary>
-    private static NamespaceBudgets FindBudgets(IReadOnlyList<ComponentPod>? pods)
+    private static TrustOptions? FindTrust(ComponentPod? controller) =>
+        controller is null ? null : TrustOptions.Read(ComponentContainer.Find(controller.Object)?.Args ?? []);
+
+    /// <summary>Returns the budgets of a gateway controller, or the defaults if they are unknown.</summary>
+    private static NamespaceBudgets FindBudgets(ComponentPod? controller)
     {
-        var controller = pods?.Where(pod => pod.Component == "gateway-controller")
-            .MaxBy(pod => pod.Object.Metadata.CreationTimestamp);
         if (controller is null)
             return NamespaceBudgets.Assumed;
         try
@@ -129,12 +130,15 @@ internal sealed class GatewayReader(ClusterSession session, CancellationToken ca
                 secret.Entries!.GetValueOrDefault("tls.crt", ""), secret.Entries!.GetValueOrDefault("tls.key", "")),
         };
         var isIngressEnabled = hasIngressClass && FindControllerFlag(pods, "--ingress") != false;
-        objects = objects with
+        var controller = pods?.Where(pod => pod.Component == "gateway-controller")
+            .MaxBy(pod => pod.Object.Metadata.CreationTimestamp);
+        var trust = FindTrust(controller);
+        objects = (trust ?? TrustOptions.Default).ApplyTo(objects) with
         {
             Ingress = isIngressEnabled ? allIngresses : IngressObjects.Empty,
-            Budgets = FindBudgets(pods),
+            Budgets = FindBudgets(controller),
             AllowsExternalNames = ExternalNames.IsRecordedAsEnabled(objects.Classes)
-                || FindControllerFlag(pods, "--allow-external-names") == true,
+                || trust is { AllowsExternalNames: true },
             DefaultLoadBalancerClass = pods
                 ?.Select(pod => ComponentContainer.GetOption(pod.Object, "--default-lb-class"))
                 .FirstOrDefault(value => value is { Length: > 0 }),
@@ -147,6 +151,7 @@ internal sealed class GatewayReader(ClusterSession session, CancellationToken ca
             Events = (await events).ToLookup(
                 item => new ObjectKey(item.InvolvedObject.Namespace ?? "", item.InvolvedObject.Name)),
             AllIngresses = allIngresses,
+            IsTenancyKnown = trust is not null,
             IsIngressEnabled = isIngressEnabled,
             ReadErrors = [.. GetReadErrors(), .. view.ReadErrors],
             ErrorsByKind = errorsByKind,

@@ -36,6 +36,9 @@ internal sealed record GatewayView(
     /// <summary>Whether Clarion has an IngressClass, and the gateway controller is not known to ignore it.</summary>
     public bool IsIngressEnabled { get; init; }
 
+    /// <summary>Whether the gateway controller's options were read. Otherwise multi-tenancy counts as off.</summary>
+    public bool IsTenancyKnown { get; init; }
+
     /// <summary>The Events of the gateway controller by object, or null if they were not requested.</summary>
     public ILookup<ObjectKey, Event>? Events { get; init; }
 
@@ -72,7 +75,7 @@ internal sealed record GatewayView(
 
     public static GatewayView Create(
         GatewayObjects objects, IEnumerable<ComponentPod>? pods, IReadOnlyList<string> readErrors) =>
-        new GatewayView(objects, RecordedBudgetVerdicts.Translate(objects), pods?.ToList(), readErrors);
+        new GatewayView(objects, RecordedVerdicts.Translate(objects), pods?.ToList(), readErrors);
 
     /// <summary>Returns a copy with the proxies' failures, and with the errors of the failed queries.</summary>
     public GatewayView WithFailures(ProxyFailures failures) =>

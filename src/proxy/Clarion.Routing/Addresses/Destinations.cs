@@ -12,6 +12,10 @@ public static class Destinations
     public const string ConsentRemedy =
         "Ask the cluster operator to set the Helm value gateway.allowExternalNames (--allow-external-names)";
 
+    /// <summary>The fix for a host that is rejected because it is the API server or a kubelet.</summary>
+    public const string ControlPlaneRemedy =
+        "Use another server, or ask the cluster operator to set the Helm value gateway.allowControlPlaneBackends.";
+
     private static readonly ImmutableArray<Prefix> ForbiddenRanges = ParsePrefixes(
         // Unspecified and loopback. The IPv6 range includes the deprecated IPv4-compatible addresses (RFC 4291).
         "0.0.0.0/8", "127.0.0.0/8", "::/96",
@@ -79,7 +83,7 @@ public enum DestinationKind
     /// <summary>An address on the internet, which the tenant could also reach without the proxy.</summary>
     Public,
 
-    /// <summary>An address in the cluster or on the LAN. It needs the operator's consent.</summary>
+    /// <summary>An address in the cluster or on the LAN. It can need the operator's consent.</summary>
     Private,
 
     /// <summary>A loopback, unspecified, link-local, multicast or metadata address. It is never allowed.</summary>

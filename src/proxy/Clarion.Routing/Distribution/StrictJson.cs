@@ -80,6 +80,8 @@ internal static class StrictJson
                 break;
             case GatewayPort { Addresses: { } addresses } when !addresses.All(text => IpAddress.TryParse(text, out _)):
                 throw new JsonException("The field addresses has an unknown format.");
+            case GatewayPort { ApiServerEndpoints: { } servers } when !servers.All(IsEndpoint):
+                throw new JsonException("The field apiServerEndpoints has an unknown format.");
             case SnapshotPart { Endpoints: { } endpoints } when ExternalEndpoint.Find(endpoints) is null
                 && !endpoints.All(IsEndpoint):
                 throw new JsonException("The field endpoints has an unknown format.");

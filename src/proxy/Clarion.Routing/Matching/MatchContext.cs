@@ -10,7 +10,8 @@ internal readonly record struct MatchContext(
     CanonicalRequest Request,
     HostTable<PathTable> Hosts,
     IReadOnlyDictionary<string, ProxyPolicy> Policies,
-    MatchMeter Meter)
+    MatchMeter Meter,
+    TenantFilter Tenants)
 {
     /// <summary>Whether a query parameter matches only if all its values do, and not just the first.</summary>
     public bool SkipsContradictedMatches { get; private init; }

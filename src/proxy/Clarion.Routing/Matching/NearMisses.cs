@@ -139,7 +139,8 @@ internal sealed class NearMisses
             {
                 var competes = meter.TryExamine(match.Path.Length) && !ReferenceEquals(match.Rule, selected.Rule)
                     && (!isSameHostname || CanOutrank(match, selected));
-                if (competes && match.IsNearMiss(context.Request, path, folded, meter)
+                if (competes && context.Tenants.Admits(match.Rule.Route)
+                    && match.IsNearMiss(context.Request, path, folded, meter)
                     && Bypasses(selected.Rule, match.Rule, context))
                     return true;
                 if (meter.IsExhausted)

@@ -107,7 +107,7 @@ internal sealed class PathTable
         var meter = context.Meter;
         foreach (var match in matches)
         {
-            if (match.Matches(request, path, meter)
+            if (context.Tenants.Admits(match.Rule.Route) && match.Matches(request, path, meter)
                 && !(context.SkipsContradictedMatches && match.IsContradicted(request, meter)))
                 return match;
             if (meter.IsExhausted)

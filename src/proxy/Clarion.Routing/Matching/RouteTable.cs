@@ -49,7 +49,7 @@ public sealed class RouteTable
     /// <summary>Returns the rules that a route has on the listener for a host.</summary>
     /// <param name="route">The NAMESPACE/NAME of the route. An HTTPRoute and a GRPCRoute can share it.</param>
     public IEnumerable<HttpRule> FindRouteRules(ReadOnlySpan<char> host, string route) =>
-        FindListenerTable(host)?.Rules.FindByRoute(route) ?? [];
+        FindRouteListener(host, route)?.Rules.FindByRoute(route) ?? [];
 
     /// <summary>
     /// Returns the rule that applies to an open TLS, TCP or UDP connection: the rule of its route, or the rule that now
@@ -57,7 +57,7 @@ public sealed class RouteTable
     /// </summary>
     /// <param name="route">The NAMESPACE/NAME of the route that accepted the connection.</param>
     public StreamRule? FindRouteStream(ReadOnlySpan<char> host, string route) =>
-        FindListenerTable(host)?.StreamRules.FindByRoute(route).FirstOrDefault() ?? FindStream(host);
+        FindRouteListener(host, route)?.StreamRules.FindByRoute(route).FirstOrDefault() ?? FindStream(host);
 
     /// <summary>Finds the rule for a request, without checking whether the request can be forwarded.</summary>
     /// <param name="meter">The limit for the work, or null for no limit.</param>
@@ -68,7 +68,9 @@ public sealed class RouteTable
         if (FindListenerTable(request.Host, meter) is not { Hosts: var hosts })
             return null;
         meter ??= new MatchMeter(long.MaxValue);
-        return new MatchContext(request, hosts, RoutingSnapshot.Empty.Policies, meter).FindMatch(request.Path)?.Rule;
+        var tenants = new TenantFilter(port, request.Host);
+        var context = new MatchContext(request, hosts, RoutingSnapshot.Empty.Policies, meter, tenants);
+        return context.FindMatch(request.Path)?.Rule;
     }
 
     /// <summary>Finds the rule for a request, and the spelling of the path that its backend may receive.</summary>
@@ -82,7 +84,7 @@ public sealed class RouteTable
         ArgumentNullException.ThrowIfNull(meter);
         if (FindListenerTable(request.Host, meter) is not { } table)
             return (null, SafeSpelling.None);
-        var context = new MatchContext(request, table.Hosts, policies, meter);
+        var context = new MatchContext(request, table.Hosts, policies, meter, new TenantFilter(port, request.Host));
         if (context.FindMatch(request.Path, out var isNearMiss) is not { } match)
             return (null, SafeSpelling.None);
         var spelling = SafeSpelling.Client;
@@ -103,9 +105,20 @@ public sealed class RouteTable
     /// <returns>The matching rule, or null if there is none.</returns>
     public StreamRule? FindStream(ReadOnlySpan<char> host)
     {
-        // If several routes have the same hostname, the oldest wins.
+        var streams = FindListenerTable(host)?.Streams;
+        var tenants = new TenantFilter(port, host);
         var position = -1;
-        return FindListenerTable(host)?.Streams.FindNext(host, ref position)?[0];
+        while (streams?.FindNext(host, ref position) is { } rules)
+        {
+            // If several routes have the same hostname, the oldest wins.
+            foreach (var rule in rules)
+            {
+                if (tenants.Admits(rule.Route))
+                    return rule;
+            }
+        }
+
+        return null;
     }
 
     /// <summary>Builds a listener's tables. Only the hostnames of changed routes are indexed again.</summary>
@@ -145,9 +158,27 @@ public sealed class RouteTable
     private ListenerTable? FindListenerTable(ReadOnlySpan<char> host, MatchMeter? meter = null)
     {
         meter?.TryExamine(host.Length);
+        if (hostTables?.FindWithSingleLabelWildcard(host) is { } ingressHost && MayServe(ingressHost, host))
+            return ingressHost;
+        if (hostTables?.GetEntry("") is { } catchAll && MayServe(catchAll, host))
+            return catchAll;
+
+        var tenants = new TenantFilter(port, host);
         var position = -1;
-        return hostTables?.FindWithSingleLabelWildcard(host) ?? listeners.FindNext(host, ref position, meter);
+        while (listeners.FindNext(host, ref position, meter) is { } table)
+        {
+            if (tenants.Admits(table.Listener.Name))
+                return table;
+        }
+
+        return null;
     }
+
+    private ListenerTable? FindRouteListener(ReadOnlySpan<char> host, string route) =>
+        new TenantFilter(port, host).Admits(route) ? FindListenerTable(host) : null;
+
+    private bool MayServe(ListenerTable ingressHost, ReadOnlySpan<char> host) =>
+        port.Tenancy is not { } tenancy || tenancy.AllowsRules(ingressHost.Listener.Hostname, host);
 
     private sealed record ListenerTable(
         GatewayListener Listener,

@@ -21,7 +21,7 @@ internal static class HostnameMatcher
     public static string GetNarrower(string first, string second) => Covers(first, second) ? second : first;
 
     /// <summary>Returns whether every host that matches <c>narrow</c> also matches <c>wide</c>.</summary>
-    private static bool Covers(string wide, string narrow) =>
+    public static bool Covers(string wide, string narrow) =>
         wide.Length == 0 || wide == narrow
         || (wide.StartsWith("*.", StringComparison.Ordinal) && narrow.Length >= wide.Length
             && narrow.EndsWith(wide[1..], StringComparison.Ordinal));

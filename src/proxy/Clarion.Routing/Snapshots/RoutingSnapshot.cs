@@ -70,6 +70,12 @@ public sealed record GatewayPort(
     /// </summary>
     public IReadOnlyList<string>? Addresses { get; init; }
 
+    /// <summary>The endpoints of the API server, to which no backend's name or JWKS URL may resolve, or null.</summary>
+    public IReadOnlyList<string>? ApiServerEndpoints { get; init; }
+
+    /// <summary>The assignment of domains, or null if multi-tenancy is off or the protocol has no hostnames.</summary>
+    public Tenancy? Tenancy { get; init; }
+
     /// <summary>
     /// The client certificate to present to backends that request one, as a key in
     /// <see cref="RoutingSnapshot.Certificates"/>, or null.

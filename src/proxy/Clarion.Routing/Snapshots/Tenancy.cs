@@ -1,3 +1,6 @@
+using System.Text.Json.Serialization;
+using Clarion.Routing.Patterns;
+
 namespace Clarion.Routing.Snapshots;
 
 /// <summary>The operator's declaration of which namespaces may serve which hostnames.</summary>
@@ -8,33 +11,56 @@ namespace Clarion.Routing.Snapshots;
 /// </param>
 public sealed record Tenancy(IReadOnlyDictionary<string, IReadOnlyList<string>>? Domains)
 {
+    /// <summary>The maximum length of a hostname (RFC 1035, section 2.3.4).</summary>
+    private const int MaxHostnameLength = 253;
+
+    /// <summary>The assignments without their asterisks, so that a lookup for a request does not allocate.</summary>
+    private readonly Dictionary<string, IReadOnlyList<string>> index =
+        Domains?.ToDictionary(entry => entry.Key.TrimStart('*'), entry => entry.Value, StringComparer.OrdinalIgnoreCase)
+        ?? [];
+
+    private readonly ILookup<string, string>? domainsByNamespace = Domains
+        ?.SelectMany(entry => entry.Value, (entry, ns) => (Namespace: ns, Domain: entry.Key))
+        .ToLookup(entry => entry.Namespace, entry => entry.Domain);
+
     public static Tenancy Off { get; } = new(Domains: null);
 
+    public IReadOnlyDictionary<string, IReadOnlyList<string>>? Domains { get; } = Domains;
+
+    [JsonIgnore]
     public bool IsEnabled => Domains is not null;
 
     /// <summary>Returns whether a namespace may serve a hostname.</summary>
     /// <param name="host">A value in the format of <see cref="GatewayListener.Hostname"/>.</param>
-    public bool Allows(string ns, string host) => !IsEnabled || FindNamespaces(host).Contains(ns);
+    public bool Allows(string ns, ReadOnlySpan<char> host) => !IsEnabled || FindNamespaces(host).Contains(ns);
+
+    /// <summary>Returns whether a namespace may serve at least one of the names that a hostname matches.</summary>
+    public bool AllowsAny(string ns, string host) =>
+        Allows(ns, host) || domainsByNamespace![ns].Any(domain => HostnameMatcher.Covers(host, domain));
 
     /// <summary>Returns whether the rules of a wildcard or of the source of an alias may also serve a host.</summary>
-    public bool AllowsRules(string source, string host) => FindNamespaces(source).All(ns => Allows(ns, host));
+    public bool AllowsRules(string source, ReadOnlySpan<char> host)
+    {
+        var authors = FindNamespaces(source);
+        var allowed = FindNamespaces(host);
+        return ReferenceEquals(authors, allowed) || authors.All(allowed.Contains);
+    }
 
     /// <summary>Returns the namespaces of the most specific assignment, or an empty list if there is none.</summary>
-    /// <param name="host">A value in the format of <see cref="GatewayListener.Hostname"/>.</param>
-    public IReadOnlyList<string> FindNamespaces(string host)
+    /// <param name="host">A request's host, or a value in the format of <see cref="GatewayListener.Hostname"/>.</param>
+    public IReadOnlyList<string> FindNamespaces(ReadOnlySpan<char> host)
     {
-        ArgumentNullException.ThrowIfNull(host);
-        if (Domains is null)
-            return [];
-        if (Domains.TryGetValue(host, out var namespaces))
+        host = host.TrimEnd('.');
+        var lookup = index.GetAlternateLookup<ReadOnlySpan<char>>();
+        if (lookup.TryGetValue(host, out var namespaces))
             return namespaces;
 
-        for (var dot = host.IndexOf('.', 0); dot >= 0; dot = host.IndexOf('.', dot + 1))
+        for (var start = Math.Max(host.Length - MaxHostnameLength, 0); start < host.Length; start++)
         {
-            if (Domains.TryGetValue($"*{host[dot..]}", out namespaces))
+            if (host[start] == '.' && lookup.TryGetValue(host[start..], out namespaces))
                 return namespaces;
         }
 
-        return Domains.GetValueOrDefault("*") ?? [];
+        return index.GetValueOrDefault("") ?? [];
     }
 }

@@ -2,6 +2,7 @@ using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
+using Clarion.Routing.Addresses;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Budgets;
 using Clarion.Translation.Exposure;
@@ -36,16 +37,22 @@ internal sealed class BackendResolver
         this.objects = objects;
         this.previousEndpoints = previous?.endpointsByName;
         policies = new BackendPolicies(objects);
+        ControlPlane = new ControlPlane(objects);
     }
 
     /// <summary>All BackendTLSPolicies in the cluster.</summary>
     public IEnumerable<PolicyState> Policies => policies.All;
 
-    public bool AllowsExternalNames => objects.AllowsExternalNames;
+    public ControlPlane ControlPlane { get; }
 
     /// <summary>Returns the number of endpoints. An empty slice counts as one, because it is also read.</summary>
     public static long CountEndpoints(IEnumerable<EndpointSlice> slices) =>
         slices.Sum(slice => Math.Max(slice.Endpoints?.Count ?? 0, 1L));
+
+    /// <summary>Returns whether a Service's new endpoints change what <see cref="ControlPlane"/> blocks.</summary>
+    public bool AffectsBlockedPorts(GatewayObjects currentObjects, ObjectKey service) => ControlPlane.Blocks(service)
+        || (slicesByService.TryGetValue(service, out var before) && !before.BlockedPorts.SetEquals(
+            ControlPlane.FindBlockedPorts(currentObjects.GetEndpointSlices(service))));
 
     /// <summary>Reloads the EndpointSlices of some Services, and updates the charges for their endpoints.</summary>
     /// <returns>The names of the resolved backends of those Services.</returns>
@@ -57,7 +64,10 @@ internal sealed class BackendResolver
         {
             if (!slicesByService.TryGetValue(service, out var before))
                 continue;
-            var after = new ServiceSlices([.. objects.GetEndpointSlices(service)]) { Backends = before.Backends };
+            var after = new ServiceSlices([.. objects.GetEndpointSlices(service)], before.BlockedPorts)
+            {
+                Backends = before.Backends,
+            };
             slicesByService[service] = after;
             foreach (var name in after.Backends)
             {
@@ -129,7 +139,11 @@ internal sealed class BackendResolver
 
         var protocol = kind == "UDPRoute" ? "UDP" : "TCP";
         var name = $"{key.Namespace}/{key.Name}:{reference.Port}{(protocol == "UDP" ? "/udp" : "")}";
-        if (backendsByName.TryGetValue(name, out var cached))
+
+        // An ExternalName bypasses ReferenceGrants, so only Ingresses can do without the opt-in. A backend that an
+        // Ingress has put into the cache must not give that exemption to a route.
+        var allowsNames = kind == IngressNames.Kind ? objects.TrustsDestinations : objects.AllowsExternalNames;
+        if (backendsByName.TryGetValue(name, out var cached) && (allowsNames || !externalEndpoints.ContainsKey(name)))
             return new BackendResolution(cached);
 
         if (objects.FindService(key) is not { } service)
@@ -140,7 +154,11 @@ internal sealed class BackendResolver
 
         var port = ServicePorts.Get(service).Find(reference.Port, protocol);
         if (service.Spec.Type == "ExternalName")
-            return ResolveExternalName(name, service, port ?? new ServicePort(Port: reference.Port ?? 0), field);
+        {
+            port ??= new ServicePort(Port: reference.Port ?? 0);
+            return ResolveExternalName(name, service, port, allowsNames, field);
+        }
+
         if (port is null)
         {
             return CreateFailure(
@@ -159,7 +177,8 @@ internal sealed class BackendResolver
     public BackendResolution ResolveHostname(string hostname, int port, bool usesTls, string field)
     {
         var endpoint = new ExternalEndpoint(ExternalNames.Normalize(hostname), port);
-        if (ExternalNames.Validate(endpoint, AllowsExternalNames, $"The host in {field} is", field) is { } error)
+        var subject = $"The host in {field} is";
+        if (ExternalNames.Validate(endpoint, objects.TrustsDestinations, ControlPlane, subject, field) is { } error)
             return new BackendResolution(null, error);
         var name = usesTls ? $"{endpoint}/tls" : $"{endpoint}";
         externalEndpoints[name] = endpoint;
@@ -185,12 +204,13 @@ internal sealed class BackendResolver
         new BackendResolution(null, reason.ToDiagnostic(detail, remedy));
 
     /// <param name="port">The referenced port, which the Service need not list.</param>
-    private BackendResolution ResolveExternalName(string name, Service service, ServicePort port, string field)
+    private BackendResolution ResolveExternalName(
+        string name, Service service, ServicePort port, bool isEnabled, string field)
     {
         var key = service.Metadata.Key;
         var endpoint = new ExternalEndpoint(ExternalNames.Normalize(service.Spec.ExternalName ?? ""), port.Port);
         var subject = $"Service {key} has spec.externalName";
-        if (ExternalNames.Validate(endpoint, AllowsExternalNames, subject, field) is { } error)
+        if (ExternalNames.Validate(endpoint, isEnabled, ControlPlane, subject, field) is { } error)
             return new BackendResolution(null, error);
         externalEndpoints[name] = endpoint;
         return ResolvePort(name, key, port, field);
@@ -200,7 +220,8 @@ internal sealed class BackendResolver
     {
         if (!slicesByService.TryGetValue(key, out var slices))
         {
-            slices = new ServiceSlices([.. objects.GetEndpointSlices(key)]);
+            var items = objects.GetEndpointSlices(key).ToList();
+            slices = new ServiceSlices(items, ControlPlane.FindBlockedPorts(items));
             slicesByService.Add(key, slices);
         }
 
@@ -210,6 +231,14 @@ internal sealed class BackendResolver
                 RoutingReason.InvalidKind,
                 $"Service {key} belongs to a Gateway, so requests would loop through the proxies.",
                 $"Reference the application's Service in {field}.");
+        }
+
+        if (ControlPlane.Blocks(key) || slices.BlockedPorts.Contains(port.Name ?? ""))
+        {
+            return CreateFailure(
+                RoutingReason.InvalidKind,
+                $"Port {port.Port} of Service {key} leads to {ControlPlane.Description}.",
+                Destinations.ControlPlaneRemedy);
         }
 
         var (policy, portPolicies) = policies.Find(key, port.Name ?? "");
@@ -272,7 +301,7 @@ internal sealed class BackendResolver
     }
 
     /// <summary>The EndpointSlices of a Service, which all its ports share.</summary>
-    private sealed record ServiceSlices(List<EndpointSlice> Items)
+    private sealed record ServiceSlices(List<EndpointSlice> Items, HashSet<string> BlockedPorts)
     {
         /// <summary>The names of the resolved backends that use the slices.</summary>
         public List<string> Backends { get; init; } = [];

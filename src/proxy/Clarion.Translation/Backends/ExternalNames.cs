@@ -54,7 +54,8 @@ public static class ExternalNames
     /// <param name="subject">The start of a sentence that names the source of the host.</param>
     /// <param name="field">The location of the reference, for the remedy.</param>
     /// <returns>The reason why the endpoint cannot be a backend, or null if it can.</returns>
-    internal static Diagnostic? Validate(ExternalEndpoint endpoint, bool isEnabled, string subject, string field)
+    internal static Diagnostic? Validate(
+        ExternalEndpoint endpoint, bool isEnabled, ControlPlane controlPlane, string subject, string field)
     {
         var source = $"{subject} {UserText.Quote(endpoint.Host)}";
 
@@ -80,6 +81,13 @@ public static class ExternalNames
             return RoutingReason.RefNotPermitted.ToDiagnostic(
                 $"{source}, which is a loopback, link-local, multicast or metadata address.",
                 "Use the name or address of another server.");
+        }
+
+        if (controlPlane.Blocks(endpoint.Host, endpoint.Port))
+        {
+            return RoutingReason.InvalidKind.ToDiagnostic(
+                $"{source} with port {endpoint.Port}, which is {ControlPlane.Description}.",
+                Destinations.ControlPlaneRemedy);
         }
 
         // Notations such as 10.1 or 0x0a000001 are rejected, because parsers disagree about them.

@@ -48,7 +48,7 @@ internal sealed class GatewayState
                 policies.GetForListener(listener, null))),
         ];
         ListenerSets = [.. ReadListenerSets(objects, backends)];
-        guardedListeners = AllListeners.Where(listener => listener.NeedsGuard)
+        guardedListeners = AllListeners.Where(listener => listener.NeedsGuard && listener.HasAssignedHostname)
             .ToLookup(listener => (listener.Port, listener.Protocol));
         ExposedPorts = [.. ExposedPort.FromListeners(ListenerSetAttachment.GetAllListeners(gateway, objects))];
         if (gateway.Spec.Tls?.Backend?.ClientCertificateRef is { } reference)
@@ -314,13 +314,13 @@ internal sealed class GatewayState
             foreach (var listener in isAllowed ? set.Spec.Listeners : [])
             {
                 var conflict = FindConflict(listener, earlierListeners);
-                if (conflict is null)
-                    earlierListeners.Add(listener);
                 var listenerPolicies = policies.GetForListener(listener, set);
                 listeners.Add(new ListenerState(listener, parent, set, conflict, objects, backends, listenerPolicies)
                 {
                     IsOverBudget = setError is not null,
                 });
+                if (conflict is null && listeners[^1].HasAssignedHostname)
+                    earlierListeners.Add(listener);
             }
 
             yield return new ListenerSetState(set, isAllowed, listeners.ToImmutable(), setError)

@@ -16,6 +16,7 @@ internal sealed class ListenerState
 {
     private readonly Listener listener;
     private readonly Gateway gateway;
+    private readonly Tenancy tenancy;
     private readonly NamespaceRule allowedNamespaces;
     private readonly ClientValidation? clientValidation;
     private readonly List<Diagnostic> referenceErrors = [];
@@ -38,6 +39,7 @@ internal sealed class ListenerState
         Policies = policies;
         this.listener = listener;
         this.gateway = gateway;
+        tenancy = objects.Tenancy;
         Auth = new ListenerAuth(listener, gateway, set, backends);
         Hostname = listener.Hostname?.ToLowerInvariant() ?? "";
         var qualifiedName = set is null ? listener.Name : $"{set.Metadata.Key}/{listener.Name}";
@@ -64,6 +66,9 @@ internal sealed class ListenerState
         validityWarnings =
             [.. Certificates.Select(certificate => certificate.FindValidityWarning(objects.Now)).OfType<Diagnostic>()];
 
+        Namespace = owner.Namespace;
+        if (!HasAssignedHostname)
+            acceptanceErrors.Add(tenancy.CreateError(owner.Namespace, Hostname));
         var protocolError = protocolKinds.IsEmpty ? CreateUnsupportedProtocolError(listener) : null;
         var controlError = UnenforceableControls.Find(listener, gateway) ?? policies.FindUnenforceable(listener);
         acceptanceErrors.AddRange(new[] { protocolError, conflict, controlError }.OfType<Diagnostic>());
@@ -88,6 +93,9 @@ internal sealed class ListenerState
     /// <summary>The Gateway that serves the listener.</summary>
     public ObjectKey GatewayKey => gateway.Metadata.Key;
 
+    /// <summary>The namespace of the Gateway or ListenerSet that defines the listener.</summary>
+    public string Namespace { get; }
+
     public Listener Spec => listener;
 
     public string Name => listener.Name;
@@ -95,6 +103,9 @@ internal sealed class ListenerState
     public int Port => listener.Port;
 
     public string Hostname { get; }
+
+    /// <summary>Whether the listener's namespace may use the hostname. Otherwise it must not even block it.</summary>
+    public bool HasAssignedHostname => IsAssigned(Namespace, Hostname);
 
     public ListenerAuth Auth { get; }
 
@@ -178,6 +189,13 @@ internal sealed class ListenerState
     /// </param>
     public bool Allows(string kind, string ns, Func<string, LabelSet?> getNamespaceLabels) =>
         SupportsKind(kind) && allowedNamespaces.Allows(ns, getNamespaceLabels);
+
+    /// <summary>
+    /// Returns whether multi-tenancy lets a namespace use a hostname on this listener. It restricts neither the
+    /// Gateway's own namespace nor TCP and UDP, which have no hostnames.
+    /// </summary>
+    public bool IsAssigned(string ns, string hostname) =>
+        tenancy.Allows(ns, hostname) || ns == GatewayKey.Namespace || Protocol is PortProtocol.Tcp or PortProtocol.Udp;
 
     /// <summary>Returns the problems of the listeners of one Gateway or ListenerSet.</summary>
     public static IEnumerable<Diagnostic> GetDiagnostics(IEnumerable<ListenerState> listeners) =>

@@ -127,8 +127,14 @@ public sealed record GatewayObjects
     /// <summary>The time at which the validity periods of certificates are checked.</summary>
     public DateTimeOffset Now { get; init; }
 
-    /// <summary>Whether backends can be given by DNS name, for example with ExternalName Services.</summary>
+    /// <summary>Whether every object can use backends by DNS name, such as ExternalName Services.</summary>
     public bool AllowsExternalNames { get; init; }
+
+    /// <summary>Whether the API server and the kubelet's port can be backends.</summary>
+    public bool AllowsControlPlaneBackends { get; init; }
+
+    /// <summary>Whether Ingresses can use backends by DNS name, and JWKS URLs can have private addresses.</summary>
+    internal bool TrustsDestinations => AllowsExternalNames || !Tenancy.IsEnabled;
 
     /// <summary>
     /// The <c>loadBalancerClass</c> of the Services of Gateways and IngressClasses, unless a TrafficPolicy sets one.

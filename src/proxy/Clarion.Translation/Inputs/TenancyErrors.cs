@@ -1,4 +1,3 @@
-using Clarion.Primitives;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Reasons;
 
@@ -16,9 +15,34 @@ internal static class TenancyErrors
         return RoutingReason.HostNotAssigned.ToDiagnostic(detail, tenancy.GetRemedy(ns, host));
     }
 
+    /// <summary>Creates the error for a route, whose wildcards still match the names that are assigned.</summary>
+    public static Diagnostic CreateRouteError(this Tenancy tenancy, string ns, string host) =>
+        tenancy.AllowsAny(ns, host)
+            ? RoutingReason.HostNotAssigned.ToDiagnostic(
+                $"The route matches \"{GetDomain(host)}\", but serves only the names that are assigned to "
+                    + $"namespace {ns}.",
+                $"List those names in spec.hostnames, or have the cluster operator {DescribeEdit(tenancy, ns, host)}.")
+            : tenancy.CreateError(ns, host);
+
     /// <summary>Returns a sentence with the line that assigns a hostname to a further namespace.</summary>
     public static string GetRemedy(this Tenancy tenancy, string ns, string host) =>
-        "Have the cluster operator add the line "
-        + $"'\"{(host.Length == 0 ? "*" : host)}\": [{string.Join(", ", tenancy.FindNamespaces(host).Append(ns))}]' "
-        + "to the Helm value multiTenancy.domains.";
+        $"Have the cluster operator {DescribeEdit(tenancy, ns, host)}.";
+
+    /// <summary>The line repeats the namespaces that have the hostname now, because they would lose it.</summary>
+    private static string DescribeEdit(Tenancy tenancy, string ns, string host)
+    {
+        var domain = GetDomain(host);
+        var line = $"\"{domain}\": [{string.Join(", ", tenancy.FindNamespaces(host).Union([ns]).Select(ToYaml))}]";
+        return tenancy.Domains?.ContainsKey(domain) == true
+            ? $"replace the domain's line with '{line}' in the Helm value multiTenancy.domains"
+            : $"add the line '{line}' to the Helm value multiTenancy.domains";
+    }
+
+    private static string GetDomain(string host) => host.Length == 0 ? "*" : host;
+
+    /// <summary>Quotes the names that YAML 1.1 could read as a number, a Boolean or null.</summary>
+    private static string ToYaml(string ns) =>
+        ns is [>= '0' and <= '9', ..] or "y" or "n" or "yes" or "no" or "on" or "off" or "true" or "false" or "null"
+            ? $"\"{ns}\""
+            : ns;
 }

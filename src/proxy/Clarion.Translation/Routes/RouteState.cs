@@ -25,6 +25,9 @@ namespace Clarion.Translation.Routes;
 /// </remarks>
 internal sealed class RouteState
 {
+    /// <summary>The limit for the unassigned hostnames that are reported for one parent.</summary>
+    private const int MaxHostErrors = 16;
+
     private readonly IRoute route;
     private readonly IReadOnlyList<string> hostnames;
     private readonly MeteredRoute metered;
@@ -35,8 +38,8 @@ internal sealed class RouteState
     /// <summary>The listeners of the last attachment. A listener that several parentRefs select appears once.</summary>
     private readonly HashSet<ListenerState> attachedListeners = [];
 
-    /// <summary>The last result for each parentRef. The Gateway is null if Clarion does not manage it.</summary>
-    private readonly (ObjectKey? Gateway, RoutingReason? FailureReason)[] outcomes;
+    /// <summary>The last result for each parentRef.</summary>
+    private readonly ParentOutcome[] outcomes;
 
     /// <summary>The warnings for the settings without effect.</summary>
     private readonly IReadOnlyList<Diagnostic> ignoredSettings;
@@ -68,7 +71,7 @@ internal sealed class RouteState
         Id = new RouteId(kind, route.Metadata.Key);
         hostnames = HostnameMatcher.Normalize(route.Hostnames);
         metered = new MeteredRoute(route, hostnames);
-        outcomes = new (ObjectKey?, RoutingReason?)[route.ParentRefs.Count];
+        outcomes = new ParentOutcome[route.ParentRefs.Count];
         references = RouteReferences.Read(kind, route, backends);
         rules = references;
         ignoredSettings = [.. IgnoredRouteFields.Find(kind, route)];
@@ -271,27 +274,19 @@ internal sealed class RouteState
         return new SnapshotPart(new PartKey(PartKind.Route, $"{Id.Key} ({Id.Kind})"), Route: part);
     }
 
-    private (ObjectKey? Gateway, RoutingReason? FailureReason) AttachToParent(
-        ParentReference parent, RouteParents parents, GatewayObjects objects)
+    private ParentOutcome AttachToParent(ParentReference parent, RouteParents parents, GatewayObjects objects)
     {
-        if (parents.Find(parent, route) is not { } resolvedParent)
-            return (null, null);
-        return (resolvedParent.Gateway, AttachToListeners(parent, resolvedParent.Listeners, objects));
-    }
-
-    /// <returns>
-    /// The reason why the route attached to none of the listeners, or null if it attached to at least one.
-    /// </returns>
-    private RoutingReason? AttachToListeners(
-        ParentReference parent, ImmutableArray<ListenerState> listeners, GatewayObjects objects)
-    {
+        if (parents.Find(parent, route) is not var (gateway, listeners))
+            return default;
+        var ns = Id.Key.Namespace;
+        var unassigned = new List<(string Namespace, string Host)>();
         var failureReason = RoutingReason.NoMatchingParent;
         var isAttached = false;
         foreach (var listener in listeners)
         {
             if (!Selects(parent, listener))
                 continue;
-            if (!listener.Allows(rules.Kind, route.Metadata.Namespace ?? "", objects.GetNamespaceLabels))
+            if (!listener.Allows(rules.Kind, ns, objects.GetNamespaceLabels))
             {
                 if (failureReason == RoutingReason.NoMatchingParent)
                     failureReason = RoutingReason.NotAllowedByListeners;
@@ -299,13 +294,25 @@ internal sealed class RouteState
             }
 
             failureReason = RoutingReason.NoMatchingListenerHostname;
-            if (!hostnames.Any(hostname => HostnameMatcher.Intersects(listener.Hostname, hostname)))
-                continue;
-            isAttached = true;
-            attachedListeners.Add(listener);
+            foreach (var hostname in hostnames.Where(name => HostnameMatcher.Intersects(listener.Hostname, name)))
+            {
+                var effective = HostnameMatcher.GetNarrower(listener.Hostname, hostname);
+                var lacking = Array.FindAll([ns, listener.Namespace], user => !listener.IsAssigned(user, effective));
+                unassigned.AddRange(lacking.Select(user => (user, effective)));
+
+                // The proxies skip the route for the names of other namespaces. To reject it as a whole would also
+                // remove its access controls from the names that it may use.
+                if (lacking.All(user => objects.Tenancy.AllowsAny(user, effective)))
+                {
+                    isAttached = true;
+                    attachedListeners.Add(listener);
+                }
+            }
         }
 
-        return isAttached ? null : failureReason;
+        var errors = unassigned.Distinct().Take(MaxHostErrors)
+            .Select(entry => objects.Tenancy.CreateRouteError(entry.Namespace, entry.Host).AtField("spec.hostnames"));
+        return new ParentOutcome(gateway, isAttached ? null : failureReason, [.. errors]);
     }
 
     private void CreateStatuses()
@@ -324,19 +331,23 @@ internal sealed class RouteState
         {
             if (outcomes[index].Gateway is null)
                 continue;
-            var error = outcomes[index].FailureReason is { } reason
-                ? CreateAttachmentError(parent, reason).AtField($"spec.parentRefs[{index}]")
-                : null;
-            attachmentErrors.Add(error);
+            var isAttached = outcomes[index].FailureReason is null;
+            List<Diagnostic> errors = [.. outcomes[index].HostErrors];
+            if (errors.Count == 0 && outcomes[index].FailureReason is { } reason)
+                errors.Add(CreateAttachmentError(parent, reason).AtField($"spec.parentRefs[{index}]"));
+            attachmentErrors.AddRange(errors);
             IReadOnlyList<Diagnostic> parentWarnings =
-                [.. policyWarnings, .. RoutingDiagnostics.ToList(shadowWarnings.ElementAtOrDefault(index))];
+            [
+                .. isAttached ? errors : [], .. policyWarnings,
+                .. RoutingDiagnostics.ToList(shadowWarnings.ElementAtOrDefault(index)),
+            ];
             Condition[] conditions =
             [
-                error is null ? acceptedIfAttached : StatusConditions.Create("Accepted", generation, error),
+                isAttached ? acceptedIfAttached : StatusConditions.Create("Accepted", generation, errors),
                 resolvedRefs,
                 .. StatusConditions.CreateSettingsIgnored(generation, parentWarnings, ignored),
                 .. foreign,
-                .. error is null ? partiallyInvalid : [],
+                .. isAttached ? partiallyInvalid : [],
             ];
             builder.Add(new RouteParentStatus(
                 parent with { Group = parent.Group ?? Kinds.GatewayGroup, Kind = parent.Kind ?? "Gateway" },
@@ -387,4 +398,10 @@ internal sealed class RouteState
                 $"{messagePrefix} that allows the route and matches {string.Join(" or ", route.Hostnames)}."),
         };
     }
+
+    /// <param name="Gateway">The parent's Gateway, or null if Clarion does not manage it.</param>
+    /// <param name="FailureReason">The reason why the route attached to none of the listeners, or null.</param>
+    /// <param name="HostErrors">The errors for the hostnames that lack an assignment.</param>
+    private readonly record struct ParentOutcome(
+        ObjectKey? Gateway, RoutingReason? FailureReason, ValueArray<Diagnostic> HostErrors);
 }

@@ -91,6 +91,7 @@ internal sealed class ShadowedStreams
             from hostname in rule.Hostnames
             where HostnameMatcher.Intersects(listener.Hostname, hostname)
             group hostname by new Target(listener, HostnameMatcher.GetNarrower(listener.Hostname, hostname)) into names
+            where names.Key.Listener.IsAssigned(route.Id.Key.Namespace, names.Key.Hostname)
             select (names.Key, new Candidate(route, names.Max(GetSpecificity)));
     }
 

@@ -64,6 +64,8 @@ public sealed class CommandLineTests
     [InlineData("bgp", "Missing command. Use one of: sessions, neighbors, routes.")]
     [InlineData("drain", "Missing argument NODE.")]
     [InlineData("status -o", "Option --output requires a value.")]
+    [InlineData(
+        "gateway-controller --domains=a=b", "--domains has no effect without --multi-tenancy. Set both or neither.")]
     [InlineData("speaker", "Missing node name. Set --node-name or METALLB_NODE_NAME.")]
     public void An_invalid_command_line_produces_one_specific_error(string commandLine, string message) =>
         Assert.Equal([message], UsageErrors.Describe(CommandTree.CreateDefault().Parse(commandLine)));

@@ -201,6 +201,16 @@ public sealed class JwksDownloadTests : AccessFilterTest
     }
 
     [Fact]
+    public async Task Name_of_the_API_server_is_never_contacted()
+    {
+        await ServeAsync(CreatePort(CreateRule()) with { ApiServerEndpoints = [$"127.0.0.1:{new Uri(Url).Port}"] });
+        var client = new JwksClient(new AccessOptions(), Proxy.DnsBackends, Time);
+
+        Assert.Contains("API server", (await client.DownloadAsync(Url)).Error, StringComparison.Ordinal);
+        Assert.Equal(0, Connections);
+    }
+
+    [Fact]
     public async Task Server_with_an_untrusted_certificate_is_rejected()
     {
         var client = new JwksClient(new AccessOptions(), Proxy.DnsBackends, Time);

@@ -249,7 +249,6 @@ public sealed class AccessAnnotationTests : AnnotationTest
     [Fact]
     public void Auth_url_with_another_hostname_is_a_backend_by_DNS_name()
     {
-        Cluster.AllowsExternalNames = true;
         PutSite("auth-url=https://login.example/check");
 
         var snapshot = Cluster.Translate().Snapshot;

@@ -8,12 +8,15 @@ public sealed class JwksAddressTests : AnnotationTest
     [Theory]
     [InlineData("10.0.0.1 172.31.255.2:6443 192.168.0.1. 100.64.0.1 198.18.0.1 167772161 0xa.1 012.0.0.1", false, true)]
     [InlineData("[fd00::1] [fec0::1] [::ffff:10.0.0.1] [64:ff9b::a00:1] [2002:a00:1::1]", false, true)]
-    [InlineData("web.b.svc kubernetes.default.svc.cluster.local. web.a.svc:22 missing.a.svc", false, true)]
+    [InlineData("web.b.svc id.default.svc.cluster.local. web.a.svc:22 missing.a.svc", false, true)]
     [InlineData("127.0.0.1 2130706433 [::ffff:127.0.0.1] 169.254.169.254 [fd00:ec2::254]", false, false)]
     [InlineData("id.example id.eu.svc.example.com 8.8.8.8 [2606:4700::1] [64:ff9b::808:808]", true, true)]
     public void Private_host_needs_the_consent_of_the_operator(string hosts, bool byDefault, bool withConsent)
     {
         PutSite();
+        Assert.All(hosts.Split(' '), host => Assert.Equal(withConsent, GetErrors(host, hasConsent: false).Length == 0));
+
+        Cluster.AssignDomains("*=a");
         foreach (var host in hosts.Split(' '))
         {
             var messages = GetErrors(host, hasConsent: false);
@@ -27,6 +30,7 @@ public sealed class JwksAddressTests : AnnotationTest
     [Fact]
     public void Own_Service_needs_no_consent_but_opens_only_its_current_cluster_IP()
     {
+        Cluster.AssignDomains("*=a");
         PutSite();
         PutService("clusterIPs: [10.96.0.7]");
         Assert.NotEmpty(GetErrors("id.a.svc:22", hasConsent: false));

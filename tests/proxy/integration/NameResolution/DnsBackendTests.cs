@@ -155,6 +155,21 @@ public sealed class DnsBackendTests : ProxyTest
         await WaitForCauseAsync("ForbiddenAddress");
     }
 
+    [Fact]
+    public async Task Name_that_resolves_to_the_API_server_is_blocked()
+    {
+        var endpoint = $"127.0.0.1:{Port}";
+        await ServeExternalAsync(CreatePort(ExternalRule) with { ApiServerEndpoints = ["127.0.0.1:1"] }, endpoint);
+        using var forwarded = await GetAsync("/");
+        Assert.Equal(HttpStatusCode.LoopDetected, forwarded.StatusCode);
+
+        await ServeExternalAsync(CreatePort(ExternalRule) with { ApiServerEndpoints = [endpoint] }, endpoint);
+
+        using var blocked = await GetAsync("/");
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, blocked.StatusCode);
+        await WaitForCauseAsync("ForbiddenAddress");
+    }
+
     [Theory]
     [InlineData("policy", "external", 2)]
     [InlineData("route", "external", 2)]

@@ -52,6 +52,24 @@ public sealed class ExternalNameTests
     }
 
     [Theory]
+    [InlineData(false, false, true)]
+    [InlineData(true, false, false)]
+    [InlineData(true, true, true)]
+    public void Only_an_Ingress_without_multi_tenancy_needs_no_consent(bool hasTenants, bool hasConsent, bool expected)
+    {
+        AddService("web", "www.example.com");
+        cluster.AllowsExternalNames = hasConsent;
+        cluster.Tenancy = hasTenants ? TrustOptions.ParseDomains("") : Tenancy.Off;
+        var resolver = new BackendResolver(cluster.CreateGatewayObjects(), null);
+
+        Assert.Equal(expected, CanResolve("Ingress"));
+        Assert.Equal(hasConsent, CanResolve("HTTPRoute"));
+
+        bool CanResolve(string kind) =>
+            resolver.Resolve(kind, cluster.Routes[0].Metadata, new BackendReference("web", Port: 80), "").Error is null;
+    }
+
+    [Theory]
     [InlineData("169.254.169.254", "RefNotPermitted")]
     [InlineData("127.0.0.1.", "RefNotPermitted")]
     [InlineData("2130706433", "RefNotPermitted")]
@@ -109,8 +127,8 @@ public sealed class ExternalNameTests
     [Fact]
     public void Bare_hostname_follows_the_same_rules()
     {
-        var enabled = new BackendResolver(GatewayObjects.Empty with { AllowsExternalNames = true }, null);
-        var disabled = new BackendResolver(GatewayObjects.Empty, null);
+        var enabled = new BackendResolver(GatewayObjects.Empty, null);
+        var disabled = new BackendResolver(GatewayObjects.Empty with { Tenancy = TrustOptions.ParseDomains("") }, null);
 
         var backend = enabled.ResolveHostname("Auth.example.com", 443, usesTls: true, "auth-url").Backend!;
 

@@ -72,6 +72,8 @@ internal sealed class RoutingTestCluster
 
     public bool AllowsExternalNames { get; set; }
 
+    public Tenancy Tenancy { get; set; } = Tenancy.Off;
+
     public string? DefaultLoadBalancerClass { get; set; }
 
     /// <summary>Translates the current objects.</summary>
@@ -80,7 +82,7 @@ internal sealed class RoutingTestCluster
     public TranslationResult Translate(Translator? translator = null, TranslationChanges? changes = null) =>
         (translator ?? new Translator()).Update(CreateGatewayObjects(), changes);
 
-    private GatewayObjects CreateGatewayObjects() => new()
+    public GatewayObjects CreateGatewayObjects() => new()
     {
         Classes = Classes,
         Gateways = Gateways,
@@ -105,6 +107,7 @@ internal sealed class RoutingTestCluster
         FindProxyPort = (_, port) => 20_000 + port,
         Budgets = Budgets,
         Now = Now,
+        Tenancy = Tenancy,
         AllowsExternalNames = AllowsExternalNames,
         DefaultLoadBalancerClass = DefaultLoadBalancerClass,
         FindCaBundleText = CaCertificates.GetValueOrDefault,

@@ -44,10 +44,11 @@ internal sealed class IngressSimulation(MigrationContext context)
 
     public IngressSecrets Secrets { get; } = new(context);
 
-    /// <summary>Whether the operator has set the Helm value <c>gateway.allowExternalNames</c>.</summary>
-    private bool AllowsExternalNames { get; } = Workload.FindAll(context)
+    /// <summary>The options of the installed gateway controller, or the defaults if the input has none.</summary>
+    private TrustOptions Trust { get; } = Workload.FindAll(context)
         .Where(workload => workload.Item.Namespace == ComponentNamespace).SelectMany(workload => workload.Containers)
-        .Any(container => container.GetArray("args").EnumerateStrings().Contains("--allow-external-names"));
+        .Select(container => TrustOptions.Read(container.GetArray("args").EnumerateStrings())).OfType<TrustOptions>()
+        .FirstOrDefault(options => options != TrustOptions.Default, TrustOptions.Default);
 
     /// <summary>Deserializes an object. An object without a namespace is assumed to be in <c>default</c>.</summary>
     /// <returns>The object, or the path of the field that has the wrong type.</returns>
@@ -91,7 +92,7 @@ internal sealed class IngressSimulation(MigrationContext context)
 
     /// <summary>Returns whether a Service needs a consent that the operator has not given.</summary>
     public bool IsForbiddenExternalName(ObjectKey key) =>
-        !AllowsExternalNames && services[key].Any(service => service.Spec.Type == "ExternalName");
+        !Trust.AllowsExternalNames && services[key].Any(service => service.Spec.Type == "ExternalName");
 
     /// <summary>Returns the errors because of which a class's default policy would be rejected.</summary>
     public IEnumerable<Diagnostic> ValidateClassPolicy(JsonObject spec)
@@ -133,7 +134,7 @@ internal sealed class IngressSimulation(MigrationContext context)
             .ToLookup(entry => entry.Service, entry => entry.Port);
         var policyGrants = (policy?.CreateGrants() ?? []).Select(grant => Read(grant, Kinds.ReferenceGrant).Value!);
         var spec = ingressClass.Spec with { Parameters = policy?.Parameters };
-        return GatewayObjects.Empty with
+        return Trust.ApplyTo(GatewayObjects.Empty) with
         {
             Ingress = new IngressObjects([ingressClass with { Spec = spec }], ingresses, ComponentNamespace)
             {
@@ -143,7 +144,6 @@ internal sealed class IngressSimulation(MigrationContext context)
             },
             TrafficPolicies = policy is null ? [] : [Read(policy.ToJson(), Kinds.TrafficPolicy).Value!],
             ReferenceGrants = [.. grants, .. policyGrants],
-            AllowsExternalNames = AllowsExternalNames,
             FindService = key => services[key].FirstOrDefault() ?? AssumeService(key, ports[key]),
             FindCertificate = Secrets.FindCertificate,
             TlsSecretExists = Secrets.Exists,

@@ -1,6 +1,7 @@
 using Clarion.Components;
 using Clarion.GatewayController;
 using Clarion.Kubernetes.Client;
+using Clarion.Routing.Snapshots;
 using Clarion.Translation.Inputs;
 using Microsoft.Extensions.Logging;
 
@@ -33,10 +34,30 @@ internal sealed class GatewayControllerCommand : ComponentCommand
         HelpName = "LIST",
     };
 
-    private readonly Option<bool> allowExternalNames = new("--allow-external-names")
+    private readonly Option<bool> multiTenancy = new(TrustOptions.MultiTenancyOption)
     {
-        Description = "Allow ExternalName Services and private JWKS URLs. Routes can then reach any host that the "
-            + "proxies can.",
+        Description = "Restrict Ingresses, and routes on another namespace's Gateway, to the hostnames that --domains "
+            + "assigns to their namespace.",
+    };
+
+    private readonly Setting<Tenancy> domains = new(
+        TrustOptions.DomainsOption, null,
+        "The namespaces of each domain, as a comma-separated list of DOMAIN=NAMESPACE+NAMESPACE. A domain is a "
+        + "hostname, a wildcard, or an asterisk for all other names. Requires --multi-tenancy.",
+        TrustOptions.ParseDomains(""), TrustOptions.ParseDomains)
+    {
+        HelpName = "LIST",
+    };
+
+    private readonly Option<bool> allowExternalNames = new(TrustOptions.ExternalNamesOption)
+    {
+        Description = "Allow ExternalName Services in routes and TrafficPolicies. With --multi-tenancy, Ingresses and "
+            + "private JWKS URLs need this option too.",
+    };
+
+    private readonly Option<bool> allowControlPlane = new(TrustOptions.ControlPlaneOption)
+    {
+        Description = "Allow the API server and the kubelet's port as backends.",
     };
 
     private readonly Setting<string> defaultClass = new(
@@ -57,8 +78,16 @@ internal sealed class GatewayControllerCommand : ComponentCommand
         Add(proxyPort);
         Add(ingress);
         Add(budgets);
+        Add(multiTenancy);
+        Add(domains);
         Add(allowExternalNames);
+        Add(allowControlPlane);
         Add(defaultClass);
+        Validators.Add(result =>
+        {
+            if (domains.IsSetIn(result) && !result.GetValue(multiTenancy))
+                result.AddError($"{domains.Name} has no effect without {multiTenancy.Name}. Set both or neither.");
+        });
     }
 
     protected override HostedComponent CreateComponent(
@@ -70,7 +99,10 @@ internal sealed class GatewayControllerCommand : ComponentCommand
             loggers, parsed.GetValue(ingress))
         {
             Budgets = parsed.GetRequiredValue(budgets),
-            AllowsExternalNames = parsed.GetValue(allowExternalNames),
+            Trust = new TrustOptions(
+                parsed.GetValue(multiTenancy) ? parsed.GetRequiredValue(domains) : Tenancy.Off,
+                parsed.GetValue(allowExternalNames),
+                parsed.GetValue(allowControlPlane)),
             DefaultLoadBalancerClass = parsed.GetValue(defaultClass) is { Length: > 0 } name ? name : null,
         };
         return new HostedComponent(

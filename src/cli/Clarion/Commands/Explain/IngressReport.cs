@@ -100,8 +100,8 @@ internal static class IngressReport
     {
         if (view.FailsClosed(result.Ingress.Metadata.Key))
             return ((Cell)"fails closed").WithTone(Tone.Bad);
-        if (result.IsRejected && view.IsListed("HostOwnership"))
-            return ((Cell)"not served: HostNotOwned").WithTone(Tone.Bad);
+        if (result.IsRejected)
+            return ((Cell)"not served: HostNotAssigned").WithTone(Tone.Bad);
         var codes = IngressFindings.FindUnacknowledged(view, result).Select(finding => finding.Code).ToList();
         return codes.Count > 0
             ? ((Cell)$"has problems: {string.Join(", ", codes.Distinct())}").WithTone(Tone.Bad)
@@ -151,14 +151,19 @@ internal static class IngressReport
 
     private static TableSection CreateHostsTable(GatewayView view, IngressResult result) => new(
         "hosts",
-        [new Column("HOST", "host"), new Column("TLS", "tls")],
+        [new Column("HOST", "host"), new Column("TLS", "tls"), new Column("NAMESPACES", "namespaces")],
         [
             .. view.IngressRules[result.Ingress.Metadata.Key].DistinctBy(rule => rule.Host)
-                .Select(rule => new Cell[] { rule.Host, Cell.FromList(DescribeTls(view, rule)) }),
+                .Select(rule => new Cell[] { rule.Host, Cell.FromList(DescribeTls(view, rule)), ListNamespaces(rule) }),
         ])
     {
         Title = "Hosts",
     };
+
+    private static Cell ListNamespaces(ServedRule served) => Cell.FromList(
+        served.Listener.Rules.Append(served.Rule).Select(rule => rule.Route)
+            .Concat(served.Listener.Streams?.Select(rule => rule.Route) ?? [])
+            .Select(route => route.Split('/')[0]).Distinct().Order(StringComparer.Ordinal));
 
     private static IEnumerable<string> DescribeTls(GatewayView view, ServedRule rule)
     {
@@ -194,7 +199,7 @@ internal static class IngressReport
         Title = "Rules",
         IdentityColumnCount = 3,
         EmptyText = view.Translation.Ingresses.Served[ingress.Metadata.Key].IsRejected
-            ? "No rule is served, because other namespaces own the hosts."
+            ? "No rule is served, because the hosts are not assigned to the namespace."
             : "No rule belongs to the Ingress. A canary only adds its backends to the rules of its main Ingress.",
     };
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using Clarion.Api.Gateways;
 using Clarion.Commands.Gateways;
 using Clarion.Inspection.Findings;
+using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Commands.Explain;
@@ -56,6 +57,7 @@ internal static class RouteReport
                     IdentityColumnCount = 2,
                     EmptyText = "The route has no parentRefs, so it is not attached to any Gateway.",
                 },
+                CreateSharedHostsTable(view, route),
                 CreateBackendsTable(view, $"{kind}/{route.Metadata.Key}"),
                 EffectivePolicyTable.CreateForRoute(view, kind, route),
                 CreateFailuresTable(failures, dryRun.Snapshot.Timestamp),
@@ -79,6 +81,18 @@ internal static class RouteReport
                        view, entry.Kind, entry.Route, CreateParentRow(view, entry.Kind, entry.Route, parent)),
                ],
         ]);
+
+    private static TableSection CreateSharedHostsTable(GatewayView view, IRoute route) => new(
+        "sharedHosts",
+        [new Column("HOST", "host"), new Column("NAMESPACES", "namespaces")],
+        [
+            .. HostNamespaces.Find(view.Translation.Snapshot, $"{route.Metadata.Key}")
+                .Where(host => host.Any(ns => ns != route.Metadata.Namespace))
+                .Select(host => new Cell[] { host.Key, Cell.FromList(host) }),
+        ])
+    {
+        Title = "Hosts that other namespaces serve",
+    };
 
     /// <summary>
     /// Queries the failures of a route. They include those of its Gateways, whose authorization servers are queried

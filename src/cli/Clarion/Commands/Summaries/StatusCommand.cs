@@ -50,6 +50,8 @@ internal static class StatusCommand
             facts.Add(new Fact("Ingresses", "ingresses", SummarizeIngresses(gateways)));
         else if (!gateways.IsListed("IngressClass"))
             facts.Add(new Fact("Ingresses", "ingresses", new Cell("not checked", null)));
+        if (gateways.Gateways.Count > 0 || gateways.IsIngressEnabled)
+            facts.Add(new Fact("Multi-tenancy", "multiTenancy", SummarizeTenancy(gateways)));
         if (gateways.Objects.TrafficPolicies.Any())
             facts.Add(new Fact("TrafficPolicies", "trafficPolicies", SummarizePolicies(gateways)));
         if (gateways.MissingKinds.Count > 0)
@@ -183,6 +185,15 @@ internal static class StatusCommand
         var cell = SummarizeObjects(view.Ingresses.Count, withProblems, closedText + DescribeProxies(view));
         cell.Value!["failingClosed"] = failingClosed;
         return cell;
+    }
+
+    private static Cell SummarizeTenancy(GatewayView view)
+    {
+        if (!view.IsTenancyKnown)
+            return new Cell("not checked (cannot read the gateway controller's options)", null);
+        return view.Objects.Tenancy.Domains is { } domains
+            ? new Cell($"on, {Cell.FormatCount(domains.Count, "domain")} assigned", JsonValue.Create(true))
+            : new Cell("off (namespaces trust each other)", JsonValue.Create(false));
     }
 
     private static Cell SummarizePolicies(GatewayView view) => SummarizeObjects(

@@ -149,8 +149,9 @@ internal sealed class GatewayValidator
             FindSecretContent = key => Assume("Secret", key, ObjectContent.Unknown),
             FindConfigMapContent = key => Assume("ConfigMap", key, ObjectContent.Unknown),
             FindProxyPort = (_, port) => port,
-            // The operator configures these two settings.
+            // The operator configures these settings.
             AllowsExternalNames = true,
+            AllowsControlPlaneBackends = true,
             Budgets = NamespaceBudgets.Assumed,
         };
     }
@@ -269,14 +270,18 @@ internal sealed class GatewayValidator
         var backends = result.Snapshot.Endpoints.Keys.Select(name => name.Split(':')[0]).ToHashSet();
         foreach (var service in assumedServices.Select(key => key.ToString()).Where(backends.Contains))
             notChecked.Add("Service", service);
+        if (backends.Contains("default/kubernetes"))
+            notChecked.Add("Helm value gateway.allowControlPlaneBackends", "required for Service default/kubernetes");
+
+        const string Consent = "Helm value gateway.allowExternalNames";
         foreach (var endpoint in result.Snapshot.Endpoints.Values.Select(ExternalEndpoint.Find))
         {
             if (endpoint is not null)
-                notChecked.Add("Helm value gateway.allowExternalNames", $"required for {endpoint.Host}");
+                notChecked.Add(Consent, $"required for {endpoint.Host} (in an Ingress, only with multi-tenancy)");
         }
 
         foreach (var url in result.Snapshot.Policies.Values.Select(policy => policy.Jwt?.JwksUrl).OfType<string>())
-            notChecked.Add("Helm value gateway.allowExternalNames", $"required if {new Uri(url).Host} is private");
+            notChecked.Add(Consent, $"required if {new Uri(url).Host} is private and multi-tenancy is on");
 
         foreach (var gateway in objects.Gateways.Where(gateway => !result.Gateways.ContainsKey(gateway.Metadata.Key)))
             notChecked.Add("Gateway", $"{gateway.Metadata.Key} of class \"{gateway.Spec.GatewayClassName}\"");

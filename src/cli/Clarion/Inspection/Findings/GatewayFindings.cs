@@ -165,8 +165,8 @@ internal static class GatewayFindings
     /// </summary>
     private static IEnumerable<Condition> GetRecordedConditions(GatewayView view, string kind, IRoute route)
     {
-        var conditions = RecordedBudgetVerdicts.GetParentStatuses(route).SelectMany(parent => parent.Conditions);
-        if (RecordedBudgetVerdicts.IsOnlyRecorded(view.Translation, kind, route))
+        var conditions = RecordedVerdicts.GetParentStatuses(route).SelectMany(parent => parent.Conditions);
+        if (RecordedVerdicts.IsOnlyRecorded(view.Translation, kind, route))
             return conditions;
         return view.Translation.ForeignPolicies.ContainsKey(new PolicyTarget(kind, route.Metadata.Key))
             ? []

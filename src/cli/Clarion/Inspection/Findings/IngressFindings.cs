@@ -45,6 +45,9 @@ internal static class IngressFindings
         return
         [
             .. GatewayFindings.FromDiagnostics(view, result.Problems),
+            .. view.IsTenancyKnown
+                ? []
+                : FindEvent(view, subject, result.Ingress.Metadata, RoutingReason.HostNotAssigned),
             .. GatewayFindings.FindBackendsWithoutEndpoints(view, subject),
             .. TrafficFindings.CheckProxies(view, subject),
             .. TrafficFindings.CheckRequests(view, IngressNames.Kind, result.Ingress.Metadata),

@@ -1,5 +1,6 @@
 using System.Net;
 using Clarion.Proxy.Telemetry;
+using Clarion.Routing.Addresses;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 
@@ -93,8 +94,10 @@ internal sealed partial class DnsBackend : IDisposable
 
     private Failure DescribeForbidden(IPEndPoint endpoint) => new Failure(
         FailureCause.ForbiddenAddress,
-        $"{Target.Host} resolves to {endpoint.Address}, which is a loopback, link-local, multicast or metadata "
-            + "address, or belongs to a Gateway or to this proxy.");
+        owner.IsApiServer(endpoint.Address, endpoint.Port)
+            ? $"{Target.Host} resolves to the API server at {endpoint}. {Destinations.ControlPlaneRemedy}"
+            : $"{Target.Host} resolves to {endpoint.Address}, which is a loopback, link-local, multicast or metadata "
+                + "address, or belongs to a Gateway or to this proxy.");
 
     private async Task RunAsync(CancellationToken stopToken)
     {

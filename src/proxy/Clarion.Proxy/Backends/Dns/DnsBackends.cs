@@ -14,6 +14,7 @@ internal sealed class DnsBackends(TimeProvider time, ILogger logger) : IDisposab
 {
     private readonly Dictionary<string, DnsBackend> backends = [];
     private volatile HashSet<(IpAddress Address, int Port)> gatewayEndpoints = [];
+    private volatile HashSet<(IpAddress Address, int Port)> apiServerEndpoints = [];
     private volatile HashSet<IpAddress> gatewayAddresses = [];
 
     /// <summary>The resolver. If it is null, the first name that is resolved creates it.</summary>
@@ -42,7 +43,7 @@ internal sealed class DnsBackends(TimeProvider time, ILogger logger) : IDisposab
         return backends[name].Pool;
     }
 
-    /// <summary>Blocks the addresses and ports of the Gateways, through which traffic would loop.</summary>
+    /// <summary>Blocks the endpoints of the Gateways, through which traffic would loop, and the API server.</summary>
     public void SetGateways(IReadOnlyList<GatewayPort> ports)
     {
         HashSet<(IpAddress Address, int Port)> endpoints =
@@ -51,8 +52,11 @@ internal sealed class DnsBackends(TimeProvider time, ILogger logger) : IDisposab
                from address in port.Addresses ?? []
                select (Destinations.Unwrap(IPAddress.Parse(address)), port.Port),
         ];
-        if (endpoints.SetEquals(gatewayEndpoints))
+        var apiServers = ports.SelectMany(port => port.ApiServerEndpoints ?? []).Distinct().Select(IPEndPoint.Parse)
+            .Select(endpoint => (Destinations.Unwrap(endpoint.Address), endpoint.Port)).ToHashSet();
+        if (endpoints.SetEquals(gatewayEndpoints) && apiServers.SetEquals(apiServerEndpoints))
             return;
+        apiServerEndpoints = apiServers;
         gatewayEndpoints = endpoints;
         gatewayAddresses = [.. endpoints.Select(endpoint => endpoint.Address)];
         foreach (var backend in backends.Values)
@@ -90,8 +94,13 @@ internal sealed class DnsBackends(TimeProvider time, ILogger logger) : IDisposab
 
     /// <summary>
     /// Returns whether an address is forbidden for a backend, or would cause a loop. Private addresses are allowed,
-    /// because a snapshot contains backends by name only with the operator's consent.
+    /// because the translation has checked that the backend may be given by name.
     /// </summary>
     public bool IsForbidden(IPEndPoint endpoint) => Classify(endpoint.Address) == DestinationKind.Forbidden
-        || gatewayEndpoints.Contains((Destinations.Unwrap(endpoint.Address), endpoint.Port));
+        || gatewayEndpoints.Contains((Destinations.Unwrap(endpoint.Address), endpoint.Port))
+        || IsApiServer(endpoint.Address, endpoint.Port);
+
+    /// <summary>Returns whether an endpoint is blocked as the API server. Any thread can call this method.</summary>
+    public bool IsApiServer(IPAddress address, int port) =>
+        apiServerEndpoints.Contains((Destinations.Unwrap(address), port));
 }

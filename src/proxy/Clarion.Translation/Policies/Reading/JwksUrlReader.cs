@@ -36,7 +36,14 @@ internal static class JwksUrlReader
                 "Use the name or address of another server.");
         }
 
-        if (context.Objects.AllowsExternalNames)
+        if (context.ControlPlane.Blocks(host, url.Port))
+        {
+            context.Reject(
+                Field, $"has the host {UserText.Quote(url.Authority)}, which is {ControlPlane.Description}",
+                Destinations.ControlPlaneRemedy);
+        }
+
+        if (context.Objects.TrustsDestinations)
             return AllAddresses;
         var labels = host.Split('.');
         if (labels is [var name, var ns, "svc", ..] && ns == context.Owner.Namespace

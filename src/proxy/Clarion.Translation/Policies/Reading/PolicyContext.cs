@@ -30,6 +30,8 @@ internal sealed class PolicyContext(string kind, ObjectMeta metadata, GatewayObj
 
     public GatewayObjects Objects => objects;
 
+    public ControlPlane ControlPlane => resolver.ControlPlane;
+
     /// <summary>The backends that <see cref="ResolveBackend"/> has returned.</summary>
     public IReadOnlyList<Backend> Backends => backends;
 

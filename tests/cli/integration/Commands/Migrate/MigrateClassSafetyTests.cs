@@ -10,26 +10,29 @@ namespace Clarion.Tests.Integration.Commands.Migrate;
 /// <summary>Tests that a converted class grants no permission, opens no site and loses no IP unreported.</summary>
 public sealed class MigrateClassSafetyTests
 {
+    private const string MultiTenancy = "--multi-tenancy, '--domains=*=edge'";
+
     [Theory]
     [InlineData("http://auth.login.svc:4180/auth", "auth-services")]
     [InlineData("https://login.example/auth", "gateway.allowExternalNames")]
     [InlineData("http://192.168.1.5:9091/auth", "gateway.allowExternalNames")]
     public async Task Permission_that_an_Ingress_needs_is_reported_and_not_granted(string url, string permission)
     {
-        var run = await MigrateAsync(Values, CreateIngress("nginx", $"{Nginx}auth-url: '{url}'"));
-        Assert.Equal(GetPlan(await MigrateAsync(Values)), GetPlan(run));
+        var controller = CreateGatewayController("clarion-gateway", MultiTenancy);
+        var run = await MigrateAsync(Values, CreateIngress("nginx", $"{Nginx}auth-url: '{url}'"), controller);
+        Assert.Equal(GetPlan(await MigrateAsync(Values, controller)), GetPlan(run));
         Assert.Contains(permission, GetLosses(run.Output, "invalid"));
     }
 
     [Theory]
-    [InlineData("clarion-gateway", ExitCode.Success)]
-    [InlineData("blog", ExitCode.ProblemFound)]
-    public async Task External_server_passes_after_the_operator_has_allowed_it(string ns, int exitCode)
+    [InlineData("clarion-gateway", "--ingress", ExitCode.Success)]
+    [InlineData("clarion-gateway", MultiTenancy, ExitCode.ProblemFound)]
+    [InlineData("clarion-gateway", $"{MultiTenancy}, --allow-external-names", ExitCode.Success)]
+    [InlineData("blog", MultiTenancy, ExitCode.Success)]
+    public async Task External_server_needs_consent_only_with_multi_tenancy(string ns, string arguments, int exitCode)
     {
-        var run = await MigrateAsync(Values, CreateIngress("nginx", $"{Nginx}auth-url: 'https://login.example/'"), $$"""
-            {apiVersion: apps/v1, kind: Deployment, metadata: {name: a, namespace: {{ns}} },
-             spec: {template: {spec: {containers: [{args: [--allow-external-names]}]} } } }
-            """);
+        var ingress = CreateIngress("nginx", $"{Nginx}auth-url: 'https://login.example/'");
+        var run = await MigrateAsync(Values, ingress, CreateGatewayController(ns, arguments));
         Assert.Equal(exitCode, run.ExitCode);
     }
 
@@ -236,5 +239,10 @@ public sealed class MigrateClassSafetyTests
          metadata: {name: {{name}}, namespace: {{ns}}, labels: {app.kubernetes.io/instance: {{name}} } },
          spec: {type: LoadBalancer, loadBalancerIP: {{address}}, loadBalancerSourceRanges: [10.0.0.0/8],
            ports: [{port: 80}, {port: 443}]} }
+        """;
+
+    private static string CreateGatewayController(string ns, string arguments) => $$"""
+        {apiVersion: apps/v1, kind: Deployment, metadata: {name: a, namespace: {{ns}} },
+         spec: {template: {spec: {containers: [{args: [{{arguments}}]}]} } } }
         """;
 }

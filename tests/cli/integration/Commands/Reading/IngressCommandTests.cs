@@ -268,6 +268,24 @@ public sealed class IngressCommandTests
         Assert.Matches(expected, string.Join(' ', output.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries)));
     }
 
+    [Theory]
+    [InlineData("--multi-tenancy=false", "off")]
+    [InlineData("--multi-tenancy", "on, 0 domains")]
+    [InlineData("--multi-tenancy --domains *=shop,a.example=a+b", "on, 2 domains")]
+    [InlineData("--multi-tenancy --domains=invalid", "not checked")]
+    public async Task Status_shows_the_multi_tenancy_of_the_gateway_controller(string arguments, string expected)
+    {
+        await using var api = await StartAsync();
+        foreach (var argument in arguments.Split(' '))
+        {
+            api.Modify(
+                "Pod", "gateway-controller-7c",
+                pod => pod["spec"]!["containers"]![0]!["args"]!.AsArray().Add(argument));
+        }
+
+        Assert.Matches($"Multi-tenancy:? +{expected}", (await RecordedCli.RunAsync(api, "status")).Output);
+    }
+
     [Fact]
     public async Task Budget_Event_of_an_Ingress_is_a_notice()
     {

@@ -79,6 +79,8 @@ internal sealed class JwksClient(AccessOptions options, DnsBackends dns, TimePro
         var result = await dns.ResolveAsync(host).WaitAsync(cancellationToken);
         if (result.Failure is { } failure)
             throw new IOException(failure.Detail);
+        if (result.Addresses.Any(address => dns.IsApiServer(address, context.DnsEndPoint.Port)))
+            throw new IOException($"Host {host} resolves to the API server. {Destinations.ControlPlaneRemedy}");
         var byKind = result.Addresses.ToLookup(dns.Classify);
         IPAddress[] allowed =
         [

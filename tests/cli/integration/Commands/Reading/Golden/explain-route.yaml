@@ -15,6 +15,7 @@ parents:
 - gateway: fornt
   listener: all
   state: does not exist
+sharedHosts: []
 backends:
 - backend: shop/web:80
   readyPods: 2

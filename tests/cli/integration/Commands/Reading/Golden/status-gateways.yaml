@@ -24,6 +24,7 @@ summary:
   gateways:
     total: 2
     withProblems: 2
+  multiTenancy: false
   configuration:
     isLegacy: false
     pools: 1

@@ -8,10 +8,10 @@ using Clarion.Translation.Results;
 namespace Clarion.Inspection;
 
 /// <summary>
-/// Adds the budget verdicts in the status of routes to those that the CLI computes. The CLI can miss a rejection,
+/// Adds the verdicts on budgets and domains in the status of routes to the CLI's own. The CLI can miss a rejection,
 /// because it does not know the lengths of certificates and may not know the gateway controller's options.
 /// </summary>
-internal static class RecordedBudgetVerdicts
+internal static class RecordedVerdicts
 {
     private static readonly IEqualityComparer<IRoute> ByReference = ReferenceEqualityComparer.Instance;
 
@@ -40,9 +40,11 @@ internal static class RecordedBudgetVerdicts
     /// <summary>Returns whether a route's status reports a rejection that a translation does not confirm.</summary>
     public static bool IsOnlyRecorded(TranslationResult result, string kind, IRoute route)
     {
-        const string Reason = nameof(RoutingReason.BudgetExceeded);
-        return GetParentStatuses(route).SelectMany(parent => parent.Conditions).Any(entry => entry.Reason == Reason)
-            && !result.GetDiagnostics(kind, route.Metadata.Key).Any(entry => entry is { Code: Reason, IsError: true });
+        var computed = result.GetDiagnostics(kind, route.Metadata.Key).Where(entry => entry.IsError);
+        return GetParentStatuses(route).SelectMany(parent => parent.Conditions)
+            .Where(condition => condition is { Reason: nameof(RoutingReason.BudgetExceeded) }
+                or { Reason: nameof(RoutingReason.HostNotAssigned), Status: "False" })
+            .Any(condition => !computed.Any(entry => entry.Code == condition.Reason));
     }
 
     public static IEnumerable<RouteParentStatus> GetParentStatuses(IRoute route) =>
