@@ -183,13 +183,14 @@ gateway:
     # Create a PodDisruptionBudget that allows the eviction of one gateway controller at a time. The budget is omitted
     # if `singleNode` is set.
     enabled: true
-  # Allow ExternalName Services as backends, and private addresses in JWKS URLs. Users who can create Services and
-  # routes can then publish any host that the proxies can reach, including the Services of other namespaces.
+  # Allow ExternalName Services in routes and TrafficPolicies. With multi-tenancy, Ingresses and private JWKS URLs need
+  # this value too. Users can then publish any host that the proxies can reach, including other namespaces' Services.
   allowExternalNames: false
+  # Allow the API server and the kubelet's port 10250 as backends, as authorization servers and in JWKS URLs.
+  allowControlPlaneBackends: false
   # Limits on what the Gateways, routes, Ingresses and policies of one namespace can use. The budgets are
   # `translationSteps`, `rules`, `hosts`, `aliases`, `expressions`, `regexMatchCost`, `routeBytes`, `configBytes`,
-  # `endpoints`, `dnsNames`, `listeners`, `proxyPorts`, `certificates`, `annotationSecrets`, `policyObjects` and
-  # `ingressHosts`.
+  # `endpoints`, `dnsNames`, `listeners`, `proxyPorts`, `certificates`, `annotationSecrets` and `policyObjects`.
   budgets:
     # Limits that replace the built-in ones in every namespace, such as `{proxyPorts: 16}`.
     defaults: {}
@@ -238,6 +239,15 @@ gateway:
     # Additional annotations for the proxy pods.
     podAnnotations: {}
 
+# Turn on multi-tenancy if people whom you do not trust create Ingresses or routes.
+multiTenancy:
+  # Restrict Ingresses, and routes on another namespace's Gateway, to the domains of their namespace. If unset, it is
+  # `false`, and any namespace can serve any host. An upgrade fails if it omits this value while it is in use.
+  enabled: null
+  # The namespaces of each domain, such as `{shop.example: [shop], "*.apps.example": [web, api]}`. The most specific
+  # domain applies. `"*"` stands for all other names and for rules without a host.
+  domains: {}
+
 # Ingress support. It runs in the gateway controller and the proxies, so the `gateway` values also apply.
 # An upgrade fails if it omits a value whose default is `null` and that is in use. The error shows how to reset it.
 ingress:
@@ -251,16 +261,8 @@ ingress:
   defaultCertificate: null
   # The TrafficPolicy for all hosts of the class, as `NAMESPACE/NAME`. While it is missing, all requests are rejected.
   defaultPolicy: null
-  # A list of the Services that the Ingresses of every namespace can use in `auth-url`, each as `NAMESPACE/NAME`.
+  # With multi-tenancy, a list of the Services that every namespace can use in `auth-url`, each as `NAMESPACE/NAME`.
   authServices: null
-  # A list of the hosts that you assign to namespaces, each as `HOST=OWNER` or `HOST=OWNER+GUEST`. Any other host
-  # belongs to the namespace for which it is first served.
-  hostOwners: null
-  # Whether namespaces can add paths to each other's hosts without consent: `true`, `false`, or `nginx` for only the
-  # hosts of class `nginx`. If unset, it is `nginx`. `true` also allows new names below other namespaces' wildcards.
-  shareHosts: null
-  # The time for which a namespace keeps a host after its last Ingress for the host is removed. If unset, it is `1h`.
-  hostGracePeriod: null
   # The Ingresses of ingress-nginx.
   nginx:
     # Also serve the Ingresses of class `nginx`, on the same IP. The IngressClass `nginx` does not need to exist.

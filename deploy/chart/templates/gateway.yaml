@@ -135,10 +135,6 @@ rules:
   - apiGroups: [networking.k8s.io]
     resources: [ingresses/status]
     verbs: [patch]
-  # Record which namespace owns each host.
-  - apiGroups: [clarion-lb.dev]
-    resources: [hostownerships]
-    verbs: [list, watch, create, update, delete]
   # Save the address record of a class's Service, so that a recreated Service gets the same IP.
   - apiGroups: [networking.k8s.io]
     resources: [ingressclasses]
@@ -272,6 +268,19 @@ spec:
             {{- end }}
             {{- if .Values.gateway.allowExternalNames }}
             - --allow-external-names
+            {{- end }}
+            {{- if .Values.gateway.allowControlPlaneBackends }}
+            - --allow-control-plane-backends
+            {{- end }}
+            {{- if .Values.multiTenancy.enabled }}
+            - --multi-tenancy
+            {{- end }}
+            {{- $domains := list }}
+            {{- range $domain, $tenants := .Values.multiTenancy.domains }}
+            {{- $domains = append $domains (printf "%s=%s" $domain (join "+" $tenants)) }}
+            {{- end }}
+            {{- with $domains }}
+            - --domains={{ join "," . }}
             {{- end }}
             {{- with .Values.loadBalancerClass }}
             - --default-lb-class={{ . }}

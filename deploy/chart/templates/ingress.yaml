@@ -15,15 +15,6 @@ ingress.clarion-lb.dev/external-traffic-policy: Cluster
 {{- with .Values.ingress.defaultCertificate }}
 ingress.clarion-lb.dev/default-certificate: {{ quote . }}
 {{- end }}
-{{- if ne (.Values.ingress.hostGracePeriod | default "1h") "1h" }}
-ingress.clarion-lb.dev/host-grace-period: {{ .Values.ingress.hostGracePeriod | quote }}
-{{- end }}
-{{- if kindIs "bool" .Values.ingress.shareHosts }}
-ingress.clarion-lb.dev/share-hosts: {{ .Values.ingress.shareHosts | quote }}
-{{- end }}
-{{- with .Values.ingress.hostOwners }}
-ingress.clarion-lb.dev/host-owners: {{ join "," . | quote }}
-{{- end }}
 {{- with .Values.ingress.authServices }}
 ingress.clarion-lb.dev/auth-services: {{ join "," . | quote }}
 {{- end }}

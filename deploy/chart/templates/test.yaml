@@ -45,7 +45,7 @@ rules:
       - udproutes
     verbs: [list]
   - apiGroups: [clarion-lb.dev]
-    resources: [hostownerships, trafficpolicies]
+    resources: [trafficpolicies]
     verbs: [list]
   - apiGroups: [cilium.io]
     resources: [ciliumloadbalancerippools]

@@ -1,7 +1,8 @@
 {{- /*
 Helm discards a release's earlier values if an upgrade has --set or --values. That must not remove the proxies, so an
 upgrade removes a class of this release only if the value for the class is false, and fails if the value is unset.
-The same applies to all other values under "ingress" and to gateway.namespace, which are therefore null in values.yaml.
+The same applies to all other values under "ingress", to gateway.namespace and to multiTenancy.enabled, which are
+therefore null in values.yaml.
 
 This is the only template that reads from the cluster. It renders nothing, so GitOps tools get the same objects.
 */}}
@@ -17,9 +18,6 @@ nginx.enabled: {default: false, isInUse: {{ eq "true" (get $annotations (print $
 nginx.writeStatus: {default: true, isInUse: {{ eq "false" (get $annotations (print $prefix "write-nginx-status")) }}}
 defaultCertificate: {default: "", isInUse: {{ hasKey $annotations (print $prefix "default-certificate") }}}
 authServices: {default: [], isInUse: {{ hasKey $annotations (print $prefix "auth-services") }}}
-hostOwners: {default: [], isInUse: {{ hasKey $annotations (print $prefix "host-owners") }}}
-shareHosts: {default: nginx, isInUse: {{ hasKey $annotations (print $prefix "share-hosts") }}}
-hostGracePeriod: {default: 1h, isInUse: {{ ne "1h" (get $annotations (print $prefix "host-grace-period") | default "1h") }}}
 service.loadBalancerIPs: {default: [], isInUse: {{ hasKey $annotations (print $prefix "load-balancer-ips") }}}
 service.externalTrafficPolicy: {default: Local, isInUse: {{ eq "Cluster" (get $annotations (print $prefix "external-traffic-policy")) }}}
 service.annotations: {default: {}, isInUse: {{ hasKey $annotations (print $prefix "service-annotations") }}}
@@ -29,6 +27,13 @@ service.annotations: {default: {}, isInUse: {{ hasKey $annotations (print $prefi
 {{- $currentNamespace := (first .subjects).namespace }}
 {{- $newNamespace := include "clarion.gatewayNamespace" $ }}
 {{- $movesByAccident := and (not $.Values.gateway.namespace) (ne $currentNamespace $newNamespace) }}
+{{- if and (kindIs "invalid" $.Values.multiTenancy.enabled) (or $.Values.gateway.enabled $.Values.ingress.enabled) }}
+{{- range dig "spec" "template" "spec" "containers" list (lookup "apps/v1" "Deployment" $currentNamespace "gateway-controller") }}
+{{- if has "--multi-tenancy" .args }}
+{{- fail "This upgrade would let every namespace serve every host, because multiTenancy.enabled is no longer set. Add --reset-then-reuse-values to keep the release's values, or set multiTenancy.enabled=false to accept the change." }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- $apiVersions := dict "gateway" "gateway.networking.k8s.io/v1" "ingress" "networking.k8s.io/v1" }}
 {{- range $section, $apiVersion := $apiVersions }}
 {{- $kind := printf "%sClass" (title $section) }}

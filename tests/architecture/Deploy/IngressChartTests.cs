@@ -31,14 +31,11 @@ public sealed class IngressChartTests
     {
         var lines = Render(
             "--set=ingress.enabled=true,ingress.nginx.enabled=true,ingress.service.annotations.team=edge",
-            "--set=ingress.shareHosts=false,ingress.hostOwners={a.example=a+b}",
             "--set=ingress.service.loadBalancerIPs={192.0.2.1},networkpolicies.enabled=true");
 
         Assert.Contains("ingress.clarion-lb.dev/serve-nginx-class: \"true\"", lines);
         Assert.Contains("ingress.clarion-lb.dev/load-balancer-ips: \"192.0.2.1\"", lines);
         Assert.Contains("""ingress.clarion-lb.dev/service-annotations: "{\"team\":\"edge\"}" """.TrimEnd(), lines);
-        Assert.Contains("ingress.clarion-lb.dev/share-hosts: \"false\"", lines);
-        Assert.Contains("ingress.clarion-lb.dev/host-owners: \"a.example=a+b\"", lines);
         Assert.Contains("egress: [{}]", lines);
     }
 
@@ -48,7 +45,6 @@ public sealed class IngressChartTests
     [InlineData("nginx.enabled=true", "serve-nginx-class")]
     [InlineData("nginx.writeStatus=false", "write-nginx-status")]
     [InlineData("service.externalTrafficPolicy=Cluster", "external-traffic-policy")]
-    [InlineData("hostGracePeriod=2h", "host-grace-period")]
     public void Class_has_an_annotation_only_if_its_value_is_not_the_default(string value, string annotation)
     {
         Assert.DoesNotContain(Render("--set=ingress.enabled=true"), HasAnnotation);
@@ -62,6 +58,25 @@ public sealed class IngressChartTests
     [InlineData("gateway.enabled=true")]
     public void Load_balancer_class_is_passed_to_the_gateway_controller(string values) => Assert.Contains(
         "- --default-lb-class=example.com/lb", Render($"--set={values},loadBalancerClass=example.com/lb"));
+
+    [Fact]
+    public void Domains_are_passed_to_the_gateway_controller()
+    {
+        var lines = Render(
+            "--set=ingress.enabled=true,multiTenancy.enabled=true",
+            """--set-json=multiTenancy.domains={"*": ["a"], "b.example": ["b", "c"]}""");
+
+        Assert.Contains("- --multi-tenancy", lines);
+        Assert.Contains("- --domains=*=a,b.example=b+c", lines);
+        Assert.DoesNotContain("- --multi-tenancy", Render("--set=ingress.enabled=true"));
+    }
+
+    [Theory]
+    [InlineData("ingress.enabled=true,multiTenancy.domains.shop={a}", "multiTenancy.enabled=true")]
+    [InlineData("ingress.enabled=true,multiTenancy.enabled=true,multiTenancy.domains.Shop={a}", "Shop")]
+    [InlineData("multiTenancy.enabled=true", "no gateway controller")]
+    public void Invalid_or_ineffective_multi_tenancy_is_rejected(string values, string reason) =>
+        Assert.Contains(reason, Chart.AssertRejects($"--set={values}").Message, StringComparison.Ordinal);
 
     private static List<string> Render(params string[] arguments) =>
         [.. Chart.Render(arguments).Split('\n').Select(line => line.Trim())];

@@ -33,6 +33,7 @@ public sealed class ProxyUpgradeTests(DeployServer server) : IClassFixture<Deplo
 
         await AssertClassKeepsItsSettingsAsync();
         await AssertManualSettingCanBeKeptAsync();
+        await AssertMultiTenancyStaysOnAsync();
         await AssertProxiesKeepTheirNamespaceAsync();
 
         // Proxies that do not belong to the release do not block its upgrades.
@@ -48,8 +49,8 @@ public sealed class ProxyUpgradeTests(DeployServer server) : IClassFixture<Deplo
         string[] settings =
         [
             "className=edge", "defaultPolicy=auth/login", "defaultClass=true", "nginx.enabled=true",
-            "defaultCertificate=shop/site", "authServices={auth/login}", "hostOwners={a.example=shop}",
-            "shareHosts=false", "hostGracePeriod=2h", "nginx.writeStatus=false", "service.annotations.owner=shop",
+            "defaultCertificate=shop/site", "authServices={auth/login}",
+            "nginx.writeStatus=false", "service.annotations.owner=shop",
             "service.loadBalancerIPs={192.0.2.1}", "service.externalTrafficPolicy=Cluster",
         ];
         await UpgradeAsync(CreateValues(settings));
@@ -87,6 +88,14 @@ public sealed class ProxyUpgradeTests(DeployServer server) : IClassFixture<Deplo
         await UpgradeAsync("ingress.enabled=true", "--set-json=ingress.defaultCertificate=\"\"");
         var ingressClass = await server.GetAsync("/apis/networking.k8s.io/v1/ingressclasses/clarion");
         Assert.Equal("shop/site", (string?)ingressClass["metadata"]!["annotations"]![Annotation]);
+        await UpgradeAsync("ingress.enabled=false");
+    }
+
+    private async Task AssertMultiTenancyStaysOnAsync()
+    {
+        await UpgradeAsync("ingress.enabled=true,multiTenancy.enabled=true");
+        await AssertUpgradeFailsAsync("ingress.enabled=true", "multiTenancy.enabled is no longer set");
+        await UpgradeAsync("ingress.enabled=true,multiTenancy.enabled=false");
         await UpgradeAsync("ingress.enabled=false");
     }
 
