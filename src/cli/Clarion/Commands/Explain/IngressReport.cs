@@ -151,14 +151,19 @@ internal static class IngressReport
 
     private static TableSection CreateHostsTable(GatewayView view, IngressResult result) => new(
         "hosts",
-        [new Column("HOST", "host"), new Column("TLS", "tls")],
+        [new Column("HOST", "host"), new Column("TLS", "tls"), new Column("NAMESPACES", "namespaces")],
         [
             .. view.IngressRules[result.Ingress.Metadata.Key].DistinctBy(rule => rule.Host)
-                .Select(rule => new Cell[] { rule.Host, Cell.FromList(DescribeTls(view, rule)) }),
+                .Select(rule => new Cell[] { rule.Host, Cell.FromList(DescribeTls(view, rule)), ListNamespaces(rule) }),
         ])
     {
         Title = "Hosts",
     };
+
+    private static Cell ListNamespaces(ServedRule served) => Cell.FromList(
+        served.Listener.Rules.Append(served.Rule).Select(rule => rule.Route)
+            .Concat(served.Listener.Streams?.Select(rule => rule.Route) ?? [])
+            .Select(route => route.Split('/')[0]).Distinct().Order(StringComparer.Ordinal));
 
     private static IEnumerable<string> DescribeTls(GatewayView view, ServedRule rule)
     {
@@ -194,7 +199,7 @@ internal static class IngressReport
         Title = "Rules",
         IdentityColumnCount = 3,
         EmptyText = view.Translation.Ingresses.Served[ingress.Metadata.Key].IsRejected
-            ? "No rule is served, because other namespaces own the hosts."
+            ? "No rule is served, because the hosts are not assigned to the namespace."
             : "No rule belongs to the Ingress. A canary only adds its backends to the rules of its main Ingress.",
     };
 
