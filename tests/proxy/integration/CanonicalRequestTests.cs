@@ -1,4 +1,5 @@
 using Clarion.Api.Gateways;
+using Clarion.Primitives;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Tests.Integration.Proxy;
@@ -26,11 +27,7 @@ public sealed class CanonicalRequestTests : ProxyTest
             {
                 await ServeAsync(CreatePort(CreateRule(), Protect(CreateRule(type, path))));
                 foreach (var target in new[] { literal, encoded })
-                {
-                    // A backend can end the segment at these characters, and then the expression no longer matches.
-                    var expected = isPattern && character is ';' or '\\' ? Rejected : Denied;
-                    Assert.Equal((path, target, expected), (path, target, await SendAsync($"GET {target}")));
-                }
+                    Assert.Equal((path, target, Denied), (path, target, await SendAsync($"GET {target}")));
             }
         }
     }
@@ -69,19 +66,19 @@ public sealed class CanonicalRequestTests : ProxyTest
         var request = $"GET {target}";
         var rule = CreateRule(type, path);
         var harmless = AddPolicy(new ProxyPolicy { RedirectsToHttps = false });
-        var shared = AddPolicy(new ProxyPolicy { SourceRanges = new SourceRangeRule() }, "a/shared");
+        var ranges = new SourceRangeRule(Deny: [Prefix.Create(IpAddress.ParseOrThrow("10.0.0.0"), 8)]);
+        var shared = AddPolicy(new ProxyPolicy { SourceRanges = ranges }, "a/shared");
         var foreign = rule with { Route = "b/www", Backends = [new WeightedBackend("none", 1, [])] };
         var guard = rule with { Backends = [] };
         var modifier = new HttpRouteFilter("RequestHeaderModifier", RequestHeaderModifier: new HttpHeaderFilter());
 
         await AssertResultAsync(Rejected, CreateRule(), Protect(rule));
         await AssertResultAsync(Rejected, CreateRule(), Protect(rule) with { Hostnames = ["a.example"] });
-        await AssertResultAsync(Rejected, CreateRule(), Protect(rule) with { Route = "b/same-backend" });
         await AssertResultAsync(Rejected, CreateRule(), guard);
         await AssertResultAsync(Rejected, CreateRule(), guard with { Filters = [modifier] });
         await AssertResultAsync(request, CreateRule(), rule with { Policies = harmless });
         await AssertResultAsync(request, CreateRule() with { Policies = shared }, rule with { Policies = shared });
-        await AssertResultAsync(request, CreateRule(), Protect(foreign));
+        await AssertResultAsync(Rejected, CreateRule(), Protect(foreign));
         await AssertResultAsync(request, Protect(rule), CreateRule("Exact", target));
         await AssertResultAsync("404", Protect(rule));
 

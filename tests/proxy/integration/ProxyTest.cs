@@ -80,6 +80,9 @@ public abstract class ProxyTest : IAsyncLifetime
     protected GatewayPort CreatePort(params HttpRule[] rules) =>
         new("a/front", Port, Port, [new GatewayListener("http", "", rules)]);
 
+    protected GatewayPort CreateNginxPort(params HttpRule[] rules) =>
+        new("a/front", Port, Port, [new GatewayListener("http", "", rules) { UsesNginxPaths = true }]);
+
     protected Task ServeAsync(HttpRule rule, string faultyEndpoint = "") =>
         ServeAsync(CreatePort(rule), faultyEndpoint);
 

@@ -115,6 +115,44 @@ public sealed class RequestPathTests : ProxyTest
         Assert.Equal(["/public"], authorizedTargets);
     }
 
+    [Theory]
+    [InlineData("^/a/(.*)", "/new/$1", "/new/b/c?d")]
+    [InlineData("^", "/new$request_uri", "/new/a//b%2Fc?d")]
+    public async Task Redirect_captures_the_path_of_nginx_but_keeps_the_request_URI(
+        string pattern, string location, string expected)
+    {
+        var redirect = AddPolicy(new ProxyPolicy { RegexRedirect = new RegexRedirectRule(pattern, location) });
+        await ServeAsync(CreateNginxPort(CreateRule() with { Policies = redirect }));
+        var response = await SendRawAsync("GET /a//b%2Fc?d HTTP/1.0\r\nHost: a\r\n\r\n");
+        Assert.Contains($"Location: {expected}\r\n", response, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("/api//a%2Fb", "/api//a%2Fb")]
+    [InlineData("//api/a", "/api/a")]
+    public async Task Authorization_server_receives_merged_slashes_if_the_backend_does(string target, string expected)
+    {
+        string? authorized = null;
+        await using var authServer = await TestBackend.StartAsync(context =>
+        {
+            authorized = context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
+            return Task.CompletedTask;
+        });
+        var server = new AuthServer("auth", new HttpExternalAuth("HTTP", new BackendReference("")));
+        HttpRule[] rules =
+            [CreateRule("PathPrefix", "/api") with { AuthServers = [server] }, CreateDenyingRule("PathPrefix", "/")];
+        await Proxy.ApplySnapshotAsync(new RoutingSnapshot(
+            [CreateNginxPort(rules)],
+            new Dictionary<string, IReadOnlyList<string>>
+            {
+                ["pod"] = [Backend.Endpoint],
+                ["auth"] = [authServer.Endpoint],
+            }));
+
+        Assert.Equal(expected, await GetForwardedTargetAsync(target));
+        Assert.Equal(expected, authorized);
+    }
+
     [Fact]
     public async Task Long_path_with_many_special_characters_is_forwarded()
     {

@@ -117,8 +117,8 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// <summary>The time since the request arrived.</summary>
     public TimeSpan Elapsed => time.GetElapsedTime(StartTimestamp);
 
-    /// <inheritdoc cref="CanonicalRequest.Target"/>
-    public string Target => RoutableRequest.Target;
+    /// <summary>The normalized path and query, which authorization servers receive.</summary>
+    public string Target { get => field ?? RoutableRequest.Target; set; }
 
     /// <summary>
     /// The path and query for the backend, before any rewrite. It is the client's spelling unless

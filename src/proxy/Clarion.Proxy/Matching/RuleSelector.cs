@@ -43,7 +43,9 @@ internal sealed class RuleSelector(NamespaceQueue queue)
         exchange.Rule = rule;
         if (rule is null)
             return exchange.MatchMeter.IsExhausted ? RuleSelection.TooExpensive : RuleSelection.NoRoute;
-        if (spelling == SafeSpelling.Normalized)
+        if (spelling == SafeSpelling.Matched)
+            exchange.Target = exchange.RoutableRequest.MatchedTarget;
+        if (spelling is SafeSpelling.Normalized or SafeSpelling.Matched)
             exchange.ForwardedTarget = exchange.Target;
         return spelling == SafeSpelling.None ? RuleSelection.Ambiguous : RuleSelection.Selected;
     }
@@ -63,7 +65,7 @@ internal enum RuleSelection
     Selected,
     NoRoute,
 
-    /// <summary>A backend could treat the request as one for another rule.</summary>
+    /// <summary>No spelling of the request is safe to forward.</summary>
     Ambiguous,
 
     /// <summary>Matching exceeded its limit.</summary>

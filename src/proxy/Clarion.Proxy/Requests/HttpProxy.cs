@@ -36,7 +36,7 @@ namespace Clarion.Proxy.Requests;
 /// <item>Run the rule's filters, the last of which forwards the request (<see cref="FilterPipeline"/>).</item>
 /// </list>
 /// A request uses one snapshot from start to finish. Rules are matched against the canonical request, and
-/// <see cref="RouteTable.Select"/> ensures that the endpoint cannot treat it as a request for another rule.
+/// <see cref="RouteTable.Select"/> ensures that the endpoint cannot read it as a better protected request.
 /// </remarks>
 internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
 {
@@ -158,6 +158,9 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
             return exchange.RejectAsync(StatusCodes.Status404NotFound, LocalReplyReason.NoRoute);
         if (port.Protocol == PortProtocol.Tls && IsMisdirected(grant, port, table, listener))
             return exchange.RejectAsync(StatusCodes.Status421MisdirectedRequest, LocalReplyReason.Misdirected);
+        exchange.RoutableRequest = exchange.RoutableRequest.ForListener(listener);
+        if (exchange.RoutableRequest.LeavesNginxRoot)
+            return exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest);
         if (listener.AuthServers is not null && PathSteps.CanHaveDotSegments(exchange.RoutableRequest.NormalizedPath))
             return exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.AmbiguousRequest);
         exchange.ClientIdentity = grant.Handshake?.GetIdentity(listener.ClientValidation);

@@ -1,4 +1,5 @@
 using Clarion.Routing.Paths;
+using Clarion.Routing.Snapshots;
 
 namespace Clarion.Routing.Matching;
 
@@ -14,7 +15,10 @@ public class CanonicalRequest
     private readonly int queryLength;
 
     /// <summary>The canonical path, or null if the client's path is plain.</summary>
-    private readonly string? decodedPath;
+    private string? decodedPath;
+
+    /// <summary>The target as nginx normalizes it, or null if that does not apply.</summary>
+    private string? nginxTarget;
 
     /// <param name="host">The value of the <c>Host</c> header.</param>
     /// <param name="target">The path and query as the client sent them, in origin form.</param>
@@ -50,13 +54,25 @@ public class CanonicalRequest
     public ReadOnlySpan<char> Path => decodedPath is null ? ClientPath : decodedPath;
 
     /// <summary>
-    /// The spelling of <see cref="Path"/> for use in a URL. Only unreserved characters are decoded (RFC 3986, section
+    /// The path without dot segments, for use in a URL. Only unreserved characters are decoded (RFC 3986, section
     /// 6.2.2), because applications can distinguish a character such as <c>+</c> from its encoding.
     /// </summary>
     public ReadOnlySpan<char> NormalizedPath => Target.AsSpan(0, Target.Length - queryLength);
 
     /// <summary>The <see cref="NormalizedPath"/> and the query.</summary>
-    public string Target { get; }
+    public string Target { get; private set; }
+
+    /// <summary>
+    /// The spelling of <see cref="Path"/>. It differs from <see cref="NormalizedPath"/> only with
+    /// <see cref="GatewayListener.UsesNginxPaths"/>, which also decodes <c>%2F</c> and merges slashes.
+    /// </summary>
+    public ReadOnlySpan<char> MatchedPath => MatchedTarget.AsSpan(0, MatchedTarget.Length - queryLength);
+
+    /// <summary>The <see cref="MatchedPath"/> and the query.</summary>
+    public string MatchedTarget => nginxTarget ?? Target;
+
+    /// <summary>Whether the listener reads paths as nginx does, and the path climbs above the root.</summary>
+    public bool LeavesNginxRoot { get; private set; }
 
     /// <summary>Whether the request is a gRPC call.</summary>
     public virtual bool IsGrpc { get; init; }
@@ -68,6 +84,26 @@ public class CanonicalRequest
 
     /// <summary>The query with its question mark, or empty.</summary>
     internal ReadOnlySpan<char> Query => clientTarget.AsSpan(clientTarget.Length - queryLength);
+
+    /// <summary>Returns the request with the path by which a listener selects its rules.</summary>
+    public CanonicalRequest ForListener(GatewayListener listener)
+    {
+        ArgumentNullException.ThrowIfNull(listener);
+        if (IsPlain || !listener.UsesNginxPaths || nginxTarget is not null)
+            return this;
+        using var buffer = new PathBuffer(ClientPath);
+        var merged = PathSteps.MergeAllSlashes(PathSteps.Apply(PathStep.DecodeUnreserved, buffer.Span, out _));
+        var path = PathSteps.Apply(PathStep.ResolveDots, merged, out var leavesRoot);
+        var request = (CanonicalRequest)MemberwiseClone();
+        request.LeavesNginxRoot = leavesRoot;
+        request.nginxTarget = string.Concat(path, Query);
+        request.decodedPath = PathEncoding.Decode(path);
+
+        // Without merged slashes, the dot segments could lead to another path than the one that selects the rule.
+        if (path.Length < merged.Length)
+            request.Target = request.nginxTarget;
+        return request;
+    }
 
     /// <summary>Returns a header's values joined by commas, or null if the header is absent.</summary>
     /// <param name="name">The case-insensitive header name.</param>

@@ -18,8 +18,7 @@ internal sealed class CompiledMatch
 
     private readonly bool isPattern;
 
-    /// <param name="original">A match whose compiled expression is shared if it is the same, or null.</param>
-    public CompiledMatch(HttpRule rule, HttpRouteMatch match, CompiledMatch? original = null)
+    public CompiledMatch(HttpRule rule, HttpRouteMatch match)
     {
         Rule = rule;
         method = match.Method?.ToUpperInvariant();
@@ -44,9 +43,7 @@ internal sealed class CompiledMatch
 
         if (Kind == PathMatchKind.SegmentPrefix)
             Path = Path.TrimEnd('/');
-        pathMatcher = isPattern && original is { isPattern: true } && original.Path == Path
-            ? original.pathMatcher
-            : new StringMatcher(type, Path);
+        pathMatcher = new StringMatcher(type, Path);
         FoldedPath = isPattern || PathSteps.IsPlain(Path) ? Path : PathSteps.Fold(Path.ToCharArray()).ToString();
         if (IsIndexed)
             FoldedPath = FoldedPath.TrimEnd('/');
@@ -65,11 +62,6 @@ internal sealed class CompiledMatch
 
     /// <summary>The canonical path or expression. A segment prefix has no trailing slash.</summary>
     public string Path { get; }
-
-    /// <summary>The path, or the literal start of a <see cref="MatchTypes.RegexPrefix"/> match.</summary>
-    public string LiteralPath => field ??= isPattern && !RegexPrefixes.IsSimple(Path)
-        ? RegexPrefixes.GetLiteralPrefix(Path)
-        : Rule.Matches[0].Path!.Value!;
 
     /// <summary>The path without the details that lenient backends ignore (<see cref="NearMisses"/>).</summary>
     public string FoldedPath { get; }

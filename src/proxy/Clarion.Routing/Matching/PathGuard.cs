@@ -5,63 +5,97 @@ namespace Clarion.Routing.Matching;
 
 /// <summary>
 /// Decides which spelling of the path the backend receives. Backends interpret paths in different ways, so a path that
-/// selects one rule in the proxy could reach the resources of another rule, without that rule's access controls.
+/// selects one rule in the proxy could reach the resources of another rule.
 /// </summary>
 /// <remarks>
-/// A spelling is safe if each of the <see cref="PathInterpretations"/> selects the same rule and stays below the rule's
-/// path prefix.
-/// <list type="number">
-/// <item>The client's spelling is forwarded if it is safe. Request signatures, as in S3, depend on it.</item>
-/// <item>Otherwise, the normalized spelling is forwarded if it is safe.</item>
-/// <item>Otherwise, the request is rejected.</item>
-/// </list>
-/// With external authorization or a path rewrite, the rule is not all that depends on the path. In these cases, only a
-/// normalized path that cannot have dot segments is forwarded.
+/// A spelling is safe unless one of the <see cref="PathInterpretations"/> avoids a <see cref="Protection"/>, leaves the
+/// routed paths or climbs out of a rewritten prefix. The client's spelling is preferred, because request signatures, as
+/// in S3, depend on it. The request is rejected only if no spelling is safe.
 /// </remarks>
 /// <param name="selected">The match that the canonical path selects.</param>
-internal readonly struct PathGuard(MatchContext context, CompiledMatch selected)
+internal readonly struct PathGuard(
+    MatchContext context, GatewayListener listener, RuleProtections protections, CompiledMatch selected)
 {
     /// <summary>The number of characters that a <see cref="PathStep"/> processes for one step of the meter.</summary>
     private const int CharactersPerMeterStep = 3;
 
-    public SafeSpelling FindSafeSpelling(GatewayPort port, GatewayListener listener)
-    {
-        var request = context.Request;
-        if (NeedsNormalizedPath(port, listener))
-        {
-            if (PathSteps.CanHaveDotSegments(request.NormalizedPath))
-                return SafeSpelling.None;
-        }
-        else if (IsSafeWithoutDecoding(request.ClientPath) && IsSafe(request.ClientPath))
-        {
-            return SafeSpelling.Client;
-        }
-        else if (request.ClientPath.SequenceEqual(request.NormalizedPath))
-        {
-            return SafeSpelling.None;
-        }
+    /// <summary>The steps of the meter for looking up the protections of two rules.</summary>
+    private const int LookupSteps = 50;
 
-        return IsSafe(request.NormalizedPath) ? SafeSpelling.Normalized : SafeSpelling.None;
+    public MatchContext Context => context;
+
+    /// <param name="result">The result of the search for the canonical path.</param>
+    public SafeSpelling FindSafeSpelling(PathSearchResult result)
+    {
+        if (selected.Rule.Backends.Count == 0)
+            return SafeSpelling.Client;
+        if (IsNearMiss(context.Request.Path, result))
+            return SafeSpelling.None;
+        if (context.Request.IsPlain || protections.Get(listener, selected.Rule).AdmitsNobody)
+            return SafeSpelling.Client;
+        return ChooseSpelling();
     }
 
-    private bool NeedsNormalizedPath(GatewayPort port, GatewayListener listener)
+    /// <summary>Returns whether the selected rule admits a client that another rule does not admit.</summary>
+    public bool AvoidsProtection(HttpRule rule)
     {
+        if (ReferenceEquals(rule, selected.Rule))
+            return false;
+        var applied = protections.Get(listener, selected.Rule);
+        var required = protections.Get(listener, rule);
+        return !context.Meter.TrySpend(LookupSteps + applied.Size + required.Size) || !applied.Covers(required);
+    }
+
+    private static HttpRule? GetRoutedRule(PathSearchResult result) =>
+        result.Match?.Rule is { } rule && rule.Policies?.Contains(IngressNames.NotFoundPolicy) != true ? rule : null;
+
+    private SafeSpelling ChooseSpelling()
+    {
+        var request = context.Request;
         var rule = selected.Rule;
+        var policy = protections.GetPolicy(listener, rule);
+
+        // An authorization server can have its own path rules, which a hidden dot segment could avoid. It receives the
+        // normalized path, so the backend must receive the same.
+        var hasAuthServer = listener.AuthServers is not null || rule.HasAuthFilter()
+            || policy.Find(entry => entry.ExternalAuth) is not null;
+        if (hasAuthServer && PathSteps.CanHaveDotSegments(request.NormalizedPath))
+            return SafeSpelling.None;
+
         var filters = rule.Filters.Concat(rule.Backends.SelectMany(backend => backend.Filters));
-        return listener.AuthServers is not null || rule.HasAuthFilter()
-            || filters.Any(filter => filter.UrlRewrite?.Path is not null)
-            || EffectivePolicy.Create(context.Policies, port, listener, rule.Policies).Policies
-                .Any(entry => entry.Policy is { ExternalAuth: not null } or { RegexRewrite: not null });
+        if (filters.Any(filter => filter.UrlRewrite?.Path is { ReplaceFullPath: null }))
+        {
+            var staysInPrefix = IsSafeBelow(selected.LiteralSegments, request.MatchedPath);
+            return staysInPrefix ? SafeSpelling.Matched : SafeSpelling.None;
+        }
+
+        // A regex rewrite must see the path that selected the rule. Its filter checks the result for dot segments.
+        if (policy.Find(entry => entry.RegexRewrite) is null)
+        {
+            var preferred = hasAuthServer ? request.NormalizedPath : request.ClientPath;
+            if (IsSafeWithoutDecoding(preferred) && IsSafe(preferred))
+                return hasAuthServer ? SafeSpelling.Normalized : SafeSpelling.Client;
+            if (preferred.SequenceEqual(request.MatchedPath))
+                return SafeSpelling.None;
+        }
+
+        return IsSafe(request.MatchedPath) ? SafeSpelling.Matched : SafeSpelling.None;
     }
 
     /// <summary>Covers routers such as Express, for which <c>/%70ublic</c> is not <c>/public</c>.</summary>
     private bool IsSafeWithoutDecoding(ReadOnlySpan<char> spelling)
     {
         using var buffer = new PathBuffer(spelling);
-        return SelectsSameRule(PathEncoding.DecodeInPlace(buffer.Span, DecodedCharacters.AllExceptUnreserved));
+        var path = PathEncoding.DecodeInPlace(buffer.Span, DecodedCharacters.AllExceptUnreserved);
+        return IsSafeInterpretation(path, mustBeRouted: true);
     }
 
-    private bool IsSafe(ReadOnlySpan<char> spelling)
+    /// <summary>A rule for a path such as <c>/a;v=1</c> declares how its backend reads those segments.</summary>
+    private bool IsSafe(ReadOnlySpan<char> spelling) => IsSafeBelow([], spelling)
+        || (!PathSteps.IsPlain(selected.LiteralSegments) && IsSafeBelow(selected.LiteralSegments, spelling));
+
+    /// <param name="root">The first segments, which are not interpreted and which the rest must not leave.</param>
+    private bool IsSafeBelow(ReadOnlySpan<char> root, ReadOnlySpan<char> spelling)
     {
         using var buffer = new PathBuffer(spelling);
         var decoded = PathEncoding.DecodeInPlace(buffer.Span, DecodedCharacters.All);
@@ -69,51 +103,100 @@ internal readonly struct PathGuard(MatchContext context, CompiledMatch selected)
         // The interpretations agree on encodings such as %20 and those of non-ASCII characters.
         if (PathSteps.IsPlain(decoded))
             return true;
-
-        // The rule's own segments are not interpreted, so that a rule can match a path such as /a;v=1.
-        var segments = selected.LiteralSegments;
-        var prefixLength = PathSteps.StartsWithSegments(decoded, segments) ? segments.Length : 0;
-        var remainder = spelling[PathEncoding.FindPosition(spelling, prefixLength)..];
+        var rootLength = PathSteps.StartsWithSegments(decoded, root) ? root.Length : 0;
+        var remainder = spelling[PathEncoding.FindPosition(spelling, rootLength)..];
+        var hasAuthority = rootLength == 0 && spelling is ['/', '/' or '\\', ..];
 
         // Most steps change nothing, so the last path that was matched is remembered.
         using var history = new PathBuffer(spelling);
         var lastMatched = history.Span[..0];
         foreach (var steps in PathInterpretations.All)
         {
-            if (prefixLength > 0 && steps.AsSpan().Contains(PathStep.RemoveAuthority))
+            var removesAuthority = steps is [_, PathStep.RemoveAuthority or PathStep.RemoveUserAndHost, ..];
+            if (removesAuthority && !hasAuthority)
                 continue;
             if (!context.Meter.TrySpend(steps.Length * (1 + (spelling.Length / CharactersPerMeterStep))))
                 return false;
-            var rest = buffer.Span.Slice(prefixLength, remainder.Length);
+
+            // nginx serves //api/users on a host that routes only /api.
+            var mustBeRouted = !(removesAuthority && listener.UsesNginxPaths);
+            var rest = buffer.Span.Slice(rootLength, remainder.Length);
             remainder.CopyTo(rest);
             var isDecoded = false;
             foreach (var step in steps)
             {
                 rest = PathSteps.Apply(step, rest, out var leavesRoot);
-                if (leavesRoot)
+
+                // A URL parser reads //host/.. as the root.
+                var stopsAtRoot = removesAuthority && !isDecoded && step == PathStep.ResolveDots;
+                if (leavesRoot && !stopsAtRoot)
                     return false;
                 isDecoded |= step == PathStep.Decode;
-                var path = buffer.Span[..(prefixLength + rest.Length)];
-                if (!isDecoded || path.SequenceEqual(lastMatched) || path.SequenceEqual(context.Request.Path))
+                var path = buffer.Span[..(rootLength + rest.Length)];
+                if (!isDecoded || path.SequenceEqual(lastMatched))
                     continue;
-                if (!SelectsSameRule(path))
+                if (!IsSafeInterpretation(path, mustBeRouted))
                     return false;
-                lastMatched = history.Span[..path.Length];
-                path.CopyTo(lastMatched);
+                if (mustBeRouted)
+                {
+                    lastMatched = history.Span[..path.Length];
+                    path.CopyTo(lastMatched);
+                }
             }
         }
 
         return true;
     }
 
-    private bool SelectsSameRule(ReadOnlySpan<char> path) => path.SequenceEqual(context.Request.Path)
-        || (ReferenceEquals(context.FindMatch(path, out var isNearMiss)?.Rule, selected.Rule) && !isNearMiss);
+    private bool IsSafeInterpretation(ReadOnlySpan<char> path, bool mustBeRouted)
+    {
+        if (path.SequenceEqual(context.Request.Path))
+            return true;
+        var result = context.Search(path);
+        if (IsNearMiss(path, result))
+            return false;
+        if (GetRoutedRule(result) is { } rule)
+            return !AvoidsProtection(rule);
+        return !mustBeRouted || (listener.UsesNginxPaths && IsRoutedByNginx(path));
+    }
+
+    private bool IsRoutedByNginx(ReadOnlySpan<char> path)
+    {
+        using var buffer = new PathBuffer(path);
+        var merged = PathSteps.MergeAllSlashes(PathEncoding.DecodeInPlace(buffer.Span, DecodedCharacters.All));
+        return context.Meter.TrySpend(path.Length)
+            && GetRoutedRule(context.Search(PathSteps.Apply(PathStep.ResolveDots, merged, out _))) is not null;
+    }
+
+    /// <summary>Returns whether a path is one of the <see cref="NearMisses"/> of a better protected rule.</summary>
+    private bool IsNearMiss(ReadOnlySpan<char> path, PathSearchResult result)
+    {
+        // Backends such as PHP and Rails read the last value of a repeated parameter.
+        if (result.Match?.IsContradicted(context.Request, context.Meter) == true)
+        {
+            var strict = context with { SkipsContradictedMatches = true };
+            if (strict.Search(path).Match is { } fallback && AvoidsProtection(fallback.Rule))
+                return true;
+        }
+
+        if (!result.CanBeNearMiss)
+            return false;
+        var position = -1;
+        while (context.Hosts.FindNext(context.Request.Host, ref position, context.Meter) is { } table
+            && table != result.Table)
+        {
+            if (table.NearMisses?.Contains(this, path, winner: null) == true)
+                return true;
+        }
+
+        return result.Table?.NearMisses?.Contains(this, path, result.Match) == true;
+    }
 }
 
 /// <summary>The spelling of a request's path that a backend may receive.</summary>
 public enum SafeSpelling
 {
-    /// <summary>The request must be rejected, because a backend could treat it as a request for another rule.</summary>
+    /// <summary>No spelling is safe, so the request must be rejected.</summary>
     None,
 
     /// <summary>The path as the client sent it.</summary>
@@ -121,4 +204,7 @@ public enum SafeSpelling
 
     /// <summary>The <see cref="CanonicalRequest.NormalizedPath"/>.</summary>
     Normalized,
+
+    /// <summary>The <see cref="CanonicalRequest.MatchedPath"/>.</summary>
+    Matched,
 }

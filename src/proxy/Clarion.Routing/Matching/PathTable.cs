@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Clarion.Api.Gateways;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Routing.Matching;
@@ -18,24 +17,11 @@ internal sealed class PathTable
     private readonly CompiledMatch[] stringPrefixes;
     private readonly SegmentIndex segmentPrefixes;
 
-    /// <summary>The table of each <see cref="HttpRule.Location"/>, or null if the rules have none.</summary>
-    private readonly PathTable? locations;
-
     /// <param name="rules">The rules, oldest route first.</param>
     public PathTable(HttpRule[] rules)
-        : this(rules, GetMatches(rules))
     {
-        var matches = GetMatches(rules);
+        var matches = rules.SelectMany(rule => MatchesByRule.GetValue(rule, Compile)).ToList();
         NearMisses = NearMisses.Create(matches);
-
-        // The rules of one path have the same location. A rule with a compiled expression can share it.
-        var located = matches.Where(match => match.Rule.Location is not null).OrderBy(match => match.IsIndexed)
-            .DistinctBy(match => match.Rule.Location).Select(CompileLocation).ToList();
-        locations = located.Count > 0 ? new PathTable(rules, located) : null;
-    }
-
-    private PathTable(HttpRule[] rules, List<CompiledMatch> matches)
-    {
         Rules = rules;
         exact = new SegmentIndex(Sort(PathMatchKind.Exact), match => match.Path, StringComparer.Ordinal);
         expressions = [.. Sort(PathMatchKind.Regex).OrderByDescending(match => match.Length)];
@@ -71,31 +57,6 @@ internal sealed class PathTable
         meter.ExhaustingRoute ??= Rules.FirstOrDefault()?.Route;
         return null;
     }
-
-    /// <summary>
-    /// Returns whether ingress-nginx would apply an access control that the selected match lacks. An expression that
-    /// covers the selected path itself counts only for the owner against a guest, because a guest could otherwise
-    /// block the paths of other namespaces. A guest can already claim all other requests with a longer path.
-    /// </summary>
-    public bool AvoidsProtectedLocation(in MatchContext context, ReadOnlySpan<char> path, CompiledMatch selected)
-    {
-        if (locations?.FindMatch(context, path) is not { } location || location.Rule.Route == selected.Rule.Route
-            || !NearMisses.AvoidsControls(selected.Rule, location.Rule, context))
-            return false;
-        var overrulesGuest = location.Rule.Location!.IsOfOwner && selected.Rule.Location?.IsOfOwner != true;
-        return overrulesGuest || location.IsIndexed
-            || !location.Matches(context.Request, selected.LiteralPath, context.Meter);
-    }
-
-    private static CompiledMatch CompileLocation(CompiledMatch match)
-    {
-        var location = match.Rule.Location!;
-        var rule = match.Rule with { PrefixPrecedence = location.Precedence };
-        return new CompiledMatch(rule, new HttpRouteMatch(location.Match), match);
-    }
-
-    private static List<CompiledMatch> GetMatches(HttpRule[] rules) =>
-        [.. rules.SelectMany(rule => MatchesByRule.GetValue(rule, Compile))];
 
     private static CompiledMatch[] Compile(HttpRule rule) =>
         [.. rule.Matches.Select(match => new CompiledMatch(rule, match))];

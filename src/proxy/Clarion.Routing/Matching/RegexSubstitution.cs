@@ -54,15 +54,18 @@ public sealed class RegexSubstitution
     /// <param name="scheme">The value of <c>$scheme</c>.</param>
     /// <param name="host">The value of <c>$host</c>, which must be a valid host name or empty.</param>
     /// <param name="meter">The limit on the work.</param>
+    /// <param name="requestUri">The value of <c>$request_uri</c>, or null for the target.</param>
     /// <returns>
     /// The result. Its path starts with exactly one slash, but the caller must check it for dot segments and invalid
     /// percent-encoding.
     /// </returns>
-    public SubstitutionResult Apply(string target, string scheme, string host, MatchMeter meter)
+    public SubstitutionResult Apply(
+        string target, string scheme, string host, MatchMeter meter, string? requestUri = null)
     {
         ArgumentNullException.ThrowIfNull(target);
         ArgumentNullException.ThrowIfNull(host);
         ArgumentNullException.ThrowIfNull(meter);
+        requestUri ??= target;
         var queryStart = target.IndexOf('?', StringComparison.Ordinal);
         var requestPath = queryStart < 0 ? target : target.AsSpan(0, queryStart);
         Span<int> captures = stackalloc int[pattern.SlotCount];
@@ -75,9 +78,9 @@ public sealed class RegexSubstitution
         // Browsers read https:///example.com as a URL with a host, so an empty host would promote the path.
         var lacksHost = host.Length == 0
             && template.Origin.Contains(TargetTemplate.HostVariable, StringComparison.Ordinal);
-        if (lacksHost || Expand(template.Path, target, requestPath, captures, isPath: true) is not { } path
-            || Expand(template.Query, target, requestPath, captures, isPath: false) is not { } query
-            || Expand(template.Fragment, target, requestPath, captures, isPath: false) is not { } fragment)
+        if (lacksHost || Expand(template.Path, requestUri, requestPath, captures, isPath: true) is not { } path
+            || Expand(template.Query, requestUri, requestPath, captures, isPath: false) is not { } query
+            || Expand(template.Fragment, requestUri, requestPath, captures, isPath: false) is not { } fragment)
             return new SubstitutionResult(SubstitutionStatus.Invalid);
 
         if (template.AppendsQuery && queryStart >= 0 && queryStart < target.Length - 1)
@@ -131,7 +134,7 @@ public sealed class RegexSubstitution
             if (part.Kind == TemplatePartKind.Text)
                 result.Append(part.Text);
             else if (part.Kind == TemplatePartKind.RequestUri)
-                result.Append(isPath ? path : Uri.EscapeDataString(target));
+                result.Append(isPath ? target.Split('?')[0] : Uri.EscapeDataString(target));
             else if (isPath)
                 result.Append(GetCapture(path, captures, part.Group));
             else

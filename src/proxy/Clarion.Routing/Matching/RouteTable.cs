@@ -19,6 +19,9 @@ public sealed class RouteTable
     /// <summary>The tables of <see cref="hostListeners"/>, or null if the port belongs to a Gateway.</summary>
     private readonly HostTable<ListenerTable>? hostTables;
 
+    /// <summary>The protections under the most recent policies, which can change without the table.</summary>
+    private RuleProtections? protections;
+
     /// <param name="previous">The previous table, or null. Its unchanged parts are reused.</param>
     /// <param name="pathTables">The path tables that the ports of a snapshot share, or null for a single port.</param>
     public RouteTable(GatewayPort port, RouteTable? previous = null, PathTableCache? pathTables = null)
@@ -65,10 +68,11 @@ public sealed class RouteTable
     public HttpRule? Find(CanonicalRequest request, MatchMeter? meter = null)
     {
         ArgumentNullException.ThrowIfNull(request);
-        if (FindListenerTable(request.Host, meter) is not { Hosts: var hosts })
+        if (FindListenerTable(request.Host, meter) is not { } table)
             return null;
         meter ??= new MatchMeter(long.MaxValue);
-        return new MatchContext(request, hosts, RoutingSnapshot.Empty.Policies, meter).FindMatch(request.Path)?.Rule;
+        request = request.ForListener(table.Listener);
+        return new MatchContext(request, table.Hosts, meter).Search(request.Path).Match?.Rule;
     }
 
     /// <summary>Finds the rule for a request, and the spelling of the path that its backend may receive.</summary>
@@ -82,14 +86,12 @@ public sealed class RouteTable
         ArgumentNullException.ThrowIfNull(meter);
         if (FindListenerTable(request.Host, meter) is not { } table)
             return (null, SafeSpelling.None);
-        var context = new MatchContext(request, table.Hosts, policies, meter);
-        if (context.FindMatch(request.Path, out var isNearMiss) is not { } match)
+        request = request.ForListener(table.Listener);
+        var context = new MatchContext(request, table.Hosts, meter);
+        var result = context.Search(request.Path);
+        if (result.Match is not { } match)
             return (null, SafeSpelling.None);
-        var spelling = SafeSpelling.Client;
-        if (isNearMiss)
-            spelling = SafeSpelling.None;
-        else if (!request.IsPlain)
-            spelling = new PathGuard(context, match).FindSafeSpelling(port, table.Listener);
+        var spelling = new PathGuard(context, table.Listener, GetProtections(policies), match).FindSafeSpelling(result);
         if (!meter.IsExhausted)
             return (match.Rule, spelling);
 
@@ -140,6 +142,19 @@ public sealed class RouteTable
         if (rules.Length == 0)
             return null;
         return previous?.Rules.SequenceEqual(rules) == true ? previous : pathTables.GetOrCreate(rules);
+    }
+
+    private RuleProtections GetProtections(IReadOnlyDictionary<string, ProxyPolicy> policies)
+    {
+        // Concurrent requests can belong to different snapshots, so the field is read only once.
+        var current = protections;
+        if (current is null || !ReferenceEquals(current.Policies, policies))
+        {
+            current = new RuleProtections(port, policies);
+            protections = current;
+        }
+
+        return current;
     }
 
     private ListenerTable? FindListenerTable(ReadOnlySpan<char> host, MatchMeter? meter = null)

@@ -35,6 +35,7 @@ internal static class PathInterpretations
 
         // Node.js's url.parse, and file servers that use it.
         [ReplaceBackslashes, Decode, DecodeSlashes, MergeSlashes, ResolveDots],
+        [ReplaceBackslashes, RemoveUserAndHost, Decode, DecodeSlashes, MergeSlashes, ResolveDots],
 
         // Spring and Jetty.
         [RemoveParameters, Decode, ResolveDots],

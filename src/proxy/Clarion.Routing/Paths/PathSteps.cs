@@ -9,6 +9,7 @@ namespace Clarion.Routing.Paths;
 public static class PathSteps
 {
     private static readonly SearchValues<char> SpecialCharacters = SearchValues.Create("%\\;");
+    private static readonly SearchValues<char> HostTerminators = SearchValues.Create("\"%':;<>^`{|}");
 
     /// <summary>Returns whether no step changes a path.</summary>
     public static bool IsPlain(ReadOnlySpan<char> path) => !path.ContainsAny(SpecialCharacters)
@@ -31,6 +32,9 @@ public static class PathSteps
     internal static Span<char> Fold(Span<char> path) =>
         MergeSlashes(RemoveParameters(ReplaceBackslashes(DecodeSlashes(path))));
 
+    /// <summary>Decodes <c>%2F</c> and merges slashes, as nginx does before it resolves dot segments.</summary>
+    internal static Span<char> MergeAllSlashes(Span<char> path) => MergeSlashes(DecodeSlashes(path));
+
     /// <param name="leavesRoot">Whether a server can arrive outside the path's root, as with <c>/..</c>.</param>
     internal static Span<char> Apply(PathStep step, Span<char> path, out bool leavesRoot)
     {
@@ -43,7 +47,8 @@ public static class PathSteps
             PathStep.ReplaceBackslashes => ReplaceBackslashes(path),
             PathStep.RemoveParameters => RemoveParameters(path),
             PathStep.EndAtSemicolon => path.IndexOf(';') is >= 0 and var end ? path[..end] : path,
-            PathStep.RemoveAuthority => RemoveAuthority(path, out leavesRoot),
+            PathStep.RemoveAuthority => RemoveAuthority(path),
+            PathStep.RemoveUserAndHost => RemoveUserAndHost(path, out leavesRoot),
             PathStep.MergeSlashes => MergeSlashes(path),
             PathStep.ResolveDots => ResolveDots(path, out leavesRoot),
             _ => throw new ArgumentOutOfRangeException(nameof(step)),
@@ -53,7 +58,7 @@ public static class PathSteps
     private static Span<char> DecodeSlashes(Span<char> path)
     {
         var editor = new Editor(path);
-        while (editor.TryKeep(editor.Rest.IndexOf("%2F")))
+        while (editor.TryKeep(editor.Rest.IndexOf("%2F", StringComparison.OrdinalIgnoreCase)))
             editor.ReplaceWithSlash("%2F".Length);
         return editor.KeepRest();
     }
@@ -72,21 +77,30 @@ public static class PathSteps
         return editor.KeepRest();
     }
 
-    /// <param name="hasUserInfo">
-    /// Whether the path starts like <c>//user@host</c>. Node.js's <c>url.parse</c> ends such a host at many characters
-    /// other than a slash, so its path need not start at the root.
-    /// </param>
-    private static Span<char> RemoveAuthority(Span<char> path, out bool hasUserInfo)
+    private static Span<char> RemoveAuthority(Span<char> path)
     {
-        hasUserInfo = false;
-        if (path is not ['/', '/', .. var rest])
+        if (path is not ['/', '/', ..])
             return path;
-        hasUserInfo = rest.IndexOfAny('@', '/') is > 0 and var index && rest[index] == '@';
         var authority = path.TrimStart('/');
         if (authority.IndexOf('/') is not (>= 0 and var end))
             return path[..1];
         authority[end..].CopyTo(path);
         return path[..(authority.Length - end)];
+    }
+
+    /// <param name="leavesRoot">
+    /// Whether the host has a character at which Node.js's <c>url.parse</c> can start a path without a slash.
+    /// </param>
+    private static Span<char> RemoveUserAndHost(Span<char> path, out bool leavesRoot)
+    {
+        leavesRoot = false;
+        if (path is not ['/', '/', .. var rest])
+            return path;
+        var authority = rest.IndexOf('/') is >= 0 and var end ? rest[..end] : rest;
+        if (authority.IndexOf('@') is not (> 0 and var separator) || separator == authority.Length - 1)
+            return path;
+        leavesRoot = authority[separator..].ContainsAny(HostTerminators);
+        return RemoveAuthority(path);
     }
 
     private static Span<char> MergeSlashes(Span<char> path)
@@ -193,6 +207,9 @@ internal enum PathStep
 
     /// <summary>Reads <c>//host/path</c> as a relative URL with a host (RFC 3986, section 4.2).</summary>
     RemoveAuthority,
+
+    /// <summary>Removes the authority only from a path that starts like <c>//user@host</c>.</summary>
+    RemoveUserAndHost,
     MergeSlashes,
 
     /// <summary>Resolves the <c>.</c> and <c>..</c> segments (RFC 3986, section 5.2.4).</summary>

@@ -19,6 +19,8 @@ public sealed class EffectivePolicy
     /// <summary>Whether every request and connection must be rejected.</summary>
     public bool DeniesAll => Policies.Any(entry => entry.Policy.DeniesAll);
 
+    public Protection Protection => field ??= Protection.Create(Policies.Select(entry => entry.Policy));
+
     /// <summary>Combines the policies of a port, a listener and a rule.</summary>
     /// <param name="policies">The value of <see cref="RoutingSnapshot.Policies"/>.</param>
     /// <param name="rulePolicies">The policies of the HTTP rule or stream rule, or null if there are none.</param>

@@ -1,29 +1,75 @@
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using System.Text;
+using Clarion.Routing.Addresses;
+
 namespace Clarion.Routing.Snapshots;
 
-/// <summary>Defines who may send a request. Two values are equal if they have the same requirements.</summary>
+/// <summary>
+/// Defines which clients may send a request, by identity and by network. Rate, connection and size limits are not
+/// protection. Two values are equal if they have the same users, keys, servers and addresses.
+/// </summary>
 public sealed class Protection : IEquatable<Protection>
 {
-    private readonly HashSet<string> identities;
-    private readonly HashSet<string> networks;
+    /// <summary>The value of each setting, so that its users or ranges are read only once.</summary>
+    private static readonly ConditionalWeakTable<object, Protection> BySetting = [];
 
-    private Protection(bool admitsNobody, IEnumerable<string> identities, IEnumerable<string> networks)
+    /// <summary>The checks that a client must all pass.</summary>
+    private readonly HashSet<(string Kind, string Digest)> identities;
+
+    private readonly AddressSet deniedClients;
+
+    private Protection(IEnumerable<(string Kind, string Digest)> identities, AddressSet deniedClients)
     {
-        AdmitsNobody = admitsNobody;
-        this.identities = [.. identities];
-        this.networks = [.. networks];
+        AdmitsNobody = deniedClients.Contains(AddressSet.All);
+        this.identities = AdmitsNobody ? [] : [.. identities];
+        this.deniedClients = deniedClients;
     }
 
-    public static Protection Open { get; } = new(admitsNobody: false, [], []);
+    public static Protection Open { get; } = new([], AddressSet.Empty);
 
-    public static Protection Nobody { get; } = new(admitsNobody: true, [], []);
+    public static Protection Nobody { get; } = new([], AddressSet.All);
 
-    /// <summary>Whether no request reaches a backend, because the rule fails closed or has a direct response.</summary>
+    /// <summary>Whether no request reaches a backend, as when a rule fails closed or has a direct response.</summary>
     public bool AdmitsNobody { get; }
 
     /// <summary>Whether a client needs a password, a token, a certificate or the approval of a server.</summary>
     public bool RequiresIdentity => identities.Count > 0;
 
-    public bool IsOpen => Open.Covers(this);
+    public bool IsOpen => Size == 0;
+
+    /// <summary>The number of requirements. The work of a comparison is proportional to it.</summary>
+    internal int Size => identities.Count + deniedClients.IntervalCount;
+
+    /// <summary>Returns the protection of a rule, including what it inherits from its port and its listener.</summary>
+    /// <param name="policies">The value of <see cref="RoutingSnapshot.Policies"/>.</param>
+    /// <remarks><see cref="GatewayPort.AllowedSources"/> is left out, because it can apply to another proxy.</remarks>
+    public static Protection Create(
+        IReadOnlyDictionary<string, ProxyPolicy> policies, GatewayPort port, GatewayListener listener, HttpRule rule)
+    {
+        ArgumentNullException.ThrowIfNull(listener);
+        ArgumentNullException.ThrowIfNull(rule);
+        var redirects = rule.Filters.Any(filter => filter.RequestRedirect is not null)
+            || (rule.Policies ?? []).Any(name => policies.GetValueOrDefault(name)?.RegexRedirect is not null);
+        if (rule.Backends.Count == 0 && !redirects)
+            return Nobody;
+        return EffectivePolicy.Create(policies, port, listener, rule.Policies).Protection
+            .And(Create(listener.ClientValidation))
+            .And(CreateForServers(listener.AuthServers))
+            .And(CreateForServers(rule.AuthServers))
+            .And(CreateForBackends(rule));
+    }
+
+    /// <summary>Returns the protection of a TLS, TCP or UDP rule, to which only source ranges apply.</summary>
+    public static Protection Create(
+        IReadOnlyDictionary<string, ProxyPolicy> policies, GatewayPort port, GatewayListener listener, StreamRule rule)
+    {
+        ArgumentNullException.ThrowIfNull(rule);
+        var effective = EffectivePolicy.Create(policies, port, listener, rule.Policies);
+        return effective.DeniesAll || rule.Backends.Count == 0
+            ? Nobody
+            : Combine(effective.Policies.Select(entry => GetOrCreate(entry.Policy.SourceRanges, CreateForRanges)));
+    }
 
     /// <param name="policies">The policies from the lowest precedence to the highest. Their overrides apply.</param>
     public static Protection Create(IEnumerable<ProxyPolicy> policies)
@@ -32,7 +78,8 @@ public sealed class Protection : IEquatable<Protection>
         var overrides = OverridableControls.None;
         foreach (var policy in policies.Reverse())
         {
-            result = result.And(Create(EffectivePolicy.RemoveControls(policy, overrides & policy.Overridable)));
+            var remaining = EffectivePolicy.RemoveControls(policy, overrides & policy.Overridable);
+            result = result.And(CreateForPolicy(remaining));
             overrides |= policy.Overrides;
         }
 
@@ -40,36 +87,121 @@ public sealed class Protection : IEquatable<Protection>
     }
 
     /// <param name="validation">The settings for client certificates, or null if there are none.</param>
-    public static Protection Create(ClientValidation? validation) =>
-        validation is null ? Open : new Protection(admitsNobody: false, [$"{validation}"], []);
+    public static Protection Create(ClientValidation? validation) => GetOrCreate(validation, CreateForCertificates);
+
+    /// <param name="servers">The servers that must all allow a request, or null if there are none.</param>
+    public static Protection CreateForServers(IEnumerable<AuthServer>? servers) =>
+        Combine((servers ?? []).Select(server => GetOrCreate(server, CreateForServer)));
+
+    /// <summary>Returns the protection that has the requirements of all values.</summary>
+    public static Protection Combine(IEnumerable<Protection> values) =>
+        values.Aggregate(Open, (result, value) => result.And(value));
 
     /// <summary>Returns the protection that has the requirements of both values.</summary>
-    public Protection And(Protection other) =>
-        new(AdmitsNobody || other.AdmitsNobody, identities.Union(other.identities), networks.Union(other.networks));
+    public Protection And(Protection other)
+    {
+        ArgumentNullException.ThrowIfNull(other);
+        if (other.IsOpen)
+            return this;
+        if (IsOpen)
+            return other;
+        return new Protection(identities.Concat(other.identities), deniedClients.Union(other.deniedClients));
+    }
 
     /// <summary>Returns whether another protection admits every client that this one admits.</summary>
-    public bool Covers(Protection other) => AdmitsNobody
-        || (!other.AdmitsNobody && identities.IsSupersetOf(other.identities) && networks.IsSupersetOf(other.networks));
+    public bool Covers(Protection other)
+    {
+        ArgumentNullException.ThrowIfNull(other);
+        return AdmitsNobody
+            || (other.identities.IsSubsetOf(identities) && deniedClients.Contains(other.deniedClients));
+    }
 
     public bool Equals(Protection? other) => other is not null && Covers(other) && other.Covers(this);
 
     public override bool Equals(object? obj) => Equals(obj as Protection);
 
-    public override int GetHashCode() =>
-        AdmitsNobody ? 1 : identities.Concat(networks).Aggregate(0, (hash, key) => hash ^ key.GetHashCode());
+    public override int GetHashCode() => identities.Aggregate(Size, (hash, entry) => hash ^ entry.GetHashCode());
 
-    private static Protection Create(ProxyPolicy policy)
+    /// <summary>Names the kinds of requirements, without any of their settings.</summary>
+    public override string ToString()
     {
-        string?[] identities =
-        [
-            policy.BasicAuth is { } basic ? string.Join(',', basic.Users) : null,
-            policy.Jwt?.ToString(),
-            policy.ExternalAuth is { } server ? $"{server.Name} {server.Subrequest}" : null,
-        ];
-        string[] networks = policy.SourceRanges is { } ranges
-            ? [$"{string.Join(',', ranges.Allow ?? [])} except {string.Join(',', ranges.Deny ?? [])}"]
-            : [];
-        return new Protection(
-            policy.DeniesAll || policy.DirectResponse is not null, identities.OfType<string>(), networks);
+        if (AdmitsNobody)
+            return "admits no client";
+        var kinds = identities.Select(entry => entry.Kind).Distinct().Order(StringComparer.OrdinalIgnoreCase).ToList();
+        if (deniedClients.IntervalCount > 0)
+            kinds.Add("source ranges");
+        return IsOpen ? "open" : string.Join(", ", kinds);
     }
+
+    private static Protection GetOrCreate<T>(T? setting, Func<T, Protection> create)
+        where T : class => setting is null ? Open : BySetting.GetValue(setting, _ => create(setting));
+
+    private static Protection CreateForPolicy(ProxyPolicy policy)
+    {
+        if (policy.DeniesAll || policy.DirectResponse is not null)
+            return Nobody;
+        return GetOrCreate(policy.SourceRanges, CreateForRanges)
+            .And(GetOrCreate(policy.BasicAuth, CreateForUsers))
+            .And(GetOrCreate(policy.Jwt, CreateForTokens))
+            .And(GetOrCreate(policy.ExternalAuth, CreateForServer));
+    }
+
+    /// <summary>If the backends differ, their servers neither cover another rule nor are covered by one.</summary>
+    private static Protection CreateForBackends(HttpRule rule)
+    {
+        var values = rule.Backends.Select(backend => CreateForServers(backend.AuthServers)).Distinct().ToList();
+        return values.Count > 1
+            ? CreateIdentity("external authorization for some backends", rule.Route, $"{rule.IsGrpc} {rule.Index}")
+            : Combine(values);
+    }
+
+    private static Protection CreateForRanges(SourceRangeRule ranges)
+    {
+        var allowed = ranges.Allow is null ? AddressSet.All : AddressSet.Create(ranges.Allow);
+        return new Protection([], allowed.Invert().Union(AddressSet.Create(ranges.Deny ?? [])));
+    }
+
+    private static Protection CreateForUsers(BasicAuthRule auth) =>
+        CreateIdentity("Basic authentication", EncodeSet(auth.Users.Select(user => Encode([user.Key, user.Value]))));
+
+    private static Protection CreateForTokens(JwtRule jwt) =>
+        CreateIdentity("JWT", jwt.Issuer, EncodeSet(jwt.Audiences), jwt.Jwks, jwt.JwksUrl);
+
+    /// <summary>A server's decision depends on what it receives, but not on what happens to its response.</summary>
+    private static Protection CreateForServer(AuthServer server)
+    {
+        if (server.Name is null)
+            return Nobody;
+        var settings = server.Settings;
+        return CreateIdentity(
+            "external authorization", server.Name, settings.Protocol, settings.Http?.Path, $"{server.HasFixedPath}",
+            EncodeSet(settings.Http?.AllowedHeaders), EncodeSet(settings.Grpc?.AllowedHeaders),
+            $"{settings.ForwardBody?.MaxSize}", server.Subrequest?.Target, server.Subrequest?.Host,
+            server.Subrequest?.Method ?? "GET");
+    }
+
+    private static Protection CreateForCertificates(ClientValidation validation)
+    {
+        var options = validation.Options ?? new ClientCertificateOptions();
+        var isOptional = validation.AllowsInsecureFallback || options.AllowsMissingCertificate;
+
+        // Only a verified certificate can match a subject pattern.
+        if (isOptional && options.SubjectPattern is null)
+            return Open;
+        return CreateIdentity(
+            "client certificate", validation.CaCertificates, options.SubjectPattern, $"{options.MaxIntermediates}");
+    }
+
+    private static Protection CreateIdentity(string kind, params string?[] settings)
+    {
+        var digest = SHA256.HashData(Encoding.UTF8.GetBytes(Encode(settings)));
+        return new Protection([(kind, Convert.ToHexString(digest))], AddressSet.Empty);
+    }
+
+    private static string? EncodeSet(IEnumerable<string>? values) =>
+        values is null ? null : Encode(values.Distinct().Order(StringComparer.Ordinal));
+
+    /// <summary>Prefixes each value with its length, so that different lists have different results.</summary>
+    private static string Encode(IEnumerable<string?> values) =>
+        string.Concat(values.Select(value => $"{value?.Length}:{value}"));
 }

@@ -117,7 +117,8 @@ public sealed class GatewayAdmission
     {
         var ns = set.Metadata.Key.Namespace;
         var protectedSections = Policies.Find("ListenerSet", set.Metadata.Key)
-            .Where(entry => PolicyField.ControlsAccess(entry.Policy)).Select(entry => entry.Target.Section).ToList();
+            .Where(entry => PolicyField.GetFallbackProtection(entry.Policy).AdmitsNobody)
+            .Select(entry => entry.Target.Section).ToList();
 
         // As in PolicyBinding, a policy for a missing listener protects the whole ListenerSet.
         var protectsAll = protectedSections.Except(set.Spec.Listeners.Select(listener => listener.Name)).Any();

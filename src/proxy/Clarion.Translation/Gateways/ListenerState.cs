@@ -67,8 +67,8 @@ internal sealed class ListenerState
         var protocolError = protocolKinds.IsEmpty ? CreateUnsupportedProtocolError(listener) : null;
         var controlError = UnenforceableControls.Find(listener, gateway) ?? policies.FindUnenforceable(listener);
         acceptanceErrors.AddRange(new[] { protocolError, conflict, controlError }.OfType<Diagnostic>());
-        NeedsGuard = controlError is not null
-            || (Error is not null && (policies.HasOwnControls || UnenforceableControls.HasOwnControls(listener)));
+        var isProtected = !policies.OwnProtection.IsOpen || UnenforceableControls.HasOwnControls(listener);
+        NeedsGuard = controlError is not null || (Error is not null && isProtected);
         if (listener.Protocol != "HTTPS")
             return;
         (clientValidation, var caErrors) = ClientValidationReader.Read(gateway, Port, objects);

@@ -195,7 +195,7 @@ internal sealed class CanaryRouting
         var ownControls = ownAnnotations.Where(info => info.CouldRestrictAccess)
             .Select(info => $"annotation {NginxAnnotations.Prefix}{info.Name}")
             .Concat(canary.TrafficPolicies.ForObject.Select(binding => binding.Policy)
-                .Where(policy => policy.ControlsAccess)
+                .Where(policy => policy.FallbackProtection.AdmitsNobody)
                 .Except(main.TrafficPolicies.ForObject.Select(binding => binding.Policy))
                 .Select(policy => $"TrafficPolicy {policy.Key}"));
         if (ownControls.FirstOrDefault() is { } control)

@@ -167,7 +167,7 @@ internal sealed class IngressState
     /// <summary>Whether the Ingress has or inherits an access control. The budget verdict does not matter.</summary>
     public bool HasAccessControl => HasOwnAccessControl || Defaults.InheritedAllowList is not null;
 
-    private bool HasOwnAccessControl => Settings.FailsClosed || TrafficPolicies.NeedsGuard(null)
+    private bool HasOwnAccessControl => Settings.FailsClosed || !TrafficPolicies.GetProtection(null).IsOpen
         || Settings is { BasicAuth: not null } or { ExternalAuth: not null } or { ClientValidation: not null }
         || Settings.Policy is { SourceRanges: not null } or { RateLimits: not null } or { ConnectionLimit: not null };
 

@@ -76,7 +76,7 @@ internal static class ShadowedPaths
     }
 
     /// <summary>Client validation does not count, because it also protects the other paths of the host.</summary>
-    public static bool RestrictsClients(IngressState ingress) => ingress.TrafficPolicies.NeedsGuard(null)
+    public static bool RestrictsClients(IngressState ingress) => !ingress.TrafficPolicies.GetProtection(null).IsOpen
         || ingress.Settings is { BasicAuth: not null } or { ExternalAuth: not null }
             or { Policy.SourceRanges: not null };
 

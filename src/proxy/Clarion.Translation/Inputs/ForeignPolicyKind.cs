@@ -46,6 +46,7 @@ public sealed class ForeignPolicyKind
             "tls.minVersion", "tls.maxVersion", "tls.ciphers", "tls.ecdhCurves", "tls.signatureAlgorithms",
             "tls.alpnProtocols", "tls.fingerprints", "tls.session",
             "connection.bufferLimit", "connection.socketBufferLimit", "connection.maxAcceptPerSocketEvent",
+            "connection.connectionLimit",
             "headers.enableEnvoyHeaders", "headers.disableRateLimitHeaders", "headers.xForwardedClientCert",
             "headers.withUnderscoresAction", "headers.preserveXRequestID", "headers.requestID",
             "headers.lateResponseHeaders", "headers.host", "headers.maxRequestHeaderLimit",
@@ -57,7 +58,7 @@ public sealed class ForeignPolicyKind
             "mergeType", "timeout", "compression", "compressor", "responseOverride", "loadBalancer", "healthCheck",
             "httpUpgrade", "retry", "useClientProtocol", "proxyProtocol", "tcpKeepalive", "faultInjection",
             "circuitBreaker", "connection", "dns", "http2", "telemetry", "routingType", "bandwidthLimit",
-            "admissionControl",
+            "admissionControl", "rateLimit", "requestBuffer",
         ]);
 
     public static ForeignPolicyKind EnvoyExtension { get; } = new(
@@ -71,6 +72,7 @@ public sealed class ForeignPolicyKind
             [
                 "cors", "requestMirror", "autoHostRewrite", "httpUpgrade", "timeouts", "retry", "internalRedirect",
                 "urlRewrite", "compression", "tracing", "faultInjection", "statPrefix", "headerModifiers.response",
+                "rateLimit", "buffer",
             ]),
 
         // An AuthorizationPolicy without rules denies every request.

@@ -11,8 +11,8 @@ internal sealed record ListenerPolicies(IReadOnlyList<PolicyBinding> Inherited, 
 {
     public static ListenerPolicies None { get; } = new([], []);
 
-    /// <summary>Whether the listener has an access control that the Gateway's other listeners may lack.</summary>
-    public bool HasOwnControls => Own.Any(binding => binding.Policy.ControlsAccess);
+    /// <summary>The protection that the Gateway's other listeners may lack.</summary>
+    public Protection OwnProtection => Protection.Combine(Own.Select(binding => binding.Protection));
 
     public bool AllowsUnderscores =>
         PolicyBinding.FindWinner(All, PolicyField.AllowUnderscores)?.PortSettings?.AllowsUnderscores == true;

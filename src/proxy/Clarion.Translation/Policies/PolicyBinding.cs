@@ -33,7 +33,7 @@ internal sealed class PolicyBinding
             Fields = [.. policy.Fields.Where(IsValidServiceField)];
         if (Errors.Count > 0)
         {
-            DeniesAll = policy.ControlsAccess;
+            DeniesAll = policy.FallbackProtection.AdmitsNobody;
             Part = DeniesAll ? policy.CreateDenyAllPart() : null;
             return;
         }
@@ -72,6 +72,8 @@ internal sealed class PolicyBinding
 
     /// <summary>The part that the target refers to, or null if the policy is ignored.</summary>
     public PolicyPart? Part { get; }
+
+    public Protection Protection => field ??= Part is null ? Protection.Open : Protection.Create([Part.Policy]);
 
     /// <summary>
     /// The fields that can apply to the target. Another policy may override them. If there is an error, only the fields
@@ -168,7 +170,7 @@ internal sealed class PolicyBinding
 
     private IEnumerable<Diagnostic> FindHttpOnlyControls() =>
         from entry in Fields
-        where entry.IsAccessControl && entry.Needs.HasFlag(TargetFeatures.Http)
+        where (entry.IsAuthentication || entry.IsClientLimit) && entry.Needs.HasFlag(TargetFeatures.Http)
         let effect = entry.IsAuthentication ? "are not served" : "are not limited"
         select RoutingReason.SettingIgnored.ToDiagnostic(
             $"spec.{entry.Name} applies only to HTTP, so the TLS, TCP and UDP listeners of {Scope} {effect}.",

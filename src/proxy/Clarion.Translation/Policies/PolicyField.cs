@@ -1,4 +1,5 @@
 using Clarion.Api.Policies;
+using Clarion.Routing.Snapshots;
 using Clarion.Translation.Inputs;
 using static Clarion.Translation.Inputs.TargetFeatures;
 
@@ -40,9 +41,9 @@ internal sealed record PolicyField(string Name, TargetFeatures Needs, Func<Traff
         CreateAccessControl("basicAuth", Http, spec => spec.BasicAuth) with { IsAuthentication = true },
         CreateAccessControl("jwt", Http, spec => spec.Jwt) with { IsAuthentication = true },
         CreateAccessControl("externalAuth", Http, spec => spec.ExternalAuth) with { IsAuthentication = true },
-        CreateAccessControl("rateLimit", Http, spec => spec.RateLimit),
-        CreateAccessControl("connectionLimit", Tcp, spec => spec.ConnectionLimit is { Header: null } ? spec : null),
-        CreateAccessControl("connectionLimit", Http, spec => spec.ConnectionLimit?.Header),
+        CreateClientLimit("rateLimit", Http, spec => spec.RateLimit),
+        CreateClientLimit("connectionLimit", Tcp, spec => spec.ConnectionLimit is { Header: null } ? spec : null),
+        CreateClientLimit("connectionLimit", Http, spec => spec.ConnectionLimit?.Header),
         new PolicyField("limits.bodySize", Http, spec => spec.Limits?.BodySize) { IsCumulative = true },
         new PolicyField("headers", Http, FindHeaderChanges) { IsCumulative = true },
         new PolicyField("compression", Http, spec => spec.Compression),
@@ -71,6 +72,8 @@ internal sealed record PolicyField(string Name, TargetFeatures Needs, Func<Traff
 
     public bool IsAuthentication { get; private init; }
 
+    public bool IsClientLimit { get; private init; }
+
     /// <summary>Returns whether the field's value makes it apply to TLS and TCP, although it needs HTTP.</summary>
     private Func<TrafficPolicySpec, bool> AppliesToStreams { get; init; } = _ => false;
 
@@ -79,13 +82,17 @@ internal sealed record PolicyField(string Name, TargetFeatures Needs, Func<Traff
         features.HasFlag(Needs) || (features.HasFlag(Tcp) && AppliesToStreams(spec));
 
     /// <summary>
-    /// Returns whether ignoring a policy could admit traffic that it should block. Apart from the access controls,
-    /// <c>clientIP</c> determines the address that they check, and a direct response keeps requests from a backend. A
-    /// field that could not be deserialized may be any of these.
+    /// Returns the protection that replaces a policy which cannot be applied. It is closed if the policy could have
+    /// protected its target. Apart from the access controls, <c>clientIP</c> determines the address that they check,
+    /// and a direct response admits no client. A field that could not be deserialized may be any of these.
     /// </summary>
-    public static bool ControlsAccess(TrafficPolicy policy) => policy.Metadata.Unreadable is not null
-        || policy.Spec is { Limits: not null } or { ClientIP: not null } or { DirectResponse: not null }
-        || All.Any(entry => entry.IsAccessControl && entry.GetValue(policy.Spec) is not null);
+    public static Protection GetFallbackProtection(TrafficPolicy policy)
+    {
+        var failsClosed = policy.Metadata.Unreadable is not null
+            || policy.Spec is { ClientIP: not null } or { DirectResponse: not null }
+            || All.Any(entry => entry.IsAccessControl && entry.GetValue(policy.Spec) is not null);
+        return failsClosed ? Protection.Nobody : Protection.Open;
+    }
 
     private static HeadersPolicy? FindHeaderChanges(TrafficPolicySpec spec) =>
         spec.Headers is { Request: null, Response: null, Hsts: null } ? null : spec.Headers;
@@ -95,4 +102,8 @@ internal sealed record PolicyField(string Name, TargetFeatures Needs, Func<Traff
     private static PolicyField CreateAccessControl(
         string name, TargetFeatures needs, Func<TrafficPolicySpec, object?> getValue) =>
         new(name, needs, getValue) { IsCumulative = true, IsAccessControl = true };
+
+    private static PolicyField CreateClientLimit(
+        string name, TargetFeatures needs, Func<TrafficPolicySpec, object?> getValue) =>
+        new(name, needs, getValue) { IsCumulative = true, IsClientLimit = true };
 }

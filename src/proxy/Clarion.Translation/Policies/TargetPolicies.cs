@@ -1,3 +1,4 @@
+using Clarion.Routing.Snapshots;
 using Clarion.Translation.Inputs;
 
 namespace Clarion.Translation.Policies;
@@ -49,14 +50,15 @@ internal sealed class TargetPolicies
     public IReadOnlyList<PolicyBinding> GetEffective(string? section) =>
         All.Count == 0 ? [] : [.. ForObject, .. GetForSection(section)];
 
-    /// <summary>Returns whether a section must keep blocking its traffic if it cannot be served.</summary>
-    public bool NeedsGuard(string? section) => GetEffective(section).Any(binding => binding.Policy.ControlsAccess);
+    /// <summary>Returns the protection that the policies give a section, or the whole object for null.</summary>
+    public Protection GetProtection(string? section) =>
+        Protection.Combine(GetEffective(section).Select(binding => binding.Protection));
 
     /// <summary>Returns whether rules that were read with other policies are also valid for these policies.</summary>
     public bool HasSameEffect(TargetPolicies other) => this == other
         || (ForeignDiagnostics.SequenceEqual(other.ForeignDiagnostics)
             && All.Select(GetEffect).SequenceEqual(other.All.Select(GetEffect)));
 
-    private static (string? Section, string Name, bool ControlsAccess, bool DeniesAll) GetEffect(PolicyBinding entry) =>
-        (entry.Scope.Section, entry.Part!.Name, entry.Policy.ControlsAccess, entry.DeniesAll);
+    private static (string? Section, string Name, bool IsOpen, bool DeniesAll) GetEffect(PolicyBinding entry) =>
+        (entry.Scope.Section, entry.Part!.Name, entry.Protection.IsOpen, entry.DeniesAll);
 }

@@ -28,14 +28,13 @@ internal sealed class TrafficPolicyState
         this.targets = targets;
         Age = age;
         Fields = [.. PolicyField.All.Where(entry => entry.GetValue(policy.Spec) is not null)];
-        ControlsAccess = PolicyField.ControlsAccess(policy);
+        FallbackProtection = PolicyField.GetFallbackProtection(policy);
         NamesObjects = PolicyCharges.NamesObjects(policy.Spec);
         Errors = [RoutingReason.TargetNotFound.ToDiagnostic($"TrafficPolicy {Key} has no target that is served.")];
     }
 
     /// <summary>Stands for any access control of another product. It has no fields and is never read.</summary>
-    public static TrafficPolicyState Foreign { get; } =
-        new(new TrafficPolicy(), [], age: int.MaxValue) { ControlsAccess = true };
+    public static TrafficPolicyState Foreign { get; } = new(new TrafficPolicy(), [], age: int.MaxValue);
 
     public ObjectKey Key => policy.Metadata.Key;
 
@@ -46,8 +45,8 @@ internal sealed class TrafficPolicyState
     /// <summary>The fields that the policy sets.</summary>
     public IReadOnlyList<PolicyField> Fields { get; }
 
-    /// <inheritdoc cref="PolicyField.ControlsAccess"/>
-    public bool ControlsAccess { get; private init; }
+    /// <inheritdoc cref="PolicyField.GetFallbackProtection"/>
+    public Protection FallbackProtection { get; }
 
     /// <summary>Whether the policy references a Secret or ConfigMap.</summary>
     public bool NamesObjects { get; }

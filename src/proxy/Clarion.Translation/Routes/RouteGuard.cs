@@ -29,7 +29,7 @@ internal static class RouteGuard
 
     /// <summary>Returns whether a rule has an access control.</summary>
     public static bool IsNeeded(HttpRouteRule rule, TargetPolicies policies) =>
-        policies.NeedsGuard(rule.Name) || HasAccessFilter(rule);
+        !policies.GetProtection(rule.Name).IsOpen || HasAccessFilter(rule);
 
     public static IReadOnlyList<HttpRule> CreateHttpRules(IRoute route, TargetPolicies policies) =>
     [
@@ -45,7 +45,7 @@ internal static class RouteGuard
     ];
 
     public static IReadOnlyList<StreamRule> CreateStreamRules(IRoute route, TargetPolicies policies) =>
-        route is StreamRoute && policies.All.Any(entry => entry.Policy.ControlsAccess)
+        route is StreamRoute && policies.All.Any(entry => !entry.Protection.IsOpen)
             ? [new StreamRule(route.Metadata.Key.ToString(), [], [])]
             : [];
 

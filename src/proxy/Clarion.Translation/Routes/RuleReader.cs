@@ -55,7 +55,7 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
             }
 
             ruleErrors.AddRange(errors);
-            var mayRestrictAccess = trafficPolicies.NeedsGuard(rule.Name)
+            var mayRestrictAccess = !trafficPolicies.GetProtection(rule.Name).IsOpen
                 || rule.Filters.Count > 0 || rule.BackendRefs.Any(backend => backend.Filters?.Count > 0);
             if (mayRestrictAccess)
             {
@@ -63,7 +63,7 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
                 // rule and bypass the filter or the policy.
                 var matches = rule.Matches.Where(match => RuleValidator.Validate(match) is null).ToList();
                 var hasOwnControl = HasExternalAuthFilter(rule)
-                    || trafficPolicies.GetForSection(rule.Name).Any(binding => binding.Policy.ControlsAccess);
+                    || trafficPolicies.GetForSection(rule.Name).Any(binding => !binding.Protection.IsOpen);
                 hasUnsupportedAuthMatch |= matches.Count < rule.Matches.Count && hasOwnControl;
                 translated.Add(new HttpRule(RouteName, [], matches, [], []) { IsGrpc = IsGrpc, Index = index });
             }

@@ -132,7 +132,7 @@ public sealed class TlsAnnotationTests : AnnotationTest
     [InlineData("allowlist-source-range=127.0.0.1", "200")]
     [InlineData("allowlist-source-range=192.0.2.1", Rejected)]
     [InlineData("auth-url=http://api.a.svc/", Rejected)]
-    [InlineData("limit-rps=5", Rejected)]
+    [InlineData("limit-rps=5", "200")]
     public async Task Passthrough_enforces_source_ranges_and_otherwise_fails_closed(string annotation, string expected)
     {
         await StartTlsServiceAsync(Authority.Issue("shop.example"));

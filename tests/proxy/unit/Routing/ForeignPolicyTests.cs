@@ -50,7 +50,7 @@ public sealed class ForeignPolicyTests
     [InlineData("ClientTrafficPolicy", "'tls': {'minVersion': '1.3', 'clientValidation': {}}", Blocks)]
     [InlineData("ClientTrafficPolicy", "'tls': {'addedNextYear': 1}", Blocks)]
     [InlineData("BackendTrafficPolicy", "'compression': [{'type': 'Gzip'}]", Ignored)]
-    [InlineData("BackendTrafficPolicy", "'rateLimit': {'local': {}}", Blocks)]
+    [InlineData("BackendTrafficPolicy", "'rateLimit': {'local': {}}", Ignored)]
     [InlineData("EnvoyExtensionPolicy", "'lua': [{'inline': 'hunter2'}]", Blocks)]
     [InlineData("TrafficPolicy", "'basicAuth': {'users': ['hunter2']}", Blocks)]
     [InlineData("AuthorizationPolicy", "'rules': null", Blocks)]

@@ -55,8 +55,8 @@ public sealed class TrafficPolicyTests
 
     [Theory]
     [InlineData("'sourceRanges': {'deny': ['10.0.0/8']}", Route, true, "\"10.0.0/8\"")]
-    [InlineData("'rateLimit': {'requests': 1, 'per': '0s'}", Route, true, "spec.rateLimit.per")]
-    [InlineData("'limits': {'headerSize': '100Ki'}", "Gateway/front", true, "100Ki")]
+    [InlineData("'rateLimit': {'requests': 1, 'per': '0s'}", Route, false, "spec.rateLimit.per")]
+    [InlineData("'limits': {'headerSize': '100Ki'}", "Gateway/front", false, "100Ki")]
     [InlineData("'externalAuth': {'backendRef': {'name': 'none', 'port': 80}}", Route, true, "a/none not found")]
     [InlineData("'jwt': {'issuer': 'a', 'jwks': {'url': 'http://a'}}", Route, true, "spec.jwt.jwks.url")]
     [InlineData("'basicAuth': {'secretRef': {'name': 'a', 'namespace': 'b'}}", Route, true, "ReferenceGrant")]

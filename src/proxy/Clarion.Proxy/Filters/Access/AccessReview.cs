@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Clarion.Api.Gateways;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Configuration;
@@ -28,7 +27,7 @@ namespace Clarion.Proxy.Filters.Access;
 /// </remarks>
 internal sealed class AccessReview(ServedSnapshot snapshot)
 {
-    /// <summary>The JSON of settings, by reference. Records that contain lists cannot be compared directly.</summary>
+    /// <summary>The JSON of matches, by reference. Records that contain lists cannot be compared directly.</summary>
     private readonly Dictionary<object, string> serialized = new(ReferenceEqualityComparer.Instance);
 
     private readonly PolicyReview policyReview = new();
@@ -95,6 +94,9 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
             ? IsAllowedByRoute(exchange, new FilterScope(port, listener, oldRule), table)
             : IsAllowedByPolicies(exchange, new FilterScope(port, listener, null), null);
     }
+
+    private static bool IsSubset(IEnumerable<AuthServer>? required, IEnumerable<AuthServer>? passed) =>
+        Protection.CreateForServers(passed).Covers(Protection.CreateForServers(required));
 
     private static RouteTable GetOldTable(Exchange exchange) =>
         exchange.Snapshot.FindPort(exchange.Downstream.ProxyPort)!.Value.Table;
@@ -223,32 +225,12 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
             && rule.Matches.Any(match => CanMatchPath(match, exchange.RoutableRequest.Path)));
     }
 
-    private bool IsSubset(IEnumerable<AuthServer>? required, IEnumerable<AuthServer>? passed) =>
-        required is null || !required.Select(Serialize).Except((passed ?? []).Select(Serialize)).Any();
-
-    private string SerializeMatches(HttpRule rule) =>
-        Serialize(rule.Matches, SnapshotJson.Default.IReadOnlyListHttpRouteMatch);
-
-    /// <summary>Serializes a server without its sign-in settings, which do not affect its decisions.</summary>
-    private string Serialize(AuthServer server)
+    private string SerializeMatches(HttpRule rule)
     {
-        if (!serialized.TryGetValue(server, out var json))
+        if (!serialized.TryGetValue(rule.Matches, out var json))
         {
-            var withoutSignIn = server with { SignInUrl = null, SignInParameter = null };
-            json = JsonSerializer.Serialize(withoutSignIn, SnapshotJson.Default.AuthServer);
-            serialized[server] = json;
-        }
-
-        return json;
-    }
-
-    private string Serialize<T>(T value, JsonTypeInfo<T> type)
-        where T : class
-    {
-        if (!serialized.TryGetValue(value, out var json))
-        {
-            json = JsonSerializer.Serialize(value, type);
-            serialized[value] = json;
+            json = JsonSerializer.Serialize(rule.Matches, SnapshotJson.Default.IReadOnlyListHttpRouteMatch);
+            serialized[rule.Matches] = json;
         }
 
         return json;

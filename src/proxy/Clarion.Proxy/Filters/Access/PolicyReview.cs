@@ -22,7 +22,7 @@ internal sealed class PolicyReview
         HasValidPassword(exchange.BasicAuthUser, original, current)
         && HasValidToken(exchange.VerifiedTokens, original, current);
 
-    /// <summary>Returns false if a change adds a direct response or excludes the protocol of an upgrade.</summary>
+    /// <summary>Returns false if a change excludes all clients or the protocol of an upgrade.</summary>
     /// <param name="upgrade">The upgrade, or null for an ordinary request, which is allowed to finish.</param>
     /// <param name="original">The policies that the request started with.</param>
     /// <param name="current">The policies that apply to the request now.</param>
@@ -30,9 +30,8 @@ internal sealed class PolicyReview
     {
         if (upgrade is null)
             return true;
-        var addsDirectResponse = current.Find(policy => policy.DirectResponse) is not null
-            && original.Find(policy => policy.DirectResponse) is null;
-        return !addsDirectResponse && !upgrade.IsRevoked(
+        var closesRule = current.Protection.AdmitsNobody && !original.Protection.AdmitsNobody;
+        return !closesRule && !upgrade.IsRevoked(
             original.Find(policy => policy.Upstream?.AllowedUpgrades),
             current.Find(policy => policy.Upstream?.AllowedUpgrades));
     }

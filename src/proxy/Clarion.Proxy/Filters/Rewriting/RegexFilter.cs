@@ -34,6 +34,9 @@ internal abstract class RegexFilter(RegexSubstitution? substitution, string owne
     /// <summary>Returns the path and query to search.</summary>
     protected abstract string GetTarget(Exchange exchange);
 
+    /// <summary>Returns the value of <c>$request_uri</c>, or null if the template cannot contain it.</summary>
+    protected virtual string? GetRequestUri(Exchange exchange) => null;
+
     /// <param name="result">The new target or location.</param>
     protected abstract Task OnMatchAsync(Exchange exchange, string result, FilterChain next);
 
@@ -45,7 +48,7 @@ internal abstract class RegexFilter(RegexSubstitution? substitution, string owne
         exchange.MatchMeter.Reset(steps);
         var result = substitution!.Apply(
             GetTarget(exchange), exchange.Context.Request.Scheme, exchange.RoutableRequest.Host.ToString(),
-            exchange.MatchMeter);
+            exchange.MatchMeter, GetRequestUri(exchange));
         return result.Status == SubstitutionStatus.Replaced && !IsSafe(result.Path)
             ? new SubstitutionResult(SubstitutionStatus.Invalid)
             : result;

@@ -22,7 +22,9 @@ internal sealed class RegexRedirectFilter(
         return new RegexRedirectFilter(substitution, rule.StatusCode, scope.Owner, queue);
     }
 
-    protected override string GetTarget(Exchange exchange) => exchange.Target;
+    protected override string GetTarget(Exchange exchange) => exchange.RoutableRequest.MatchedTarget;
+
+    protected override string GetRequestUri(Exchange exchange) => exchange.Target;
 
     protected override Task OnMatchAsync(Exchange exchange, string result, FilterChain next)
     {

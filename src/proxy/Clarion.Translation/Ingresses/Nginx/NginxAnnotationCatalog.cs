@@ -65,18 +65,15 @@ public static class NginxAnnotationCatalog
             requires: "an Ingress without allowlist-source-range", restrictsAccess: true),
         Support("denylist-source-range", "Rejects the listed CIDRs and IP addresses.", restrictsAccess: true),
         Support(
-            "limit-rps", "Limits the requests per second of each client IP on each proxy. Further requests get 503.",
-            restrictsAccess: true),
+            "limit-rps", "Limits the requests per second of each client IP on each proxy. Further requests get 503."),
         Support(
-            "limit-rpm", "Limits the requests per minute of each client IP on each proxy. Further requests get 503.",
-            restrictsAccess: true),
+            "limit-rpm", "Limits the requests per minute of each client IP on each proxy. Further requests get 503."),
         Support(
             "limit-connections",
-            "Limits the concurrent requests of each client IP on each proxy. Further requests get 503.",
-            restrictsAccess: true),
+            "Limits the concurrent requests of each client IP on each proxy. Further requests get 503."),
         Support(
             "limit-burst-multiplier", "Sets the burst as a multiple of the rate. The default is 5.",
-            requires: "limit-rps or limit-rpm", restrictsAccess: true),
+            requires: "limit-rps or limit-rpm"),
         Support(
             "limit-allowlist", "Exempts the listed CIDRs and IP addresses from the limits.",
             requires: "a rate or connection limit"),

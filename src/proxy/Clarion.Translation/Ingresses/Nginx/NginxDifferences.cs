@@ -1,4 +1,5 @@
 using Clarion.Api.Networking;
+using Clarion.Routing.Snapshots;
 
 namespace Clarion.Translation.Ingresses.Nginx;
 
@@ -205,7 +206,8 @@ public static class NginxDifferences
         new(name, affects, detail, fix);
 
     private static bool RestrictsClients(NginxSettings settings) =>
-        settings is { BasicAuth: not null } or { ExternalAuth: not null } or { Policy.SourceRanges: not null };
+        settings is { BasicAuth: not null } or { ExternalAuth: not null }
+        || !Protection.Create([settings.Policy]).IsOpen;
 
     private static bool HasChallengePathWithoutSolver(Ingress ingress) => ingress.Spec.Rules
         .SelectMany(rule => rule.Http?.Paths ?? [])

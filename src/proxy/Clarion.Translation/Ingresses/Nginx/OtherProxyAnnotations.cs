@@ -18,7 +18,7 @@ internal static class OtherProxyAnnotations
     private static readonly string[] HarmlessGroups =
     [
         "cors-", "hsts", "timeout-", "health-check", "healthcheck-", "session-cookie-", "proxy-buffer",
-        "router.tls.domains.", "router.observability.", "service.sticky",
+        "router.tls.domains.", "router.observability.", "service.sticky", "rate-limit", "limit-req-",
     ];
 
     private static readonly HashSet<string> HarmlessNames =

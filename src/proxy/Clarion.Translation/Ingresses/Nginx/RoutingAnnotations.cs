@@ -108,9 +108,13 @@ internal static class RoutingAnnotations
             ? int.Parse(text, CultureInfo.InvariantCulture)
             : defaultCode;
         // The final question mark drops the request's query.
-        return fixedPart == location
-            ? new RegexRedirectRule("^", $"{location}?", code)
-            : new RegexRedirectRule("(?s)^(.*)$", $"{fixedPart}$1", code);
+        if (fixedPart == location)
+            return new RegexRedirectRule("^", $"{location}?", code);
+
+        // Outside the path, the template's variable would be percent-encoded, unlike in nginx.
+        return fixedPart.AsSpan().ContainsAny('?', '#')
+            ? new RegexRedirectRule("(?s)^(.*)$", $"{fixedPart}$1", code)
+            : new RegexRedirectRule("^", location, code);
     }
 
     private static NginxCanary? ReadCanary(AnnotationReader reader)

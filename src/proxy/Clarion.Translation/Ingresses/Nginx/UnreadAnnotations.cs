@@ -19,7 +19,7 @@ internal static class UnreadAnnotations
     [
         "auth", "jwt", "oidc", "snippet", "config-", "lua", "middlewares", "policies", "tls.options", "client-ca",
         "allowlist", "allow-list", "whitelist", "denylist", "deny-list", "blacklist", "blocklist", "source-range",
-        "limit", "waf", "modsec", "owasp", "app-protect", "acl", "satisfy",
+        "waf", "modsec", "owasp", "app-protect", "acl", "satisfy",
     ];
 
     public static void Report(AnnotationReader reader)

@@ -38,7 +38,7 @@ public sealed class GatewayCommandTests
 
         var encodedRun = await RecordedCli.RunAsync(api, "gateway routes WWW.example.com./api/../%63art");
         Assert.Matches("shop/cart .*handles the request", encodedRun.Output);
-        var ambiguousRun = await RecordedCli.RunAsync(api, "gateway routes www.example.com/api/..%2Fcart");
+        var ambiguousRun = await RecordedCli.RunAsync(api, "gateway routes www.example.com/api/..%2F..%2Fcart");
         Assert.Matches("shop/api .*rejects the request", ambiguousRun.Output);
         Assert.Equal(1, ambiguousRun.ExitCode);
 

@@ -1,4 +1,5 @@
 using Clarion.Api.Gateways;
+using Clarion.Primitives;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Fuzzing;
 
@@ -6,7 +7,8 @@ namespace Clarion.Tests.Integration.Proxy.Fuzzing.Paths;
 
 /// <summary>
 /// Sends disguised requests for a protected resource through the proxy. For each target that the proxy forwards, the
-/// <see cref="PathOracles"/> decide which resource it names.
+/// <see cref="PathOracles"/> decide which resource it names. Each seed then removes the difference in protection to
+/// find needless rejections. Odd seeds use a listener that reads paths as nginx does.
 /// </summary>
 public sealed class PathFuzzTests : ProxyTest
 {
@@ -22,6 +24,8 @@ public sealed class PathFuzzTests : ProxyTest
         foreach (var seed in FuzzSeeds.Enumerate(nameof(PathFuzzTests), count: 50))
         {
             forwarded += await RunAsync(oracles, seed);
+            await CheckHarmlessPathsAsync(oracles, seed);
+            await CompareWithNginxAsync(oracles, seed);
             seeds++;
             Logs.Clear();
         }
@@ -29,6 +33,8 @@ public sealed class PathFuzzTests : ProxyTest
         // A proxy that rejects every unusual path would also have the property.
         Assert.InRange(forwarded, seeds, int.MaxValue);
     }
+
+    private static bool UsesNginxPaths(int seed) => int.IsOddInteger(seed);
 
     private static HttpRule CreateRule(HttpPathMatch path) =>
         CreateRule() with { Matches = [new HttpRouteMatch(path)] };
@@ -48,19 +54,20 @@ public sealed class PathFuzzTests : ProxyTest
         var generator = new PathGenerator(seed);
         string[] area = generator.IsChosen(30) ? ["public"] : [];
         var areaPath = string.Concat(area.Select(segment => $"/{segment}"));
-        var (match, segments) = generator.CreateMatch(area);
+        var (match, segments) = generator.CreateMatch(area, allowsEncodedSlash: !UsesNginxPaths(seed));
         var context = $"The protected path is {match}. {FuzzSeeds.DescribeReproduction(seed)}";
 
-        await ServeAsync(CreateRule(match));
+        await ServeRulesAsync(seed, CreateRule(match));
         var ordinary = generator.Spell(segments);
         Assert.True(await ForwardAsync(oracles, ordinary) is not null, $"{ordinary} misses its own rule. {context}");
         var resources = await oracles.InterpretAsync(ordinary);
         Assert.Equal((await oracles.InterpretAsync("/")).Keys, resources.Keys);
 
-        await ServeAsync(CreatePort(
+        await ServeRulesAsync(
+            seed,
             CreateRule(new HttpPathMatch("PathPrefix", $"{areaPath}/")),
             CreateRule(match) with { Policies = AllowOnly() },
-            CreateRule() with { Policies = AllowOnly() }));
+            CreateRule() with { Policies = AllowOnly() });
         var forwardedCount = 0;
         for (var i = 0; i < RequestsPerSeed; i++)
         {
@@ -77,6 +84,58 @@ public sealed class PathFuzzTests : ProxyTest
 
         return forwardedCount;
     }
+
+    /// <summary>Gives two rules the same protection through separate policies, next to an unrelated rule.</summary>
+    private async Task CheckHarmlessPathsAsync(PathOracles oracles, int seed)
+    {
+        var generator = new PathGenerator(seed);
+        var (match, segments) = generator.CreateMatch([], allowsEncodedSlash: true);
+        Prefix[] denied = generator.IsChosen(50) ? [Prefix.Create(IpAddress.ParseOrThrow("10.0.0.0"), 8)] : [];
+        await ServeRulesAsync(
+            seed,
+            CreateRule() with { Policies = AddRanges("a/first") },
+            CreateRule(match) with { Policies = AddRanges("a/second") },
+            CreateRule(new HttpPathMatch("PathPrefix", "/unrelated")) with { Policies = AllowOnly() });
+        for (var i = 0; i < RequestsPerSeed; i++)
+        {
+            var target = generator.Disguise(segments);
+            var forwarded = await ForwardAsync(oracles, target);
+            Assert.True(
+                forwarded == target || PathOracles.CanLeaveRoot(target),
+                $"{target} became {forwarded ?? "an error"} with {match}. {FuzzSeeds.DescribeReproduction(seed)}");
+        }
+
+        string[] AddRanges(string name) =>
+            AddPolicy(new ProxyPolicy { SourceRanges = new SourceRangeRule(Deny: denied) }, name);
+    }
+
+    /// <summary>Routes only the path that nginx reads, and rewrites it to itself to reveal the proxy's path.</summary>
+    private async Task CompareWithNginxAsync(PathOracles oracles, int seed)
+    {
+        var generator = new PathGenerator(seed);
+        var (_, segments) = generator.CreateMatch([], allowsEncodedSlash: true);
+        var rewrite = AddPolicy(new ProxyPolicy { RegexRewrite = new RegexRewriteRule("^/(.*)", "/$1") });
+        for (var i = 0; i < RequestsPerSeed / 4; i++)
+        {
+            var target = generator.Disguise(segments);
+            var expected = (await oracles.InterpretAsync(target)).GetValueOrDefault("nginx");
+            if (expected is not null && PathOracles.HasHiddenDotSegment(expected))
+                continue;
+            var rule = expected is null
+                ? CreateRule()
+                : CreateRule(new HttpPathMatch("Exact", expected.Replace("%", "%25", StringComparison.Ordinal)));
+            await ServeAsync(CreateNginxPort(rule with { Policies = rewrite }));
+            var actual = await ForwardAsync(oracles, target) is { } sent ? Uri.UnescapeDataString(sent) : null;
+
+            // A rewrite removes leading backslashes, because browsers read them as the start of a host.
+            Assert.True(
+                actual?.TrimStart('/', '\\') == expected?.TrimStart('/', '\\'),
+                $"nginx reads {target} as {expected}, not as {actual}. {FuzzSeeds.DescribeReproduction(seed)}");
+        }
+    }
+
+    private Task ServeRulesAsync(int seed, params HttpRule[] rules) =>
+        ServeAsync(UsesNginxPaths(seed) ? CreateNginxPort(rules) : CreatePort(rules));
 
     /// <summary>Returns the target that the backend received, or null if the proxy refused the request.</summary>
     private async Task<string?> ForwardAsync(PathOracles oracles, string target) =>

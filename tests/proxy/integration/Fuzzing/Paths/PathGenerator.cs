@@ -20,11 +20,14 @@ internal sealed class PathGenerator(int seed)
 
     /// <summary>Returns a match, and the decoded segments of the resource that it stands for.</summary>
     /// <param name="parent">The first segments.</param>
-    public (HttpPathMatch Match, string[] Segments) CreateMatch(string[] parent)
+    /// <param name="allowsEncodedSlash">False for nginx, in which a path with <c>%2F</c> never matches.</param>
+    public (HttpPathMatch Match, string[] Segments) CreateMatch(string[] parent, bool allowsEncodedSlash)
     {
         var type = Pick(Types);
         var isPattern = type is "RegularExpression" or "RegexPrefix";
         string[] segments = [.. parent, .. Enumerable.Range(0, random.Next(1, 3)).Select(_ => CreateWord(isPattern))];
+        if (!allowsEncodedSlash)
+            segments = [.. segments.SelectMany(segment => segment.Split('/'))];
         var value = string.Concat(segments.Select(segment => "/" + string.Concat(segment.EnumerateRunes().Select(
             rune => rune.Value is '%' or '/' || IsChosen(15) ? Encode(rune) : Quote($"{rune}")))));
         return (new HttpPathMatch(type, value), segments);

@@ -47,6 +47,41 @@ internal sealed partial class PathOracles : IAsyncDisposable
     [GeneratedRegex(";[^/]*")]
     private static partial Regex Parameters { get; }
 
+    [GeneratedRegex(@"[/\\]\.\.?([/\\;]|$)")]
+    private static partial Regex DotSegment { get; }
+
+    [GeneratedRegex("^//+[^/]*")]
+    private static partial Regex Authority { get; }
+
+    /// <summary>Node.js ends such a host early, and returns a path that does not start with a slash.</summary>
+    [GeneratedRegex(@"^//[^/]+@[^/]*[^/\w.@]")]
+    private static partial Regex InvalidAuthority { get; }
+
+    public static bool HasHiddenDotSegment(string decodedPath) => DotSegment.IsMatch(decodedPath);
+
+    /// <summary>Tries the steps of servers in every order, which includes more than any real server does.</summary>
+    public static bool CanLeaveRoot(string target)
+    {
+        var seen = new HashSet<string> { target };
+        var pending = new Queue<string>(seen);
+        while (pending.TryDequeue(out var path))
+        {
+            if (ResolveWithoutMerging(path) is not { } resolved || InvalidAuthority.IsMatch(path))
+                return true;
+            string[] results =
+            [
+                resolved, Parameters.Replace(path, ""), Authority.Replace(path, ""), path.Replace('\\', '/'),
+                path.Replace("//", "/", StringComparison.Ordinal),
+                .. "./;\\".Select(character =>
+                    path.Replace(Uri.HexEscape(character), $"{character}", StringComparison.OrdinalIgnoreCase)),
+            ];
+            foreach (var result in results.Where(seen.Add))
+                pending.Enqueue(result);
+        }
+
+        return false;
+    }
+
     public async Task StartAsync()
     {
         var kestrel = await TestBackend.StartAsync(context => context.Response.WriteAsync(context.Request.Path.Value!));
@@ -111,6 +146,21 @@ internal sealed partial class PathOracles : IAsyncDisposable
 
     /// <summary>Merges slashes and resolves dot segments, as the runtime does for file names.</summary>
     private static string Resolve(string path) => Path.GetFullPath(path);
+
+    /// <returns>The path without dot segments, or null if it climbs above the root.</returns>
+    private static string? ResolveWithoutMerging(string path)
+    {
+        var segments = new Stack<string>();
+        foreach (var segment in path.Split('/').Skip(1).Where(segment => segment != "."))
+        {
+            if (segment != "..")
+                segments.Push(segment);
+            else if (!segments.TryPop(out _))
+                return null;
+        }
+
+        return $"/{string.Join('/', segments.Reverse())}";
+    }
 
     private int AddPort(string server)
     {

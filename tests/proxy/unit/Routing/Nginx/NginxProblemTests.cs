@@ -36,8 +36,6 @@ public sealed class NginxProblemTests
     [InlineData("whitelist-source-range=10.0.0.0/8,10.0.0/8")]
     [InlineData("allowlist-source-range=")]
     [InlineData("denylist-source-range=example.com")]
-    [InlineData("limit-rps=ten")]
-    [InlineData("limit-connections=-1")]
     [InlineData("auth-type=bearer | auth-secret=users")]
     [InlineData("auth-secret=a/b/c | auth-type=basic")]
     [InlineData("auth-secret-type=file | auth-type=basic | auth-secret=users")]
@@ -101,6 +99,9 @@ public sealed class NginxProblemTests
     }
 
     [Theory]
+    [InlineData("limit-rps=ten", "\"ten\"")]
+    [InlineData("limit-connections=-1", "\"-1\"")]
+    [InlineData("haproxy.org/rate-limit-requests=1", "HAProxy")]
     [InlineData("proxy-body-size=10Mi", "\"10Mi\"")]
     [InlineData("proxy-body-size=99999999999g", "\"99999999999g\"")]
     [InlineData("proxy-read-timeout=60s", "without a unit")]

@@ -69,7 +69,8 @@ public sealed class NginxSettingsTests
     [Theory]
     [InlineData("permanent-redirect=https://b.example/x", "https://b.example/x?", 301)]
     [InlineData("temporal-redirect=http://b.example | temporal-redirect-code=307", "http://b.example?", 307)]
-    [InlineData("permanent-redirect=https://b:8443$request_uri | permanent-redirect-code=308", "https://b:8443$1", 308)]
+    [InlineData("permanent-redirect=https://b:8443$request_uri | permanent-redirect-code=308",
+        "https://b:8443$request_uri", 308)]
     public void Redirect_keeps_the_request_target_only_on_request(string text, string location, int status)
     {
         var rule = ReadValid(text).Policy.RegexRedirect!;

@@ -55,7 +55,7 @@ internal static partial class RequestVariables
         "http_host" => exchange.Host,
         "request_uri" => exchange.Target,
         "escaped_request_uri" => Escape(exchange.Target),
-        "uri" => exchange.RoutableRequest.NormalizedPath.ToString(),
+        "uri" => exchange.RoutableRequest.MatchedPath.ToString(),
         "request_method" => exchange.Context.Request.Method,
         _ => null,
     };

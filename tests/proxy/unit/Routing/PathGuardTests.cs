@@ -1,0 +1,174 @@
+using Clarion.Api.Gateways;
+using Clarion.Routing.Matching;
+using Clarion.Routing.Patterns;
+using Clarion.Routing.Snapshots;
+using static Clarion.Tests.Unit.Routing.ProtectionTests;
+
+namespace Clarion.Tests.Unit.Routing;
+
+/// <summary>A rule is written as PREFIX or PREFIX=POLICY, and a result as the prefix and the forwarded path.</summary>
+public sealed class PathGuardTests
+{
+    private const string Rejected = "400";
+    private const string NotFound = "(Ingress)/not-found";
+
+    private static readonly string[] HarmlessPaths =
+    [
+        "/api/users", "//api/users", "//static/app.js", "//docs/api", "//v2/api/users", "/api//users", "/api;id=1",
+        "/api/users;id=1", "/;id=1", "/api%2Fusers", "/api/files/a%2Fb", "/api/files/..%2FREADME", "/static\\app.js",
+        "//ann@a.example/inbox", "/API/users", "/api/a%5C..%5C..%5Cb",
+    ];
+
+    private static readonly AuthServer Server = new("a/login", new HttpExternalAuth("HTTP", new BackendReference("")));
+
+    private Dictionary<string, ProxyPolicy> policies = new()
+    {
+        ["login"] = CreateLogin("A", "ann"),
+        ["same-login"] = CreateLogin("B", "ann"),
+        ["other-login"] = CreateLogin("A", "bob"),
+        ["wide"] = CreateRanges("10.0.0.0/8") with { Overridable = OverridableControls.AllowList },
+        ["narrow"] = CreateRanges("10.1.0.0/16"),
+        ["override"] = new ProxyPolicy { Overrides = OverridableControls.AllowList },
+        ["limit"] = new ProxyPolicy { ConnectionLimit = new ConnectionLimitRule(1, new LimitKey()) },
+        ["server"] = new ProxyPolicy { ExternalAuth = Server },
+        ["same-server"] = new ProxyPolicy { ExternalAuth = Server with { SignInUrl = "/in" } },
+        ["rewrite"] = new ProxyPolicy { RegexRewrite = new RegexRewriteRule("^/api(.*)", "$1") },
+        ["closed"] = ProxyPolicy.DenyAll,
+        [NotFound] = new ProxyPolicy { DirectResponse = new DirectResponseRule(404) },
+    };
+
+    [Theory]
+    [InlineData("/ /api /static")]
+    [InlineData("/ /api=limit /static /admin=login")]
+    [InlineData("/=login /api=same-login /static=login")]
+    public void Harmless_paths_are_forwarded_unchanged(string rules)
+    {
+        Assert.Empty(FindChangedPaths(CreateTable(rules, isNginx: false)));
+        Assert.Empty(FindChangedPaths(CreateTable(rules, isNginx: true)));
+    }
+
+    [Theory]
+    [InlineData(false, Rejected)]
+    [InlineData(true, "/api /api/README")]
+    public void Authorization_server_affects_only_the_paths_with_hidden_dot_segments(bool isNginx, string expected)
+    {
+        var table = CreateTable("/=server /api=same-server /static=server", isNginx);
+
+        Assert.Equal(["/api/files/..%2FREADME", "/api/a%5C..%5C..%5Cb"], FindChangedPaths(table));
+        Assert.Equal(expected, Select(table, "/api/files/..%2FREADME"));
+        Assert.Equal(Rejected, Select(table, "/api/a%5C..%5C..%5Cb"));
+    }
+
+    [Theory]
+    [InlineData("/ /api=login", true)]
+    [InlineData("/ /api=closed", true)]
+    [InlineData("/=other-login /api=login", true)]
+    [InlineData("/=wide /api=narrow", true)]
+    [InlineData("/=narrow /api=wide", false)]
+    [InlineData("/=login /api", false)]
+    [InlineData("/=closed /api=login", false)]
+    public void Ambiguous_path_is_rejected_only_if_it_would_avoid_a_protection(string rules, bool isRejected)
+    {
+        string[] paths = ["/API", "/api;x", "/api\\a", "/x/..;/api", "/x/..;/API", "//x/api", "//a@b/api/../c"];
+        foreach (var table in new[] { CreateTable(rules, isNginx: false), CreateTable(rules, isNginx: true) })
+            Assert.All(paths, path => Assert.Equal(isRejected, Select(table, path) != $"/ {path}"));
+    }
+
+    [Theory]
+    [InlineData("/ /api", "//api/a", "/ //api/a", "/api //api/a")]
+    [InlineData("/api", "//api/a;x", "404", "/api //api/a;x")]
+    [InlineData("/api", "/api%2fa", "404", "/api /api%2fa")]
+    [InlineData("/api", "/api%252Fa", "404", "404")]
+    [InlineData("/api", "/%61pi", "/api /api", "/api /%61pi")]
+    [InlineData("/api", "/x/../api", "/api /api", "/api /x/../api")]
+    [InlineData("/api", "/api//../a", "/api /api/a", "404")]
+    [InlineData("/api", "/api/..;/admin", Rejected, Rejected)]
+    [InlineData("/api", "/admin;%2F..%2Fapi", "404", "/api /api")]
+    [InlineData($"/={NotFound} /api", "//api/a", "/ //api/a", "/api //api/a")]
+    [InlineData($"/={NotFound} /api", "/api/..;/admin", Rejected, Rejected)]
+    [InlineData("/", "/..\\a", Rejected, Rejected)]
+    [InlineData("/", "//a@b;c", Rejected, "/ /a@b;c")]
+    [InlineData("/ /api=login", "//api/a", Rejected, "/api //api/a")]
+    [InlineData("/ /api=login", "/api;x", Rejected, Rejected)]
+    [InlineData("/=login /api", "//api/a", "/ //api/a", "/api /api/a")]
+    [InlineData("/api /admin=login", "//api/ADMIN", "404", "/api /api/ADMIN")]
+    [InlineData("/api /admin=login", "/ADMIN/../api", "/api /api", "/api /api")]
+    [InlineData("/api=rewrite", "/%61pi//a%2Fb?c=//", "/api /api//a%2Fb?c=//", "/api /api/a/b?c=//")]
+    [InlineData("/=server", "/a//../b", "/ /a/b", "/ /b")]
+    [InlineData("/a;v", "/a;v/b", "/a;v /a;v/b", "/a;v /a;v/b")]
+    public void Listener_determines_the_rule_and_the_spelling(string rules, string path, string standard, string nginx)
+    {
+        Assert.Equal(standard, Select(CreateTable(rules, isNginx: false), path));
+        Assert.Equal(nginx, Select(CreateTable(rules, isNginx: true), path));
+    }
+
+    [Fact]
+    public void Search_without_path_checks_also_reads_the_path_as_nginx_does() =>
+        Assert.NotNull(CreateTable("/api", isNginx: true).Find(new CanonicalRequest("GET", "a", "//api")));
+
+    [Theory]
+    [InlineData("/app/a/..%2Fb", "/app /app/a/..%2Fb")]
+    [InlineData("/app/..%2Fb", Rejected)]
+    [InlineData("/app/..;/app/b", Rejected)]
+    public void Dot_segments_must_stay_within_a_rewritten_prefix(string path, string expected)
+    {
+        var modifier = new HttpPathModifier("ReplacePrefixMatch", ReplacePrefixMatch: "/tenant");
+        var filter = new HttpRouteFilter("URLRewrite", UrlRewrite: new HttpUrlRewrite(Path: modifier));
+        var listener = new GatewayListener("a", "", [CreateRule("/"), CreateRule("/app") with { Filters = [filter] }]);
+        Assert.Equal(expected, Select(CreateTable(listener), path));
+    }
+
+    [Theory]
+    [InlineData("/=override", Rejected)]
+    [InlineData("/", "/ /API")]
+    public void Override_does_not_avoid_the_inherited_protection_of_another_Ingress(string root, string expected)
+    {
+        var listener = new GatewayListener("a", "", [CreateRule(root), CreateRule("/api")]) { Policies = ["wide"] };
+        Assert.Equal(expected, Select(CreateTable(listener), "/API"));
+    }
+
+    [Fact]
+    public void Changed_policy_applies_to_an_unchanged_table()
+    {
+        var table = CreateTable("/=login /api=same-login", isNginx: false);
+        Assert.Equal("/ /API", Select(table, "/API"));
+
+        policies = new Dictionary<string, ProxyPolicy>(policies) { ["same-login"] = policies["other-login"] };
+        Assert.Equal(Rejected, Select(table, "/API"));
+    }
+
+    private static HttpRule CreateRule(string text)
+    {
+        var parts = text.Split('=');
+        var match = new HttpRouteMatch(new HttpPathMatch("PathPrefix", parts[0]));
+        return new HttpRule($"{parts[0][1..]}/www (Ingress)", [""], [match], [], [new WeightedBackend(text, 1, [])])
+        {
+            Policies = parts.Length > 1 ? parts[1..] : null,
+        };
+    }
+
+    private static RouteTable CreateTable(string rules, bool isNginx) => CreateTable(
+        new GatewayListener("a", "", [.. rules.Split(' ').Select(CreateRule)]) { UsesNginxPaths = isNginx });
+
+    private static RouteTable CreateTable(GatewayListener listener) => new(new GatewayPort("a/a", 80, 80, [listener]));
+
+    private string[] FindChangedPaths(RouteTable table) =>
+        [.. HarmlessPaths.Where(path => Select(table, path).Split(' ')[^1] != path)];
+
+    private string Select(RouteTable table, string target)
+    {
+        var request = new CanonicalRequest("GET", "a", target);
+        var (rule, spelling) = table.Select(request, policies, new MatchMeter(50_000));
+        if (rule is null)
+            return "404";
+        request = request.ForListener(table.FindListener("a")!);
+        var prefix = rule.Matches[0].Path!.Value;
+        return spelling switch
+        {
+            SafeSpelling.Client => $"{prefix} {target}",
+            SafeSpelling.Normalized => $"{prefix} {request.Target}",
+            SafeSpelling.Matched => $"{prefix} {request.MatchedTarget}",
+            _ => Rejected,
+        };
+    }
+}
