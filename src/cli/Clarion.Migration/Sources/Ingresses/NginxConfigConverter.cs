@@ -22,7 +22,7 @@ internal sealed class NginxConfigConverter(
     {
         Add("sourceRanges", ConvertSourceRanges(), LossImpact.AccessControl);
         Add("externalAuth", ConvertGlobalAuth(), LossImpact.AccessControl);
-        Add("limits", ConvertBodySize(), LossImpact.AccessControl);
+        Add("limits", ConvertBodySize(), LossImpact.Setting);
         Add("clientIP", NginxConnectionKeys.ConvertClientIP(reader, report), LossImpact.AccessControl);
         Add("tls", NginxConnectionKeys.ConvertTls(reader));
         Add("upstream", NginxConnectionKeys.ConvertTimeouts(reader));

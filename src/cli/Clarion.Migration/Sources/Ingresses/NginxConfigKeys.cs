@@ -107,6 +107,8 @@ internal static class NginxConfigKeys
             return (LossImpact.Tuning, "Clarion does not need this setting of ingress-nginx.", "No action is needed.");
         if (FindAccessControlFix(key) is { } fix)
             return (LossImpact.AccessControl, NotApplied, fix);
+        if (key == "limit-conn-zone-variable")
+            return (LossImpact.Setting, NotApplied, "Use a TrafficPolicy whose limits have a header.");
         if (LogKeys.Contains(key))
             return (LossImpact.Tuning, NotApplied, "Configure the access log in Clarion's Helm values.");
         if (TracingPrefixes.Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal)))
@@ -142,7 +144,6 @@ internal static class NginxConfigKeys
             or "global-auth-snippet" => "Express the snippet as a TrafficPolicy.",
         "block-user-agents" or "block-referers" =>
             "Use externalAuth with a server that checks the header in a TrafficPolicy.",
-        "limit-conn-zone-variable" => "Use rateLimit or connectionLimit with a header in a TrafficPolicy.",
         "bind-address" or "plugins" or "global-auth-method" or "global-auth-request-redirect" =>
             Equivalent.Unknown.Alternative,
         _ => null,

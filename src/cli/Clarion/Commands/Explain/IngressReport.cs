@@ -37,6 +37,7 @@ internal static class IngressReport
                 CreateHostsTable(view, result),
                 CreateRulesTable(view, ingress),
                 RouteReport.CreateBackendsTable(view, $"{IngressNames.Kind}/{key}"),
+                policy.BuildProtection(),
                 policy.Build(),
                 CreateAnnotationsTable(ingress, result),
                 RouteReport.CreateFailuresTable(failures, dryRun.Snapshot.Timestamp),

@@ -36,6 +36,7 @@ internal static class RouteReport
             .. GatewayFindings.FindForRoute(view, kind, route),
             .. TrafficPolicyFindings.FindForTarget(view, kind, route.Metadata.Key),
         ];
+        var policy = EffectivePolicyTable.CreateForRoute(view, kind, route);
         return CommandOutcome.FromDocument(
             new Document(
                 new FactsSection("route",
@@ -57,7 +58,8 @@ internal static class RouteReport
                     EmptyText = "The route has no parentRefs, so it is not attached to any Gateway.",
                 },
                 CreateBackendsTable(view, $"{kind}/{route.Metadata.Key}"),
-                EffectivePolicyTable.CreateForRoute(view, kind, route),
+                policy.BuildProtection(),
+                policy.Build(),
                 CreateFailuresTable(failures, dryRun.Snapshot.Timestamp),
                 new TextSection("whatToDo", [.. GetAdvice(dryRun, view, findings, failures)]) { Title = "What to do" },
                 dryRun.CreateNotCheckedSection(view.ReadErrors)),

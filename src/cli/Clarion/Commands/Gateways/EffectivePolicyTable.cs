@@ -28,6 +28,7 @@ internal sealed class EffectivePolicyTable(GatewayView view)
 
     private readonly HashSet<string> scopes = [];
     private readonly List<(string Scope, PolicySetting Setting)> entries = [];
+    private readonly List<(string Scope, Protection Value)> protections = [];
 
     /// <summary>Creates a cell with the compact JSON form of a value.</summary>
     public static Cell CreateValueCell(JsonNode? value)
@@ -53,34 +54,45 @@ internal sealed class EffectivePolicyTable(GatewayView view)
         return table.Build();
     }
 
-    public static TableSection CreateForRoute(GatewayView view, string kind, IRoute route)
+    public static EffectivePolicyTable CreateForRoute(GatewayView view, string kind, IRoute route)
     {
         var table = new EffectivePolicyTable(view);
         var name = route.Metadata.Key.ToString();
-        foreach (var port in view.Translation.Snapshot.Ports)
+        var snapshot = view.Translation.Snapshot;
+        foreach (var port in snapshot.Ports)
         {
             foreach (var listener in port.Listeners)
             {
                 var httpRules = listener.Rules.Where(rule => rule.Route == name && GetKind(rule) == kind);
                 var streamRules = (listener.Streams ?? []).Where(rule => rule.Route == name
                     && kind.Equals($"{port.Protocol}Route", StringComparison.OrdinalIgnoreCase));
-                foreach (var index in httpRules.Select(rule => rule.Index).Concat(streamRules.Select(_ => 0)))
-                    table.AddRouteRule(port, listener, kind, route, index);
+                foreach (var rule in httpRules)
+                {
+                    var protection = Protection.Create(snapshot.Policies, port, listener, rule);
+                    table.AddRouteRule(port, listener, kind, route, rule.Index, protection);
+                }
+
+                foreach (var rule in streamRules)
+                {
+                    var protection = Protection.Create(snapshot.Policies, port, listener, rule);
+                    table.AddRouteRule(port, listener, kind, route, 0, protection);
+                }
             }
         }
 
-        return table.Build();
+        return table;
     }
 
     /// <summary>Adds a rule of an Ingress, an HTTPRoute or a GRPCRoute.</summary>
     public void Add(ServedRule served)
     {
         var (port, listener, rule) = served;
+        var protection = Protection.Create(view.Translation.Snapshot.Policies, port, listener, rule);
         if (!IngressNames.IsIngress(rule.Route))
         {
             var (kind, route) = view.Objects.Routes.First(
                 entry => entry.Kind == GetKind(rule) && entry.Route.Metadata.Key.ToString() == rule.Route);
-            AddRouteRule(port, listener, kind, route, rule.Index);
+            AddRouteRule(port, listener, kind, route, rule.Index, protection);
             return;
         }
 
@@ -91,7 +103,9 @@ internal sealed class EffectivePolicyTable(GatewayView view)
             new PolicyTarget("IngressClass", new ObjectKey("", className)),
             new PolicyTarget(IngressNames.Kind, served.IngressKey),
         ]);
-        Add($"{served.Host}{served.Path}", IngressSettings.Merge(ingress, effective, policySettings));
+        var scope = $"{served.Host}{served.Path}";
+        AddProtection(scope, port, protection);
+        Add(scope, IngressSettings.Merge(ingress, effective, policySettings));
     }
 
     public TableSection Build() => new(
@@ -110,6 +124,15 @@ internal sealed class EffectivePolicyTable(GatewayView view)
         IdentityColumnCount = 3,
     };
 
+    /// <summary>Builds the table that shows who may send a request to each rule.</summary>
+    public TableSection BuildProtection() => new(
+        "protection",
+        [new Column("RULE", "rule"), new Column("PROTECTION", "protection")],
+        [.. protections.Distinct().Select(entry => new Cell[] { entry.Scope, entry.Value.ToString() })])
+    {
+        Title = "Protection",
+    };
+
     private static string GetKind(HttpRule rule) => rule.IsGrpc ? "GRPCRoute" : "HTTPRoute";
 
     /// <param name="listenerName">The name of a listener. That of a ListenerSet is NAMESPACE/SET/NAME.</param>
@@ -122,7 +145,8 @@ internal sealed class EffectivePolicyTable(GatewayView view)
             : [gatewayClass, target with { Section = listenerName }];
     }
 
-    private void AddRouteRule(GatewayPort port, GatewayListener listener, string kind, IRoute route, int index)
+    private void AddRouteRule(
+        GatewayPort port, GatewayListener listener, string kind, IRoute route, int index, Protection protection)
     {
         var ruleName = route switch
         {
@@ -134,7 +158,16 @@ internal sealed class EffectivePolicyTable(GatewayView view)
         var gateway = view.Gateways.First(entry => entry.Metadata.Key.ToString() == port.Gateway);
         var target = new PolicyTarget(kind, route.Metadata.Key, ruleName);
         var settings = Explain([.. GetPath(gateway, listener.Name), target]);
-        Add($"rule {ruleName ?? $"{index}"} on {port.Gateway}:{listener.Name}", settings);
+        var scope = $"rule {ruleName ?? $"{index}"} on {port.Gateway}:{listener.Name}";
+        AddProtection(scope, port, protection);
+        Add(scope, settings);
+    }
+
+    /// <summary>The source ranges of the port also apply, so a rule behind them must not appear as open.</summary>
+    private void AddProtection(string scope, GatewayPort port, Protection protection)
+    {
+        var portRanges = new ProxyPolicy { SourceRanges = new SourceRangeRule(port.AllowedSources) };
+        protections.Add((scope, protection.IsOpen ? Protection.Create([portRanges]) : protection));
     }
 
     private void Add(string scope, IEnumerable<PolicySetting> settings)

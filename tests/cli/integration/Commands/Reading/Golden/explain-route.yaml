@@ -20,6 +20,15 @@ backends:
   readyPods: 2
 - backend: shop/cart:80
   readyPods: 0
+protection:
+- rule: rule 0 on shop/front:http
+  protection: open
+- rule: rule 1 on shop/front:http
+  protection: open
+- rule: rule 0 on shop/front:https
+  protection: open
+- rule: rule 1 on shop/front:https
+  protection: open
 effectivePolicy: []
 recentFailures:
 - cause: ConnectionRefused
