@@ -130,7 +130,7 @@ public sealed class TlsAnnotationTests : AnnotationTest
     [InlineData("allowlist-source-range=127.0.0.1", "200")]
     [InlineData("allowlist-source-range=192.0.2.1", Rejected)]
     [InlineData("auth-url=http://api.a.svc/", Rejected)]
-    [InlineData("limit-rps=5", Rejected)]
+    [InlineData("limit-rps=5", "200")]
     public async Task Passthrough_enforces_source_ranges_and_otherwise_fails_closed(string annotation, string expected)
     {
         await StartTlsServiceAsync(Authority.Issue("shop.example"));
@@ -145,6 +145,10 @@ public sealed class TlsAnnotationTests : AnnotationTest
         await StartTlsServiceAsync(Authority.Issue("shop.example"));
         Put("a/site", "Prefix / secure", "ssl-passthrough=true", "backend-protocol=HTTPS");
         await AssertOutcomesAsync($"{SecureShop} -> a/secure", $"{Shop} -> a/secure");
+
+        Cluster.PutPolicy("a/login", "site", "rateLimit: {requests: 5}");
+        await AssertOutcomesAsync($"{SecureShop} -> a/secure");
+        AssertProblem("a/site", "spec.rateLimit of TrafficPolicy a/login does not apply");
 
         Cluster.PutPolicy("a/login", "site", "basicAuth: {secretRef: {name: users}}");
         await AssertOutcomesAsync($"{SecureShop} -> no TLS", $"{Shop} -> 401");

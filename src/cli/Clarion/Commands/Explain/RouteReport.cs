@@ -37,6 +37,7 @@ internal static class RouteReport
             .. GatewayFindings.FindForRoute(view, kind, route),
             .. TrafficPolicyFindings.FindForTarget(view, kind, route.Metadata.Key),
         ];
+        var policy = EffectivePolicyTable.CreateForRoute(view, kind, route);
         return CommandOutcome.FromDocument(
             new Document(
                 new FactsSection("route",
@@ -59,7 +60,8 @@ internal static class RouteReport
                 },
                 CreateSharedHostsTable(view, route),
                 CreateBackendsTable(view, $"{kind}/{route.Metadata.Key}"),
-                EffectivePolicyTable.CreateForRoute(view, kind, route),
+                policy.BuildProtection(),
+                policy.Build(),
                 CreateFailuresTable(failures, dryRun.Snapshot.Timestamp),
                 new TextSection("whatToDo", [.. GetAdvice(dryRun, view, findings, failures)]) { Title = "What to do" },
                 dryRun.CreateNotCheckedSection(view.ReadErrors)),

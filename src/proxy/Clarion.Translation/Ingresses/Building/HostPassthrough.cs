@@ -3,6 +3,7 @@ using Clarion.Translation.Ingresses.Admission;
 using Clarion.Translation.Ingresses.Nginx;
 using Clarion.Translation.Ingresses.Ordering;
 using Clarion.Translation.Ingresses.Parsing;
+using Clarion.Translation.Inputs;
 using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Ingresses.Building;
@@ -32,6 +33,7 @@ internal static class HostPassthrough
                 + "ssl-passthrough.",
             "Use another host.")));
 
+        problems.AddRange(FindIgnoredLimits(winner));
         var control = FindUnenforceableControl(host, winner);
         if (control is not null)
         {
@@ -52,6 +54,17 @@ internal static class HostPassthrough
         };
     }
 
+    private static IEnumerable<IngressProblem> FindIgnoredLimits(IngressState ingress) =>
+        from binding in ingress.TrafficPolicies.ForObject
+        from entry in binding.Fields
+        where entry.IsClientLimit && entry.Needs.HasFlag(TargetFeatures.Http)
+        select new IngressProblem(
+            ingress,
+            RoutingReason.SettingIgnored,
+            $"spec.{entry.Name} of TrafficPolicy {binding.Policy.Key} does not apply to TLS connections with "
+                + "ssl-passthrough.",
+            "Use connectionLimit without a header, or remove ssl-passthrough.");
+
     private static PathSpec? FindRootPath(MergedHost host, IngressState ingress) =>
         ingress.GetSpec(host.Name).Paths.Find(path => path.Stem.Length == 0) ?? ingress.DefaultBackend;
 
@@ -63,7 +76,7 @@ internal static class HostPassthrough
         if (host.FindStricterIngress(ingress) is { } sibling)
             return $"an access control of Ingress {sibling.Key}";
         var needsHttp = ingress.TrafficPolicies.ForObject.Concat(ingress.Class.Policies.ForObject).Where(binding =>
-            Protection.Create([binding.Part!.Policy]) is { RequiresIdentity: true } or { AdmitsNobody: true });
+            binding.Protection is { RequiresIdentity: true } or { AdmitsNobody: true });
         return needsHttp.Select(binding => $"TrafficPolicy {binding.Policy.Key}").FirstOrDefault();
     }
 }

@@ -1,4 +1,5 @@
 using Clarion.Api.Networking;
+using Clarion.Routing.Snapshots;
 
 namespace Clarion.Translation.Ingresses.Nginx;
 

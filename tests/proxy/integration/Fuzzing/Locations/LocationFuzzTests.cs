@@ -57,10 +57,10 @@ public sealed class LocationFuzzTests : AnnotationTest
     }
 
     /// <summary>
-    /// Returns whether a backend could read a target as a path that nginx protects with a login or does not route, or
-    /// whether the target could climb out of a rewrite. Only then may the proxy refuse a request that nginx forwards.
+    /// Returns whether a backend could read a target as a path that nginx protects with a login or does not route. Only
+    /// then may the proxy refuse the request, or forward the path as nginx has matched it.
     /// </summary>
-    private static async Task<bool> MayRefuseAsync(string target, Outcome nginx, Func<string, Task<Outcome>> getAsync)
+    private static async Task<bool> IsUnsafeAsync(string target, Outcome nginx, Func<string, Task<Outcome>> getAsync)
     {
         var path = target.Split('?')[0];
         string[] readings = [path, .. OtherReadings.GetValueOrDefault(path, [])];
@@ -148,9 +148,10 @@ public sealed class LocationFuzzTests : AnnotationTest
             {
                 var nginx = await GetAsync(client, port, host, target);
                 var proxy = await GetAsync(client, proxyPort, host, target);
-                var isAllowed = nginx.Normalize() == proxy.Normalize() || (proxy.Status == 400
-                    && await MayRefuseAsync(target, nginx, reading => GetAsync(client, port, host, reading)));
-                if (isAllowed)
+                if (nginx.Normalize() == proxy.Normalize())
+                    continue;
+                var isPrecaution = proxy.Status == 400 || proxy == nginx.WithMatchedPath();
+                if (isPrecaution && await IsUnsafeAsync(target, nginx, path => GetAsync(client, port, host, path)))
                     continue;
                 findings.Add($"GET {target}: nginx {nginx}, proxy {proxy}\n{manifests[index]}\n{servers[index]}");
                 break;
@@ -200,6 +201,9 @@ public sealed class LocationFuzzTests : AnnotationTest
     /// <param name="Detail">The Service and its target, the realm, or the location of the redirect.</param>
     private sealed record Outcome(int Status, string Detail)
     {
+        public Outcome WithMatchedPath() =>
+            this with { Detail = Uri.UnescapeDataString(Detail).Replace("/x/..", "", StringComparison.Ordinal) };
+
         /// <summary>Merges slashes, which only nginx does in a capture, and only the proxy at a path's start.</summary>
         public Outcome Normalize() => this with { Detail = Detail.Replace("//", "/", StringComparison.Ordinal) };
     }
