@@ -163,6 +163,23 @@ public sealed class ExternalAuthTests : ProxyTest
             Assert.Contains(field, checkRequest, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(true, "proxy-authorization")]
+    [InlineData(false, "Cookie")]
+    public async Task Ext_authz_server_receives_Proxy_Authorization_unless_its_list_omits_it(
+        bool isSent, params string[] listed)
+    {
+        await using var auth = await TestBackend.StartAsync(context => HandleCheckAsync(context, AllowResponse));
+        await ServeAsync(auth.Http2Endpoint, GrpcAuthSettings with { Grpc = new ExternalAuthSettings(listed) });
+
+        var response = await SendRawAsync("GET / HTTP/1.0\r\nHost: a\r\nProxy-Authorization: secret\r\n\r\n");
+
+        Assert.Equal(isSent, checkRequest.Contains("proxy-authorization\u0012\u0006secret", StringComparison.Ordinal));
+        Assert.StartsWith("HTTP/1.1 200", response, StringComparison.Ordinal);
+        Assert.DoesNotContain("secret", response, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Server_receives_a_listed_header_in_the_listed_spelling()
     {

@@ -56,8 +56,9 @@ public sealed record JwtClaimToHeader(
 /// <param name="Protocol">HTTP, or GRPC for Envoy's ext_authz protocol. Defaults to HTTP.</param>
 /// <param name="Path">The fixed path of each authorization request. For HTTP only. Defaults to /.</param>
 /// <param name="RequestHeaders">
-/// The request headers that the server receives. For HTTP, the server always receives Authorization, and the default is
-/// Accept, Cookie, Origin, User-Agent and X-Requested-With. For GRPC, the default is all headers.
+/// The request headers that the server receives. For HTTP, the server always receives Authorization and
+/// Proxy-Authorization, and the default is Accept, Cookie, Origin, User-Agent and X-Requested-With. For GRPC, the
+/// default is all headers.
 /// </param>
 /// <param name="ResponseHeaders">
 /// The headers of the server's response that are copied to the request. For HTTP only. Defaults to all headers.

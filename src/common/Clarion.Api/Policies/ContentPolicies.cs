@@ -74,9 +74,15 @@ public sealed record ResponseBodySource(
 /// Whether clients can send header names with underscores, or with other punctuation than hyphens. By default, these
 /// headers are dropped. For Gateways and listeners only.
 /// </param>
+/// <param name="Preserve">
+/// The request headers that the backend receives as the client sent them, for a login server that other proxies query.
+/// Each name starts with X-Original- or X-Forwarded-, or is Proxy-Authorization. Any client can forge the values.
+/// </param>
 public sealed record HeadersPolicy(
     HeaderChanges? Request = null, HeaderChanges? Response = null, HstsPolicy? Hsts = null,
-    bool? AllowUnderscores = null);
+    bool? AllowUnderscores = null,
+    [property: Items(1, 16, MaxItemLength = 64), Rule(1, PolicyRules.HeaderName, PolicyRules.HeaderNameMessage)]
+    IReadOnlyList<string>? Preserve = null);
 
 /// <summary>The changes to the headers of a message.</summary>
 /// <param name="Set">The headers to set. Existing values are replaced.</param>

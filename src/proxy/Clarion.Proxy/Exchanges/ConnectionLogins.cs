@@ -23,7 +23,8 @@ internal sealed class ConnectionLogins
     /// <returns>The login, or null if the request can use shared connections.</returns>
     public static ConnectionLogin? Resolve(Exchange exchange, string backend)
     {
-        var hasCredentials = IsConnectionBased(exchange.Context.Request.Headers.Authorization);
+        var hasCredentials = IsConnectionBased(exchange.Context.Request.Headers.Authorization)
+            || IsConnectionBased(exchange.ProxyAuthorization);
         var owner = hasCredentials ? exchange.Downstream.GetOrCreateLogins() : exchange.Downstream.Logins;
         return owner?.Find(exchange, backend, createIfMissing: hasCredentials);
     }

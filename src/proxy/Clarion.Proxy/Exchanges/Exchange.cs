@@ -44,6 +44,9 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
         }
     } = null!;
 
+    /// <summary>The client's credentials for authorization servers. <see cref="Headers"/> omits them.</summary>
+    public StringValues ProxyAuthorization => ReceivedHeaders.ProxyAuthorization;
+
     /// <summary>The received headers that need <see cref="GatewayPort.AllowsUnderscores"/>, or null.</summary>
     public List<RequestHeader>? UnderscoreHeaders { get; set; }
 

@@ -43,6 +43,9 @@ public sealed record ProxyPolicy
 
     public DirectResponseRule? DirectResponse { get; init; }
 
+    /// <summary>The names of the reserved request headers that backends receive as the client sent them.</summary>
+    public IReadOnlyList<string>? PreservedHeaders { get; init; }
+
     public HttpHeaderFilter? RequestHeaders { get; init; }
 
     public RegexRewriteRule? RegexRewrite { get; init; }

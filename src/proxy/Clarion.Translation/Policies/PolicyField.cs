@@ -88,7 +88,7 @@ internal sealed record PolicyField(string Name, TargetFeatures Needs, Func<Traff
         || All.Any(entry => entry.IsAccessControl && entry.GetValue(policy.Spec) is not null);
 
     private static HeadersPolicy? FindHeaderChanges(TrafficPolicySpec spec) =>
-        spec.Headers is { Request: null, Response: null, Hsts: null } ? null : spec.Headers;
+        spec.Headers is { Request: null, Response: null, Hsts: null, Preserve: null } ? null : spec.Headers;
 
     private static bool HashesClientIP(TrafficPolicySpec spec) => spec.Upstream?.HashBy is [{ Source: "ClientIP" }];
 

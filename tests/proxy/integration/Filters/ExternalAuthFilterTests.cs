@@ -17,6 +17,7 @@ public sealed class ExternalAuthFilterTests : AccessFilterTest
     private static readonly AuthServer NginxServer = Server with { Subrequest = new AuthSubrequest("/check") };
 
     private readonly List<string> received = [];
+    private readonly HashSet<string> connections = [];
     private TestBackend auth = null!;
     private string[]? portPolicies;
 
@@ -112,6 +113,7 @@ public sealed class ExternalAuthFilterTests : AccessFilterTest
     [InlineData(403, 403, "Basic realm=\"auth\"")]
     [InlineData(302, 500, null)]
     [InlineData(404, 500, null)]
+    [InlineData(407, 500, null)]
     public async Task Subrequest_status_decides_as_in_nginx(int serverStatus, int status, string? challenge)
     {
         await ServeAsync(NginxServer);
@@ -143,6 +145,60 @@ public sealed class ExternalAuthFilterTests : AccessFilterTest
         Assert.Equal("csrf=1", reply["Set-Cookie"]);
     }
 
+    [Fact]
+    public async Task Proxy_Authorization_reaches_the_server_and_not_the_backend()
+    {
+        foreach (var server in new[] { Server, NginxServer, Server with { HasFixedPath = false } })
+        {
+            received.Clear();
+            await ServeAsync(server);
+            await SendAsync(First, "X-Status: 200");
+            Assert.DoesNotContain(received, line => line.StartsWith("Proxy-", StringComparison.Ordinal));
+
+            var reply = await SendAsync(First, "X-Status: 200", "Proxy-Authorization: secret", "Authorization: app");
+
+            Assert.Contains("Proxy-Authorization: secret", received);
+            Assert.Contains("\nAuthorization: app\n", reply.Body, StringComparison.Ordinal);
+            Assert.DoesNotContain("secret", reply.Body, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public async Task Server_of_a_route_filter_receives_no_preserved_header()
+    {
+        var rule = CreateRule() with
+        {
+            AuthServers = [Server with { HasFixedPath = false }],
+            Policies = AddPolicy(new ProxyPolicy { PreservedHeaders = ["X-Forwarded-Host"] }),
+        };
+        await ServeWithServersAsync(rule);
+
+        var reply = await SendAsync(First, "X-Status: 200", "X-Forwarded-Host: nas.example");
+
+        Assert.Contains("X-Forwarded-Host: A.example:8080", received);
+        Assert.Contains("\nX-Forwarded-Host: nas.example\n", reply.Body, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Client_receives_status_407_with_its_challenge()
+    {
+        await ServeAsync(Server);
+        var reply = await SendAsync(First, "X-Status: 407");
+        Assert.Equal(407, reply.Status);
+        Assert.Equal("Basic", reply["Proxy-Authenticate"]);
+    }
+
+    [Theory]
+    [InlineData("Basic", 1)]
+    [InlineData("NTLM", 2)]
+    public async Task Connection_that_Proxy_Authorization_has_authenticated_is_not_shared(string scheme, int expected)
+    {
+        await ServeAsync(Server);
+        await SendAsync(First, "X-Status: 407", $"Proxy-Authorization: {scheme} YTpi");
+        await SendAsync(Second, "X-Status: 407");
+        Assert.Equal(expected, connections.Count);
+    }
+
     private Task AuthorizeAsync(HttpContext context)
     {
         if (context.Request.ContentType == "application/grpc")
@@ -152,25 +208,33 @@ public sealed class ExternalAuthFilterTests : AccessFilterTest
             return context.Response.Body.WriteAsync(Convert.FromHexString("000000000B0A02081012050A03089103")).AsTask();
         }
 
+        connections.Add(context.Connection.Id);
         received.Add($"{context.Request.Method} {context.Features.Get<IHttpRequestFeature>()!.RawTarget}");
         received.AddRange(context.Request.Headers.Select(header => $"{header.Key}: {header.Value}"));
         context.Response.StatusCode = int.Parse(context.Request.Headers["X-Status"]!, CultureInfo.InvariantCulture);
         context.Response.Headers["X-User"] = "ann";
         context.Response.Headers.SetCookie = "csrf=1";
         context.Response.Headers.WWWAuthenticate = "Basic realm=\"auth\"";
+        context.Response.Headers.ProxyAuthenticate = "Basic";
+        context.Response.Headers.ProxyAuthorization = context.Request.Headers.ProxyAuthorization;
         return context.Response.WriteAsync("from the server", context.RequestAborted);
     }
 
     private Task ServeAsync(params AuthServer[] servers)
     {
         var names = servers.SelectMany((server, i) => AddPolicy(new ProxyPolicy { ExternalAuth = server }, $"a/{i}"));
+        return ServeWithServersAsync(CreateRule() with { Policies = [.. names] });
+    }
+
+    private Task ServeWithServersAsync(HttpRule rule)
+    {
         var endpoints = new Dictionary<string, IReadOnlyList<string>>
         {
             ["pod"] = [Backend.Endpoint],
             ["auth"] = [auth.Endpoint],
             ["grpc"] = [auth.Http2Endpoint],
         };
-        var port = CreatePort(CreateRule() with { Policies = [.. names] }) with { Policies = portPolicies };
+        var port = CreatePort(rule) with { Policies = portPolicies };
         return Proxy.ApplySnapshotAsync(new RoutingSnapshot([port], endpoints) { Policies = Policies.ToDictionary() });
     }
 }

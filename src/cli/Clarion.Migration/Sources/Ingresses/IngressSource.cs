@@ -66,6 +66,7 @@ internal sealed class IngressSource : IMigrationSource
             plan.Complete(context);
         }
 
+        NginxRequestSettings.CheckLoginServers([.. plans.SelectMany(plan => plan.Ingresses)]);
         var controllers = plans.Where(plan => plan.Installation is not null).SelectMany(plan => plan.Reports);
         var otherClasses = plans.Where(plan => plan.Installation is null).SelectMany(plan => plan.Reports);
         return [.. controllers, .. manifests.Ignored, .. reports, .. otherClasses];

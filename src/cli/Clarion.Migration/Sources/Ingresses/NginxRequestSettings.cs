@@ -21,6 +21,9 @@ internal static class NginxRequestSettings
     private const string StreamingFix = "Make such clients send Content-Length. If the backend accepts chunked bodies, "
         + $"set the annotation {NginxAnnotations.Prefix}{Buffering} to \"off\".";
 
+    /// <summary>The parts of Service names that identify a login server if no auth-url in the input does.</summary>
+    private static readonly string[] LoginServerNames = ["authelia", "authentik", "oauth2-proxy", "login"];
+
     /// <summary>Reports the differences for an Ingress of ingress-nginx.</summary>
     public static void CheckIngress(Ingress ingress, NginxSettings settings, ObjectReport report)
     {
@@ -30,8 +33,32 @@ internal static class NginxRequestSettings
             report.Lose($"metadata.annotations[{Annotation}]", StreamingDetail, StreamingFix);
 
         // No object shows whether an application depends on these headers.
-        report.InputNotes.Add("Unlike ingress-nginx, Clarion removes Forwarded and all X-Forwarded-* headers, such as "
-            + "X-Forwarded-Prefix, from incoming requests before it adds its own.");
+        report.InputNotes.Add("Unlike ingress-nginx, Clarion removes Forwarded, X-Forwarded-*, X-Original-URL, "
+            + "X-Original-URI, X-Original-Method and Proxy-Authorization from incoming requests before it adds its own "
+            + "headers. The server of auth-url receives Proxy-Authorization.");
+    }
+
+    /// <summary>Adds a note to each Ingress that appears to expose a login server.</summary>
+    public static void CheckLoginServers(IReadOnlyList<IngressCandidate> candidates)
+    {
+        var urls = candidates.Select(entry => entry.Settings.ExternalAuth?.Url).OfType<NginxAuthUrl>().ToList();
+        var hosts = urls.Select(url => url.Host).OfType<string>().ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var services = urls.Select(url => url.Service).ToHashSet();
+        var loginServers =
+            from candidate in candidates
+            where candidate.Settings.ExternalAuth is null
+            from rule in candidate.Ingress.Spec.Rules
+            from path in rule.Http?.Paths ?? []
+            let service = new ObjectKey(candidate.Key.Namespace, path.Backend?.Service?.Name ?? "")
+            where hosts.Contains(rule.Host ?? "") || services.Contains(service)
+                || LoginServerNames.Any(name => service.Name.Contains(name, StringComparison.Ordinal))
+            select candidate.Report;
+        foreach (var report in loginServers.Distinct())
+        {
+            report.Notes.Add("If another proxy queries a login server through this Ingress, the server loses headers "
+                + "such as X-Original-URL and X-Forwarded-Uri. List them in headers.preserve of a TrafficPolicy for "
+                + "the Ingress.");
+        }
     }
 
     /// <summary>Reports the differences that result from the keys of the ConfigMap.</summary>

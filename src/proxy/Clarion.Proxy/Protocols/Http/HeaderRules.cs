@@ -14,10 +14,11 @@ internal static class HeaderRules
         "!#$%&'*+-.^_`|~0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
 
     /// <summary>Hop-by-hop headers, which apply to a single connection (RFC 9110, section 7.6.1).</summary>
+    /// <remarks><c>Proxy-Authenticate</c> is forwarded, because a relayed 407 is invalid without it.</remarks>
     private static readonly FrozenSet<string> HopByHop = FrozenSet.Create(
         StringComparer.OrdinalIgnoreCase,
-        "Connection", "Keep-Alive", "Proxy-Connection", "Proxy-Authenticate", "Proxy-Authorization", "TE", "Trailer",
-        "Transfer-Encoding", "Upgrade", "HTTP2-Settings");
+        "Connection", "Keep-Alive", "Proxy-Connection", "Proxy-Authorization", "TE", "Trailer", "Transfer-Encoding",
+        "Upgrade", "HTTP2-Settings");
 
     /// <summary>The connection options of a message that has no <c>Connection</c> header.</summary>
     public static readonly IReadOnlySet<string> NoConnectionOptions = ImmutableHashSet<string>.Empty;

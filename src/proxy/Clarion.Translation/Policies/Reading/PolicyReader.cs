@@ -35,6 +35,7 @@ internal static class PolicyReader
             MaxBodyBytes = context.ReadSize(spec.Limits?.BodySize, "spec.limits.bodySize", 1, MaxBodyBytes),
             RegexRedirect = spec.RegexRedirect is { } redirect ? content.Read(redirect) : null,
             DirectResponse = spec.DirectResponse is { } response ? content.Read(response) : null,
+            PreservedHeaders = spec.Headers?.Preserve?.Select(content.ReadPreservedHeader).ToList(),
             RequestHeaders = content.ReadHeaders(spec.Headers?.Request, null, "spec.headers.request"),
             RegexRewrite = spec.RegexRewrite is { } rewrite ? content.Read(rewrite) : null,
             Upstream = spec.Upstream is { } upstream ? ConnectionReader.ReadUpstream(upstream, context) : null,

@@ -88,6 +88,21 @@ internal sealed class TransformReader(PolicyContext context)
         return new HttpHeaderFilter(set, add, changes?.Remove);
     }
 
+    public string ReadPreservedHeader(string name)
+    {
+        var isForLoginServers = name.StartsWith("X-Original-", StringComparison.OrdinalIgnoreCase)
+            || name.StartsWith("X-Forwarded-", StringComparison.OrdinalIgnoreCase)
+            || name.Equals("Proxy-Authorization", StringComparison.OrdinalIgnoreCase);
+        if (!isForLoginServers || !name.All(character => character == '-' || char.IsAsciiLetterOrDigit(character)))
+        {
+            context.RejectValue(
+                "spec.headers.preserve", name,
+                "Use Proxy-Authorization, or the full name of a header that starts with X-Original- or X-Forwarded-.");
+        }
+
+        return name;
+    }
+
     private static bool IsMediaRange(string text) => text.Split('/') is [var type, var subtype]
         && ValueReader.IsToken(type) && ValueReader.IsToken(subtype)
         && !type.Contains('*') && (subtype == "*" || !subtype.Contains('*'));

@@ -24,6 +24,21 @@ public sealed class MigrateIngressTests
     }
 
     [Theory]
+    [InlineData("sso", "http://sso.default.svc.cluster.local/check", true)]
+    [InlineData("sso", "https://id.example/check", true)]
+    [InlineData("my-authelia", "https://other.example/check", true)]
+    [InlineData("sso", "http://sso.other.svc.cluster.local/check", false)]
+    [InlineData("sso", "https://shop.example/check", false)]
+    public async Task Ingress_of_a_login_server_gets_a_note_on_its_headers(string service, string url, bool expected)
+    {
+        var login = CreateIngress("").Replace("name: web", $"name: {service}", StringComparison.Ordinal)
+            .Replace("shop.example", "id.example", StringComparison.Ordinal);
+        var (_, reports) = await MigrateIngressesAsync(login, CreateIngress($"N/auth-url: '{url}'", name: "b"));
+        Assert.Equal(expected, GetNotes(reports[0]).Contains("headers.preserve", StringComparison.Ordinal));
+        Assert.DoesNotContain("headers.preserve", GetNotes(reports[1]), StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("nginx", "N/server-snippet: 'deny all;'", "accessControl")]
     [InlineData("nginx", "N/server-snippet: x, clarion-lb.dev/acknowledge-unsupported: server-snippet", "setting")]
     [InlineData("nginx", "N/whitelist-source-range: 10.0.0/8", "accessControl")]

@@ -16,7 +16,10 @@ internal static class CheckRequest
         var context = exchange.Context;
         var request = exchange.Context.Request;
         var http = new ProtobufWriter().Add(2, request.Method);
-        foreach (var (name, values) in request.Headers)
+        var headers = request.Headers.ToList();
+        if (exchange.ProxyAuthorization.Count > 0)
+            headers.Add(KeyValuePair.Create("Proxy-Authorization", exchange.ProxyAuthorization));
+        foreach (var (name, values) in headers)
         {
             if (allowedHeaders.Count == 0 || allowedHeaders.Contains(name, StringComparer.OrdinalIgnoreCase))
                 http.Add(3, new ProtobufWriter().Add(1, name.ToLowerInvariant()).Add(2, string.Join(',', [.. values])));

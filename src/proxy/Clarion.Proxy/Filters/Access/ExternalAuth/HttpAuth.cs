@@ -59,6 +59,8 @@ internal sealed class HttpAuth : IAuthProtocol
             name => subrequest is null
                 ? IsSentToServer(name, server.Settings.Http)
                 : HeaderRules.IsAccessibleToAuthServer(name));
+        foreach (var credentials in exchange.ProxyAuthorization)
+            message.Headers.TryAddWithoutValidation("Proxy-Authorization", credentials);
         if (subrequest is not null)
         {
             DescribeSubrequest(message, exchange, subrequest);

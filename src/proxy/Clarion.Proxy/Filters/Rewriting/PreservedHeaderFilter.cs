@@ -1,0 +1,29 @@
+using Clarion.Proxy.Exchanges;
+using Clarion.Routing.Snapshots;
+
+namespace Clarion.Proxy.Filters.Rewriting;
+
+/// <summary>
+/// Restores the received values of <see cref="ProxyPolicy.PreservedHeaders"/>. Any client can choose them, so the
+/// filter follows all access controls, and does not replace an identity that they have verified.
+/// </summary>
+internal sealed class PreservedHeaderFilter(List<string> names) : IFilter
+{
+    public static PreservedHeaderFilter? Create(EffectivePolicy policy)
+    {
+        var names = policy.GetAll(entry => entry.PreservedHeaders).SelectMany(entry => entry.Value).ToList();
+        return names.Count > 0 ? new PreservedHeaderFilter(names) : null;
+    }
+
+    public Task InvokeAsync(Exchange exchange, FilterChain next)
+    {
+        foreach (var name in names)
+        {
+            var isVerified = exchange.TrustedHeaders?.Contains(name) == true;
+            if (!isVerified && exchange.ReceivedHeaders.TryGetValue(name, out var values))
+                exchange.Headers[name] = values;
+        }
+
+        return next.RunAsync(exchange);
+    }
+}
