@@ -95,7 +95,7 @@ internal sealed record PolicyField(string Name, TargetFeatures Needs, Func<Traff
     }
 
     private static HeadersPolicy? FindHeaderChanges(TrafficPolicySpec spec) =>
-        spec.Headers is { Request: null, Response: null, Hsts: null } ? null : spec.Headers;
+        spec.Headers is { Request: null, Response: null, Hsts: null, Preserve: null } ? null : spec.Headers;
 
     private static bool HashesClientIP(TrafficPolicySpec spec) => spec.Upstream?.HashBy is [{ Source: "ClientIP" }];
 
