@@ -5,7 +5,6 @@ using Clarion.Hosting.Loops;
 using Clarion.Translation;
 using Clarion.Translation.Exposure;
 using Clarion.Translation.Gateways;
-using Clarion.Translation.Ingresses;
 using Clarion.Translation.Ingresses.Classes;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Results;

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Clarion.Api.Vocabulary;
 using Clarion.Schemas;
-using Clarion.Translation.Ingresses;
 using Clarion.Translation.Ingresses.Classes;
 
 namespace Clarion.Migration.Verification;

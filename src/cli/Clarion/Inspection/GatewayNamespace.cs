@@ -2,7 +2,6 @@ using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Vocabulary;
 using Clarion.Kubernetes.Client;
-using Clarion.Translation.Ingresses;
 using Clarion.Translation.Ingresses.Classes;
 using Clarion.Translation.Reasons;
 

@@ -4,7 +4,6 @@ using Clarion.Api.Networking;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Informers;
 using Clarion.Translation.Exposure;
-using Clarion.Translation.Ingresses;
 using Clarion.Translation.Ingresses.Classes;
 using Clarion.Translation.Results;
 

@@ -3,7 +3,6 @@ using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Kubernetes.Informers;
 using Clarion.Routing.Snapshots;
-using Clarion.Translation.Ingresses;
 using Clarion.Translation.Inputs;
 
 namespace Clarion.GatewayController.Ingresses;

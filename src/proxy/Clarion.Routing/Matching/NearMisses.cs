@@ -68,14 +68,14 @@ internal sealed class NearMisses
 
     private bool Contains(in PathGuard guard, ReadOnlySpan<char> path, ReadOnlySpan<char> folded, CompiledMatch? winner)
     {
-        var (request, _, meter) = guard.Context;
+        var (request, _, meter, tenants) = guard.Context;
         var position = 0;
         for (var matches = others; matches is not null; matches = indexed.FindNext(folded, ref position, meter))
         {
             foreach (var match in matches)
             {
                 var competes = meter.TryExamine(match.Path.Length) && !ReferenceEquals(match.Rule, winner?.Rule)
-                    && (winner is null || CanOutrank(match, winner)) && guard.Context.Tenants.Admits(match.Rule.Route);
+                    && (winner is null || CanOutrank(match, winner)) && tenants.Admits(match.Rule.Route);
                 if (competes && match.IsNearMiss(request, path, folded, meter) && guard.AvoidsProtection(match.Rule))
                     return true;
                 if (meter.IsExhausted)

@@ -2,7 +2,6 @@ using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Ingresses.Classes;
-using Clarion.Translation.Inputs;
 using Clarion.Translation.Routes;
 
 namespace Clarion.Translation.Ingresses;

@@ -306,7 +306,8 @@ public sealed class IncrementalIngressTests : IAsyncDisposable
             default:
                 string[] fields =
                 [
-                    $"rules: [{PickRule()}, {PickRule()}]", $"ingressClassName: {Pick(["clarion", "clarion", "clarion", "nginx", "nginx", "x"])}",
+                    $"rules: [{PickRule()}, {PickRule()}]",
+                    $"ingressClassName: {Pick(["clarion", "clarion", "clarion", "nginx", "nginx", "x"])}",
                     $"defaultBackend: {Pick(["null", Backend(PickName())])}",
                     $"tls: [{{hosts: [{Pick(Hosts[..3])}], secretName: {PickName()}}}]",
                 ];

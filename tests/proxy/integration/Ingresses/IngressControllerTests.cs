@@ -1,7 +1,6 @@
 using Clarion.GatewayController;
 using Clarion.Kubernetes.Client;
 using Clarion.Testing.Kubernetes;
-using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Kubernetes;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,7 +1,6 @@
 using Clarion.Api.Core;
 using Clarion.GatewayController;
 using Clarion.Translation;
-using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
 
 namespace Clarion.Tests.Integration.Proxy.Ingresses;
 

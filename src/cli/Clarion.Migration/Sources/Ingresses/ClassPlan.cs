@@ -5,7 +5,6 @@ using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
 using Clarion.Model.Legacy.Migration;
-using Clarion.Translation.Ingresses;
 using Clarion.Translation.Ingresses.Classes;
 
 namespace Clarion.Migration.Sources.Ingresses;

@@ -74,12 +74,25 @@ internal sealed class IngressSimulation(MigrationContext context)
             .Select(item => Read(item.Json, kind).Value).OfType<T>(),
     ];
 
-    /// <summary>Translates Ingresses that have distinct names, as if they all requested a class.</summary>
-    public TranslationResult Translate(IEnumerable<Ingress> ingresses, IngressClass ingressClass, ClassPolicy? policy)
+    /// <summary>Translates Ingresses that have distinct names, as if they all requested the class of a plan.</summary>
+    /// <param name="plans">All plans, because any class can serve the host of an <c>auth-url</c>.</param>
+    public TranslationResult Translate(List<IngressCandidate> candidates, ClassPlan plan, List<ClassPlan> plans)
     {
-        var members = ingresses.Select(
-            ingress => ingress with { Spec = ingress.Spec with { IngressClassName = ingressClass.Metadata.Name } });
-        return Translator.Translate(CreateObjects(ingressClass, [.. members], policy));
+        var authHosts = candidates.Select(entry => entry.Settings.ExternalAuth?.Url.Host).OfType<string>().ToHashSet();
+        var classes = plans.ToDictionary(other => other, other => other.CreateFinalClass());
+        var loginServers =
+            from other in plans
+            from entry in other.Ingresses
+            where entry.Ingress.Spec.Rules.Any(rule => authHosts.Contains(rule.Host ?? ""))
+            select SetClass(entry.Ingress, classes[other]);
+        var ingresses = candidates.Select(entry => SetClass(entry.Ingress, classes[plan]))
+            .UnionBy(loginServers, ingress => ingress.Metadata.Key);
+        var objects = CreateObjects(classes[plan], [.. ingresses], plan.Policy);
+        var allClasses = objects.Ingress.Classes.UnionBy(classes.Values, entry => entry.Metadata.Name);
+        return Translator.Translate(objects with { Ingress = objects.Ingress with { Classes = [.. allClasses] } });
+
+        static Ingress SetClass(Ingress ingress, IngressClass ingressClass) =>
+            ingress with { Spec = ingress.Spec with { IngressClassName = ingressClass.Metadata.Name } };
     }
 
     /// <summary>Returns the problems that the gateway controller would report for a class's annotations.</summary>

@@ -8,6 +8,7 @@ using Clarion.Schemas;
 using Clarion.Translation.Ingresses;
 using Clarion.Translation.Ingresses.Nginx;
 using Clarion.Translation.Reasons;
+using Clarion.Translation.Results;
 
 namespace Clarion.Migration.Sources.Ingresses;
 
@@ -54,7 +55,7 @@ internal sealed class IngressSource : IMigrationSource
             var rounds = plan.Ingresses.GroupBy(candidate => candidate.Key).SelectMany(versions => versions.Index())
                 .GroupBy(version => version.Index, version => version.Item);
             foreach (var round in rounds)
-                Translate(simulation, [.. round], plan);
+                Report(simulation.Translate([.. round], plan, plans), [.. round], plan);
             foreach (var candidate in plan.Ingresses)
             {
                 CheckAnnotations(candidate);
@@ -111,10 +112,8 @@ internal sealed class IngressSource : IMigrationSource
         _ => false,
     };
 
-    private static void Translate(IngressSimulation simulation, List<IngressCandidate> candidates, ClassPlan plan)
+    private static void Report(TranslationResult result, List<IngressCandidate> candidates, ClassPlan plan)
     {
-        var ingresses = candidates.Select(candidate => candidate.Ingress);
-        var result = simulation.Translate(ingresses, plan.CreateFinalClass(), plan.Policy);
         var denied = FindDeniedRoutes(result.Snapshot);
         var review = new NginxAnnotationReview(candidates.Select(entry => (entry.Ingress, entry.Settings)));
         foreach (var candidate in candidates)

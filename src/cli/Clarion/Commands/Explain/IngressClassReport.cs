@@ -3,7 +3,6 @@ using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Inspection.Findings;
 using Clarion.Translation.Exposure;
-using Clarion.Translation.Ingresses;
 using Clarion.Translation.Ingresses.Classes;
 
 namespace Clarion.Commands.Explain;

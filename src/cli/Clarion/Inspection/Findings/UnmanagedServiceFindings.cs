@@ -1,7 +1,6 @@
 using Clarion.Api.Core;
 using Clarion.Api.Vocabulary;
 using Clarion.Translation.Exposure;
-using Clarion.Translation.Ingresses;
 using Clarion.Translation.Ingresses.Classes;
 
 namespace Clarion.Inspection.Findings;

@@ -1,4 +1,3 @@
-using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;

@@ -1,7 +1,6 @@
 using Clarion.Api.Gateways;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
-using Clarion.Translation.Backends;
 using Clarion.Translation.Ingresses.Nginx;
 using Clarion.Translation.Ingresses.Parsing;
 using Clarion.Translation.Reasons;

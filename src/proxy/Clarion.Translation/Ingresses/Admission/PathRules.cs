@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Clarion.Api.Gateways;
 using Clarion.Routing.Paths;
-using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Ingresses.Nginx;
 using Clarion.Translation.Ingresses.Parsing;

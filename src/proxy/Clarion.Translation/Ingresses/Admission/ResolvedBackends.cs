@@ -1,5 +1,4 @@
 using Clarion.Api;
-using Clarion.Api.Core;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;

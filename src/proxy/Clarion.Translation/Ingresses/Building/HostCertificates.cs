@@ -174,7 +174,7 @@ internal sealed class HostCertificates
         foreach (var supplier in suppliers)
             AddFirstCovering(supplier, GetSecrets(supplier.GetSpec(wildcard.Name)).Take(MaxCertificates));
         if (selected.Count == 0 && !IsCoveredByDefault)
-            ReportMismatch(oldest, $"Host {wildcard.Name} requires TLS, but has no usable certificate for {host.Name}.");
+            ReportMismatch(oldest, $"Host {wildcard.Name} requires TLS, but no usable certificate covers {host.Name}.");
         return true;
     }
 

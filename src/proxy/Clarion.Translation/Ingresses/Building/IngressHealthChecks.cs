@@ -1,6 +1,5 @@
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
-using Clarion.Translation.Backends;
 using Clarion.Translation.Inputs;
 
 namespace Clarion.Translation.Ingresses.Building;

@@ -1,5 +1,3 @@
-using Clarion.Api.Core;
-
 namespace Clarion.Translation.Ingresses.Classes;
 
 /// <summary>The result for one of Clarion's IngressClasses.</summary>

@@ -17,8 +17,6 @@ namespace Clarion.Translation.Ingresses.Linking;
 /// <param name="meter">Counts the work. If it is exhausted, the result must not be used.</param>
 internal sealed class AuthServerFinder(IngressState ingress, WorkMeter meter)
 {
-    private const string ServiceUrl = "http://SERVICE.NAMESPACE.svc:PORT/PATH";
-
     private readonly IngressAuthUrl auth = ingress.AuthUrl!;
 
     /// <summary>Returns the hostnames on which the result for an Ingress depends.</summary>
@@ -52,11 +50,17 @@ internal sealed class AuthServerFinder(IngressState ingress, WorkMeter meter)
     /// <summary>Returns whether a location has no literal start, like <c>/</c> and <c>/(.*)</c>.</summary>
     private static bool IsRoot(Location location) => !location.Path.Expression.LiteralPrefix.ContainsAnyExcept('/');
 
-    private static AuthResolution Fail(string cause, string fix) => new(
-        null,
-        RoutingReason.BackendNotFound.ToDiagnostic($"The URL in {IngressAuthUrl.Field} {cause}.", fix));
+    /// <summary>A separate Ingress for the URL resolves every such error.</summary>
+    private static AuthResolution CreateMissingServerError(string cause)
+    {
+        var error = RoutingReason.BackendNotFound.ToDiagnostic(
+            $"The URL in {IngressAuthUrl.Field} {cause}.",
+            "Serve the URL with an Ingress that only forwards requests to the authorization server, or use a URL such "
+                + "as http://SERVICE.NAMESPACE.svc:PORT/PATH.");
+        return new AuthResolution(null, error.NeedsOtherIngress());
+    }
 
-    /// <summary>The authorization request bypasses the filters of the location, so none may decide the result.</summary>
+    /// <summary>The authorization request bypasses the location's filters, so none may decide the result.</summary>
     private static bool OnlyForwards(Location location)
     {
         var (kind, server, path, _) = location;
@@ -81,14 +85,8 @@ internal sealed class AuthServerFinder(IngressState ingress, WorkMeter meter)
             .FirstOrDefault(location => location is { Kind: not LocationKind.NotFound });
     }
 
-    private AuthResolution CreateMissingPathError(MergedHost host) => CreateMissingPathError(
+    private AuthResolution CreateMissingPathError(MergedHost host) => CreateMissingServerError(
         $"has the path {UserText.Quote(auth.Url.PathAndQuery)}, which no Ingress serves for {host.Description}");
-
-    private static AuthResolution CreateMissingPathError(string cause)
-    {
-        var failure = Fail(cause, $"Create an Ingress for the authorization server, or use a URL such as {ServiceUrl}.");
-        return failure with { Error = failure.Error!.NeedsOtherIngress() };
-    }
 
     /// <param name="host">The hostname of the authorization server.</param>
     private AuthResolution CreateServer(Location location, string host)
@@ -98,13 +96,9 @@ internal sealed class AuthServerFinder(IngressState ingress, WorkMeter meter)
 
         // Many applications respond with 200 to every path, which would allow every request.
         if (server == ingress || (IsRoot(location) && server.IsUsable && IsProtectedBackend(server.FindBackend(path))))
-            return CreateMissingPathError($"{selection}, which leads to the protected application");
+            return CreateMissingServerError($"{selection}, which leads to the protected application");
         if (!OnlyForwards(location))
-        {
-            return Fail(
-                $"{selection}, which has an error, a redirect or its own authentication",
-                "Serve the URL with an Ingress that only forwards requests.");
-        }
+            return CreateMissingServerError($"{selection}, which has an error, a redirect or its own authentication");
 
         var isTrusted = ingress.Class.Tenancy.Allows(ingress.Key.Namespace, host);
         if (!isTrusted && auth.ValidateConsent(path.Service!.Value) is { } error)

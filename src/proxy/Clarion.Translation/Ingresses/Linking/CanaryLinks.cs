@@ -1,4 +1,3 @@
-using Clarion.Api.Networking;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Backends;
 using Clarion.Translation.Budgets;

@@ -1,5 +1,4 @@
 using Clarion.Api.Networking;
-using Clarion.Routing.Snapshots;
 
 namespace Clarion.Translation.Ingresses.Nginx;
 

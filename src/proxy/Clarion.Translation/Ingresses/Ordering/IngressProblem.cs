@@ -1,4 +1,3 @@
-using Clarion.Api.Networking;
 using Clarion.Translation.Ingresses.Admission;
 using Clarion.Translation.Reasons;
 

@@ -1,7 +1,5 @@
 using Clarion.Api.Gateways;
-using Clarion.Api.Networking;
 using Clarion.Routing.Patterns;
-using Clarion.Translation.Backends;
 using Clarion.Translation.Ingresses.Admission;
 using Clarion.Translation.Ingresses.Parsing;
 

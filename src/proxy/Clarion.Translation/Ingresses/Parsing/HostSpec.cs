@@ -1,10 +1,8 @@
-using Clarion.Api.Core;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
-using Clarion.Translation.Backends;
 using Clarion.Translation.Ingresses.Nginx;
 
 namespace Clarion.Translation.Ingresses.Parsing;

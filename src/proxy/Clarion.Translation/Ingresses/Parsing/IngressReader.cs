@@ -4,7 +4,6 @@ using Clarion.Api.Networking;
 using Clarion.Routing.Paths;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
-using Clarion.Translation.Backends;
 using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Ingresses.Parsing;

@@ -36,7 +36,7 @@ internal sealed class PathExpression(string text)
     public string? Error => IsSimple ? null : Parsed.Error;
 
     /// <summary>Compares a path with a match. The result is false if the meter is exhausted.</summary>
-    /// <param name="match">A match for this path. An expression can be its literal start, or have a final slash.</param>
+    /// <param name="match">A match for this path. An expression can be its literal start or gain a slash.</param>
     public bool Matches(HttpPathMatch match, string path, MatchMeter meter)
     {
         var value = match.Value!;

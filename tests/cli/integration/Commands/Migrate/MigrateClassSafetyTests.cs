@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Clarion.Api.Vocabulary;
 using Clarion.CommandLine;
 using Clarion.Output;
 using Clarion.Tests.Integration.Commands.Reading;

@@ -303,6 +303,19 @@ public sealed class MigrateIngressTests
         Assert.Equal(impact, string.Concat(reports.Select(GetImpacts)));
     }
 
+    [Theory]
+    [InlineData("", false)]
+    [InlineData("N/auth-type: basic, N/auth-secret: users", true)]
+    public async Task Login_server_in_another_class_is_checked(string annotations, bool failsClosed)
+    {
+        var login = CreateIngress(annotations, "nginx-external", "b\n  namespace: login")
+            .Replace("shop.example", "login.example", StringComparison.Ordinal);
+
+        var (_, reports) = await MigrateAsync(CreateIngress("N/auth-url: 'http://login.example/check'"), login);
+
+        Assert.Equal(failsClosed, reports.ToJsonString().Contains("reject all requests", StringComparison.Ordinal));
+    }
+
     private static string CreateIngress(string annotations, string className = "nginx", string name = "a") => $$"""
         apiVersion: networking.k8s.io/v1
         kind: Ingress

@@ -8,7 +8,6 @@ using Clarion.Inspection;
 using Clarion.Output;
 using Clarion.Tests.Integration.Commands.Diag;
 using Clarion.Tests.Integration.Proxy.Ingresses;
-using Clarion.Translation.Inputs;
 
 namespace Clarion.Tests.Integration.Commands.Reading;
 

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Text.RegularExpressions;
 using Clarion.Testing.Fuzzing;
 using Clarion.Testing.Network;
 using Clarion.Testing.Processes;
