@@ -128,7 +128,7 @@ internal sealed class FilterPipeline : IDisposable
             routeAuth,
             routeAuth is null ? null : directResponse,
             ForwardedHostFilter.Create(scope.Port),
-            PreservedHeaderFilter.Create(policy),
+            PreservedHeaderFilter.Create(policy, scope.Listener, rule),
             RequestHeaderFilter.Create(policy),
             RouteRequestFilter.Create(rule),
             RegexRewriteFilter.Create(policy, scope, matchQueue),

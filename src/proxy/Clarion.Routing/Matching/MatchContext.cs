@@ -1,4 +1,5 @@
 using Clarion.Routing.Patterns;
+using Clarion.Routing.Snapshots;
 
 namespace Clarion.Routing.Matching;
 
@@ -9,6 +10,12 @@ internal readonly record struct MatchContext(
 {
     /// <summary>Whether a query parameter matches only if all its values do, and not just the first.</summary>
     public bool SkipsContradictedMatches { get; init; }
+
+    /// <summary>The rules to pass over, or null.</summary>
+    public HashSet<HttpRule>? SkippedRules { get; init; }
+
+    /// <summary>Returns whether a rule takes part in the search. No other rule may use steps of the meter.</summary>
+    public bool Includes(HttpRule rule) => Tenants.Admits(rule.Route) && SkippedRules?.Contains(rule) != true;
 
     /// <summary>Searches the tables from the most specific hostname to the least specific.</summary>
     /// <param name="path">The canonical path, or an interpretation of the client's path.</param>

@@ -74,8 +74,10 @@ internal sealed class NearMisses
         {
             foreach (var match in matches)
             {
+                if (!tenants.Admits(match.Rule.Route))
+                    continue;
                 var competes = meter.TryExamine(match.Path.Length) && !ReferenceEquals(match.Rule, winner?.Rule)
-                    && (winner is null || CanOutrank(match, winner)) && tenants.Admits(match.Rule.Route);
+                    && (winner is null || CanOutrank(match, winner));
                 if (competes && match.IsNearMiss(request, path, folded, meter) && guard.AvoidsProtection(match.Rule))
                     return true;
                 if (meter.IsExhausted)

@@ -156,8 +156,25 @@ internal readonly struct PathGuard(
         if (IsNearMiss(path, result))
             return false;
         if (GetRoutedRule(result) is { } rule)
-            return !AvoidsProtection(rule);
+            return !AvoidsProtection(rule) && (rule.Backends.Count > 0 || IsSafeWithoutRedirect(path, rule));
         return !mustBeRouted || (listener.UsesNginxPaths && IsRoutedByNginx(path));
+    }
+
+    /// <summary>The request goes to a backend, so the redirect that an interpretation selects never happens.</summary>
+    private bool IsSafeWithoutRedirect(ReadOnlySpan<char> path, HttpRule redirect)
+    {
+        var behind = context with { SkippedRules = new HashSet<HttpRule>(ReferenceEqualityComparer.Instance) };
+        var rule = redirect;
+        while (rule is { Backends.Count: 0 } && context.Meter.TrySpend(behind.SkippedRules.Count))
+        {
+            behind.SkippedRules.Add(rule);
+            var result = behind.Search(path);
+            rule = GetRoutedRule(result);
+            if (IsNearMiss(path, result) || (rule is not null && AvoidsProtection(rule)))
+                return false;
+        }
+
+        return true;
     }
 
     /// <summary>Dot segments stay, because a backend that keeps them reads <c>/a/../b</c> as below /a.</summary>

@@ -54,7 +54,7 @@ internal sealed class PathTable
             ?? FindPrefix(context, path);
         if (!meter.IsExhausted)
             return match;
-        meter.ExhaustingRoute ??= Rules.FirstOrDefault()?.Route;
+        meter.ExhaustingRoute ??= Array.Find(Rules, context.Includes)?.Route;
         return null;
     }
 
@@ -68,7 +68,9 @@ internal sealed class PathTable
         var meter = context.Meter;
         foreach (var match in matches)
         {
-            if (context.Tenants.Admits(match.Rule.Route) && match.Matches(request, path, meter)
+            if (!context.Includes(match.Rule))
+                continue;
+            if (match.Matches(request, path, meter)
                 && !(context.SkipsContradictedMatches && match.IsContradicted(request, meter)))
                 return match;
             if (meter.IsExhausted)

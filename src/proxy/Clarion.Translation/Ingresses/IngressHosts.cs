@@ -127,7 +127,9 @@ internal sealed class IngressHosts(
         if (host.All is not [var oldest, ..])
             return;
 
-        var id = new RouteId("host", oldest.Key with { Name = $"{key.ClassName} {key.Host}" });
+        // Namespaces that share a host have a joint account, so that neither can use up the steps of the other.
+        var namespaces = host.All.Select(ingress => ingress.Key.Namespace).Distinct().Order(StringComparer.Ordinal);
+        var id = new RouteId("host", new ObjectKey(string.Join('+', namespaces), $"{key.ClassName} {key.Host}"));
         var entry = new HostEntry(host, id);
         hosts.Add(key, entry);
         keysByLedgerId.Add(id, key);
@@ -159,9 +161,10 @@ internal sealed class IngressHosts(
     /// <summary>Returns the host with the rules for a name, which is the source for a server alias, or null.</summary>
     private MergedHost? FindServingHost(HostKey key)
     {
-        if (hosts.GetValueOrDefault(key)?.Merged is { Oldest: not null } host)
+        if (hosts.GetValueOrDefault(key)?.Merged is { HasSite: true } host)
             return host;
-        return SortByAge(byAlias[key]).FirstOrDefault()?.GetAlias(key.Host) is { IsRedirect: false } alias
+        var oldest = SortByAge(byAlias[key]).FirstOrDefault(ingress => ingress.Mode == IngressMode.Served);
+        return oldest?.GetAlias(key.Host) is { IsRedirect: false } alias
             ? hosts[key with { Host = alias.Source }].Merged
             : null;
     }
@@ -210,7 +213,6 @@ internal sealed class IngressHosts(
     }
 
     /// <summary>The result of each stage for one host.</summary>
-    /// <param name="LedgerId">The ID under which the namespace of the oldest Ingress is charged.</param>
     private sealed record HostEntry(MergedHost Merged, RouteId LedgerId)
     {
         public HostLinks? Links { get; set; }

@@ -8,6 +8,36 @@ public sealed class AccessBypassTests : AnnotationTest
     private const string Shop = "http://shop.example/";
     private const string Private = "allowlist-source-range=192.0.2.1";
 
+    [Theory]
+    [InlineData("/", "app-root=/ui", "public/..;/")]
+    [InlineData("/admin/", "ssl-redirect=false", "public/..;/admin")]
+    public async Task Redirect_does_not_open_the_protected_path_behind_it(string path, string setting, string target)
+    {
+        Cluster.ConfigureClass("nginx-compatible=true");
+        Put("a/public", "Prefix /public web");
+        Put("a/site", $"Prefix {path} web", setting);
+        await AssertOutcomesAsync($"{Shop}{target} -> a/web");
+
+        Put("a/site", $"Prefix {path} web", setting, "auth-type=basic", "auth-secret=users");
+
+        await AssertOutcomesAsync($"{Shop}{target} -> 400");
+    }
+
+    [Theory]
+    [InlineData("auth-secret=a/users", "allowlist-source-range=::1,127.0.0.0/8", "b/web")]
+    [InlineData("auth-secret=users", "allowlist-source-range=127.0.0.1,::1", "a/web")]
+    [InlineData("auth-secret=a/users", "allowlist-source-range=127.0.0.1", "a/web")]
+    [InlineData("auth-secret=a/users", "auth-url=http://api.a.svc/", "a/web")]
+    [InlineData("auth-secret=a/users", "auth-tls-secret=ca", "a/web")]
+    public async Task Canary_gets_requests_only_if_its_main_Ingress_has_its_protection(
+        string secret, string setting, string receiver)
+    {
+        PutSite("auth-type=basic", "auth-secret=users", "allowlist-source-range=127.0.0.1,::1");
+        Put("b/canary", "Prefix / web", "canary=true", "canary-weight=100", "auth-type=basic", secret, setting);
+
+        Assert.Equal(receiver, await GetOutcomeAsync(Shop, LogIn));
+    }
+
     [Fact]
     public async Task Path_stays_a_regex_if_its_rewrite_target_is_unsupported()
     {

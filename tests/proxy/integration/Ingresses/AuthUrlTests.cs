@@ -99,6 +99,29 @@ public sealed class AuthUrlTests : AnnotationTest
     }
 
     [Fact]
+    public void Wildcard_that_leads_to_the_protected_application_fails_closed_unless_it_has_the_login()
+    {
+        var rules = $"rules: [{Rule("*.corp.example", "Prefix / web")}]";
+        Cluster.PutIngress("a/previews", rules);
+        PutSite(LoginUrl);
+        AssertProblem("a/site", "leads to the protected application");
+
+        Cluster.PutIngress("a/previews", rules, Nginx(LoginUrl));
+
+        Assert.Empty(Cluster.Translate().Ingresses.WithProblems);
+    }
+
+    [Fact]
+    public async Task Certificate_renewal_does_not_hide_a_login_server_on_a_wildcard()
+    {
+        Cluster.PutIngress("sso/login", $"rules: [{Rule("*.corp.example", "Prefix /oauth2 auth")}]");
+        Cluster.PutIngress("b/solver", $"rules: [{Rule(Login, "Exact /.well-known/acme-challenge/token web")}]");
+        PutSite(LoginUrl);
+
+        await AssertLoginWorksAsync();
+    }
+
+    [Fact]
     public void URL_with_another_port_is_resolved_with_DNS()
     {
         Cluster.PutIngress("sso/login", $"rules: [{Rule(Login, "Prefix / auth")}]");

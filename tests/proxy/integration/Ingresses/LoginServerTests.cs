@@ -95,6 +95,18 @@ public sealed class LoginServerTests : AnnotationTest
     }
 
     [Fact]
+    public async Task Preserved_header_does_not_supply_an_identity_that_the_server_has_omitted()
+    {
+        PutSite("auth-url=http://api.a.svc/", "auth-response-headers=x-forwarded-user");
+        Cluster.PutPolicy("a/user", "site", "headers: {preserve: [X-Forwarded-User]}");
+
+        var lines = await GetLinesAsync(Url, Header("X-Forwarded-User", "forged"));
+
+        Assert.Equal("GET /check HTTP/1.1", lines[0]);
+        Assert.DoesNotContain("X-Forwarded-User: forged", lines);
+    }
+
+    [Fact]
     public async Task Other_proxy_receives_the_challenge_of_the_login_server()
     {
         await StartServiceAsync("a/auth", handler: context =>

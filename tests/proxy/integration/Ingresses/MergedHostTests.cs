@@ -96,6 +96,10 @@ public sealed class MergedHostTests : AnnotationTest
     [InlineData("/(.*)", "/api", "api/users", true)]
     [InlineData("/(.*)", "/", "cart", true)]
     [InlineData("/[a-z]+$", "/admin", "admin", true)]
+    [InlineData(@"/.*\.(js|json)", "/admin", "admin/users.json", true)]
+    [InlineData("/[^/]+/export", "/admin", "admin/export", true)]
+    [InlineData(@"/.*\.(js|json)", "/", "cart", false)]
+    [InlineData(@"/admin/.*\.js", "/admin", "admin/users", false)]
     [InlineData("/api/", "/api", "api/users", true)]
     [InlineData("/api(/|$)(.*)", "/api/admin(/|$)(.*)", "api/admin", false)]
     [InlineData("/api(/|$)(.*)", "/", "cart", false)]
@@ -139,6 +143,9 @@ public sealed class MergedHostTests : AnnotationTest
 
         Assert.Equal(["PathsNotChecked"], GetCodes("a/admin"));
         await AssertOutcomesAsync($"{Shop}{new string('a', 200)} -> 403");
+
+        Put("b/slow", $"Prefix /(.*){{200}}{new string('b', 200)} web", UseRegex, Private);
+        Assert.Empty(GetCodes("a/admin"));
     }
 
     private List<string> GetCodes(string ingress) =>

@@ -109,6 +109,19 @@ public sealed class TranslationWorkTests : IAsyncDisposable
         Assert.Empty(cluster.GetProblems("a/site19"));
     }
 
+    [Fact]
+    public void Searches_on_shared_hosts_do_not_use_the_steps_of_a_private_host()
+    {
+        cluster.Budgets = NamespaceBudgets.Parse("translationSteps=400000");
+        Put("a/shared", Names("h", 20), ["/"]);
+        Put("b/auth", ["login"], [.. SlowToMatch(3), "/check"], Regex);
+        Put("b/site", Names("h", 20), ["/b"], LongLogin);
+        Put("a/private", ["private"], ["/"], Login);
+
+        AssertOverBudget("b/site", "translationSteps");
+        Assert.Empty(cluster.GetProblems("a/private").Concat(cluster.GetProblems("a/shared")));
+    }
+
     [Theory]
     [InlineData(40, "a/canary")]
     [InlineData(80, "a/site")]

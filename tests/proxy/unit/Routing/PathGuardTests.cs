@@ -80,7 +80,8 @@ public sealed class PathGuardTests
     [InlineData("/api", "/api%2fa", "404", "/api /api%2fa")]
     [InlineData("/api", "/api%252Fa", "404", "404")]
     [InlineData("/api", "/%61pi", "/api /api", "/api /%61pi")]
-    [InlineData("/api", "/x/../api", "/api /api", "/api /x/../api")]
+    [InlineData("/api", "/x/../api", "/api /api", "/api /api")]
+    [InlineData("/ /api", "/x/../api", "/api /x/../api", "/api /x/../api")]
     [InlineData("/api", "/api//../a", "/api /api/a", "404")]
     [InlineData("/api", "/api/..;/admin", Rejected, Rejected)]
     [InlineData("/api", "/admin;%2F..%2Fapi", "404", "/api /api")]
@@ -125,6 +126,20 @@ public sealed class PathGuardTests
     {
         var listener = new GatewayListener("a", "", [CreateRule(root), CreateRule("/api")]) { Policies = ["wide"] };
         Assert.Equal(expected, Select(CreateTable(listener), "/API"));
+    }
+
+    [Fact]
+    public void Guards_of_another_tenant_use_none_of_the_steps_for_a_host()
+    {
+        var match = new HttpRouteMatch(new HttpPathMatch("RegularExpression", $"/[{new string('a', 1_000)}]"));
+        var guard = new HttpRule("evil/guard", [""], [.. Enumerable.Repeat(match, 50)], [], []);
+        var listener = new GatewayListener("http", "", [guard, CreateRule("/") with { Route = "a/site" }]);
+        var tenancy = new Tenancy(new Dictionary<string, IReadOnlyList<string>> { ["shop"] = ["a"] });
+        var table = new RouteTable(new GatewayPort("edge/front", 80, 80, [listener]) { Tenancy = tenancy });
+
+        var (rule, _) = table.Select(new CanonicalRequest("GET", "shop", "/"), policies, new MatchMeter(100));
+
+        Assert.Equal("a/site", rule?.Route);
     }
 
     [Fact]

@@ -156,7 +156,7 @@ internal sealed class HostCertificates
     /// <returns>Whether the TLS section of the wildcard applies to the host.</returns>
     private bool TryFollowWildcard(MergedHost wildcard)
     {
-        if (host.WithRules.TrueForAll(ingress => ingress.IsSolver(host.Name)))
+        if (!host.HasSite)
             return false;
 
         var oldest = host.Oldest!;

@@ -1,6 +1,5 @@
 using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
-using Clarion.Translation.Backends;
 using Clarion.Translation.Budgets;
 using Clarion.Translation.Ingresses.Admission;
 using Clarion.Translation.Ingresses.Ordering;
@@ -39,12 +38,9 @@ internal sealed class AuthServerFinder(IngressState ingress, WorkMeter meter)
         if (hosts.Count > 0)
             return CreateMissingPathError(hosts[0]);
 
-        // The root of a wildcard also matches a server outside the cluster, or one whose Ingress has been deleted.
         var wildcard = HostKey.GetWildcard(name!);
         var wider = ingress.Class.Tenancy.AllowsRules(wildcard, name!) ? FindLocation(findHosts(wildcard)) : null;
-        return wider is not null && (!IsRoot(wider) || IsListed(wider))
-            ? CreateServer(wider, name!)
-            : ResolveWithDns(host);
+        return wider is null || PrefersDns(wider) ? ResolveWithDns(host) : CreateServer(wider, name!);
     }
 
     /// <summary>Returns whether a location has no literal start, like <c>/</c> and <c>/(.*)</c>.</summary>
@@ -72,8 +68,15 @@ internal sealed class AuthServerFinder(IngressState ingress, WorkMeter meter)
             && server.PolicyParts.All(part => part.Policy is { RegexRedirect: null, RegexRewrite: null });
     }
 
-    private bool IsListed(Location location) =>
-        location.Path.Service is { } service && ingress.Class.AuthServices.Contains(service);
+    /// <summary>
+    /// The root of a wildcard also matches a server outside the cluster, or one whose Ingress has been deleted. DNS can
+    /// lead back to that root, so it is no alternative if the protected application would respond there.
+    /// </summary>
+    private bool PrefersDns(Location location)
+    {
+        var isListed = location.Path.Service is { } service && ingress.Class.AuthServices.Contains(service);
+        return IsRoot(location) && !isListed && !(OnlyForwards(location) && HasProtectedBackend(location));
+    }
 
     private AuthResolution ResolveWithDns(MergedHost host) =>
         auth.Url.Host is null ? CreateMissingPathError(host) : new(auth.CreateDirectServer(), auth.Error);
@@ -95,7 +98,7 @@ internal sealed class AuthServerFinder(IngressState ingress, WorkMeter meter)
         var selection = $"selects the {location.Description} of Ingress {server.Key}";
 
         // Many applications respond with 200 to every path, which would allow every request.
-        if (server == ingress || (IsRoot(location) && server.IsUsable && IsProtectedBackend(server.FindBackend(path))))
+        if (server == ingress || (IsRoot(location) && HasProtectedBackend(location)))
             return CreateMissingServerError($"{selection}, which leads to the protected application");
         if (!OnlyForwards(location))
             return CreateMissingServerError($"{selection}, which has an error, a redirect or its own authentication");
@@ -107,7 +110,8 @@ internal sealed class AuthServerFinder(IngressState ingress, WorkMeter meter)
             auth.CreateServer(server.CreateBackend(path), GetTarget(location), server.Settings.Backend.Host));
     }
 
-    private bool IsProtectedBackend(Backend? backend) => backend is not null && ingress.UsesBackend(backend);
+    private bool HasProtectedBackend(Location location) => location.Ingress.IsUsable
+        && location.Ingress.FindBackend(location.Path) is { } backend && ingress.UsesBackend(backend);
 
     /// <summary>Returns the path and query that the backend of a location receives.</summary>
     private string GetTarget(Location location)

@@ -85,6 +85,25 @@ internal sealed class CanaryLinks
         }
     }
 
+    /// <summary>Names a protection of a canary that its main Ingress lacks, or returns null.</summary>
+    private static string? FindOwnProtection(IngressState canary, IngressState main)
+    {
+        var own = canary.Settings;
+        if (!main.Protection.Covers(Protection.Create([own.Policy])))
+            return "separate source ranges";
+
+        // The Secrets and servers of a canary are never resolved, so its references must be the same.
+        if (own.BasicAuth is { } users && users.Secret != main.Settings.BasicAuth?.Secret)
+            return $"annotation {NginxAnnotations.Prefix}auth-secret";
+        if (own.ExternalAuth is { } server && server.Url != main.Settings.ExternalAuth?.Url)
+            return IngressAuthUrl.Field;
+        if (own.ClientValidation is { } clients && clients != main.Settings.ClientValidation)
+            return "separate auth-tls annotations";
+        return canary.TrafficPolicies.ForObject.Where(binding => !binding.Protection.IsOpen)
+            .ExceptBy(main.TrafficPolicies.ForObject.Select(binding => binding.Policy), binding => binding.Policy)
+            .Select(binding => $"TrafficPolicy {binding.Policy.Key}").FirstOrDefault();
+    }
+
     /// <summary>Returns a value that is equal for a canary's path and its main path.</summary>
     private (bool IsExact, string Path) GetIdentity(IngressState ingress, PathSpec path)
     {
@@ -118,22 +137,11 @@ internal sealed class CanaryLinks
     }
 
     /// <summary>Reports the settings of a canary that its main Ingress does not have.</summary>
-    /// <returns>False if one of them is an access control, so that the canary must not receive requests.</returns>
+    /// <returns>False if one of them is a protection, so that the canary must not receive requests.</returns>
     private bool CheckOwnSettings(IngressState canary, IngressState main, WorkMeter meter)
     {
         meter.Spend(canary.Parsed.SupportedAnnotations.Sum(entry => entry.Key.Length + entry.Value.Length));
-        var ownAnnotations = (
-            from entry in canary.Parsed.SupportedAnnotations
-            where !entry.Info.Name.StartsWith("canary", StringComparison.Ordinal)
-                && main.Ingress.Metadata.Annotations?.GetValueOrDefault(entry.Key) != entry.Value
-            select entry.Info).ToList();
-        var ownControls = ownAnnotations.Where(info => info.CouldRestrictAccess)
-            .Select(info => $"annotation {NginxAnnotations.Prefix}{info.Name}")
-            .Concat(canary.TrafficPolicies.ForObject.Select(binding => binding.Policy)
-                .Where(policy => policy.FallbackProtection.AdmitsNobody)
-                .Except(main.TrafficPolicies.ForObject.Select(binding => binding.Policy))
-                .Select(policy => $"TrafficPolicy {policy.Key}"));
-        if (ownControls.FirstOrDefault() is { } control)
+        if (FindOwnProtection(canary, main) is { } control)
         {
             Problems.Add(new IngressProblem(
                 canary,
@@ -143,13 +151,18 @@ internal sealed class CanaryLinks
             return false;
         }
 
+        var ownAnnotations = (
+            from entry in canary.Parsed.SupportedAnnotations
+            where !entry.Info.Name.StartsWith("canary", StringComparison.Ordinal)
+                && main.Ingress.Metadata.Annotations?.GetValueOrDefault(entry.Key) != entry.Value
+            select entry.Info.Name).ToList();
         if (ownAnnotations.Count > 0)
         {
             Problems.Add(new IngressProblem(
                 canary,
                 RoutingReason.SettingIgnored,
                 $"The canary uses the settings of Ingress {main.Key}, so these annotations have no effect: "
-                    + $"{string.Join(", ", ownAnnotations.Select(info => info.Name))}.",
+                    + $"{string.Join(", ", ownAnnotations)}.",
                 "Remove them, or set them on that Ingress."));
         }
 

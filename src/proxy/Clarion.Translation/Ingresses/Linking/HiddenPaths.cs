@@ -13,7 +13,7 @@ namespace Clarion.Translation.Ingresses.Linking;
 internal static class HiddenPaths
 {
     /// <summary>The limit for one host, in steps per location. The complete search takes quadratic time.</summary>
-    private const int StepsPerLocation = 4_000;
+    private const int StepsPerLocation = 10_000;
 
     /// <summary>The number of choices of an alternation that get a sample.</summary>
     private const int MaxChoices = 4;
@@ -27,13 +27,17 @@ internal static class HiddenPaths
         var problems = new List<IngressProblem>();
         var maxSteps = Math.Min((long)host.Locations.Count * StepsPerLocation, meter.RemainingSteps / 4);
         var steps = new MatchMeter(maxSteps);
-        foreach (var location in GetCandidates(host).OrderByDescending(location => location.Ingress.IsProtected))
+        var candidates = GetCandidates(host).ToList();
+        var atRisk = candidates.Select(location => location.Ingress).Distinct()
+            .Where(host.HasWeakerIngress).ToHashSet();
+        foreach (var location in candidates.OrderByDescending(location => atRisk.Contains(location.Ingress)))
         {
-            var conflict = steps.IsExhausted ? null : FindConflict(host, location, steps);
-            if (steps.IsExhausted && location.Ingress.IsProtected)
-                problems.Add(CreateUncheckedWarning(host, location.Ingress));
-            else if (conflict is not null)
+            var isAtRisk = atRisk.Contains(location.Ingress);
+            var conflict = steps.IsExhausted ? null : FindConflict(host, location, isAtRisk, steps);
+            if (conflict is not null)
                 problems.Add(LocationProblems.Describe(host, conflict));
+            else if (steps.IsExhausted && isAtRisk)
+                problems.Add(CreateUncheckedWarning(host, location.Ingress));
         }
 
         meter.Spend(maxSteps - Math.Max(steps.RemainingSteps, 0));
@@ -51,26 +55,42 @@ internal static class HiddenPaths
             : paths.GroupBy(location => location.Path.Stem).SelectMany(group => group.Skip(1));
     }
 
-    private static LocationConflict? FindConflict(MergedHost host, Location location, MatchMeter steps)
+    /// <param name="isAtRisk">Whether the loss of only some requests matters, because it removes a protection.</param>
+    private static LocationConflict? FindConflict(MergedHost host, Location location, bool isAtRisk, MatchMeter steps)
     {
-        var conflicts = new List<LocationConflict>();
-        var samples = GetSamples(location, steps).Distinct().Where(sample => location.Matches(sample, steps)).ToList();
-        foreach (var sample in samples)
+        var samples = GetSamples(location, steps).SelectMany(path => new[] { path, $"{path.TrimEnd('/')}/z" })
+            .Concat(isAtRisk ? GetOverlapSamples(host, location, steps) : []);
+        LocationConflict? conflict = null;
+        var receivesRequests = false;
+        foreach (var sample in samples.Distinct().Where(sample => location.Matches(sample, steps)))
         {
             if (host.FindLocation(sample, steps) is not { } winner || winner.Ingress == location.Ingress)
+            {
+                receivesRequests = true;
                 continue;
+            }
 
             // A path that spells out the whole sample is a deliberate exception, such as "/api$" next to "/api".
-            var conflict = new LocationConflict(location, winner);
+            conflict = new LocationConflict(location, winner);
             if (winner.LiteralStart.Length < sample.Length && host.LosesProtection(conflict))
                 return conflict;
-            conflicts.Add(conflict);
         }
 
-        return conflicts.Count == samples.Count ? conflicts.LastOrDefault() : null;
+        return receivesRequests || steps.IsExhausted ? null : conflict;
     }
 
-    /// <summary>Returns the shortest paths that a location matches, and a path below each of them.</summary>
+    /// <summary>
+    /// Returns paths below a location that end like the earlier expressions which start above it. For <c>/admin</c>
+    /// and <c>/.*\.json</c>, that is <c>/admin/.json</c>.
+    /// </summary>
+    private static IEnumerable<string> GetOverlapSamples(MergedHost host, Location location, MatchMeter steps) =>
+        from other in host.Locations.TakeWhile(other => !ReferenceEquals(other, location) && steps.TrySpend(1))
+        where other.IsExpression && other.LiteralStart.Length < location.LiteralStart.Length
+            && location.LiteralStart.StartsWith(other.LiteralStart, StringComparison.OrdinalIgnoreCase)
+        from sample in GetSamples(other, steps)
+        select location.LiteralStart.TrimEnd('/') + sample[sample.LastIndexOf('/')..];
+
+    /// <summary>Returns the shortest paths that a location matches.</summary>
     private static IEnumerable<string> GetSamples(Location location, MatchMeter steps)
     {
         IEnumerable<string> paths = [location.LiteralStart];
@@ -81,7 +101,7 @@ internal static class HiddenPaths
             paths = Enumerable.Range(0, MaxChoices).Select(choice => CreateSample(tree, choice));
         }
 
-        return paths.Where(path => path.StartsWith('/')).SelectMany(path => new[] { path, $"{path.TrimEnd('/')}/z" });
+        return paths.Where(path => path.StartsWith('/'));
     }
 
     private static string CreateSample(PatternNode node, int choice) => node switch

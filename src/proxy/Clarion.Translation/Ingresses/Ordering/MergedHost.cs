@@ -37,6 +37,9 @@ internal sealed class MergedHost
     /// <summary>The entries of <see cref="Ingresses"/> whose <c>spec.tls</c> covers the whole host.</summary>
     public List<IngressState> WithTls => field ??= Ingresses.FindAll(ingress => ingress.GetSpec(Name).RequiresTls);
 
+    /// <summary>Whether the host has other rules than those for HTTP-01 challenges.</summary>
+    public bool HasSite => WithDistinctProtections.Count > 0;
+
     public List<IngressState> Canaries { get; }
 
     /// <summary>The oldest Ingress with a rule for the host, or null.</summary>
@@ -67,7 +70,14 @@ internal sealed class MergedHost
     public IngressState? FindStricterIngress(IngressState ingress) =>
         WithDistinctProtections.Find(other => !ingress.Protection.Covers(other.Protection));
 
+    /// <summary>Returns whether another Ingress admits some of the clients that an Ingress rejects.</summary>
+    public bool HasWeakerIngress(IngressState ingress) =>
+        !ingress.Protection.IsOpen && WithDistinctProtections.Exists(other => !Covers(other, ingress));
+
     /// <summary>Returns whether the winner's backend gets requests that the loser would have rejected.</summary>
-    public bool LosesProtection(LocationConflict conflict) => conflict.Winner.Kind == LocationKind.Backend
-        && !conflict.Winner.Ingress.Protection.And(ClientProtection).Covers(conflict.Loser.Ingress.Protection);
+    public bool LosesProtection(LocationConflict conflict) =>
+        conflict.Winner.Kind == LocationKind.Backend && !Covers(conflict.Winner.Ingress, conflict.Loser.Ingress);
+
+    private bool Covers(IngressState ingress, IngressState other) =>
+        ingress.Protection.And(ClientProtection).Covers(other.Protection);
 }

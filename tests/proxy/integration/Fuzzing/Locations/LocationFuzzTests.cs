@@ -24,17 +24,14 @@ public sealed class LocationFuzzTests : AnnotationTest
         "/x/../api", "/%61pi/users",
     ];
 
-    /// <summary>
-    /// The paths that other servers see in a target. A tilde stands for a character that nginx would normalize.
-    /// </summary>
-    private static readonly Dictionary<string, string[]> OtherReadings = new(StringComparer.Ordinal)
+    /// <summary>The path that nginx matches for each target that it normalizes.</summary>
+    private static readonly Dictionary<string, string> MatchedPaths = new(StringComparer.Ordinal)
     {
-        ["/api//v1"] = ["/api/~v1"],
-        ["//api"] = ["/~api", "/"],
-        ["/api%2Fv1"] = ["/api~2Fv1"],
-        ["/api;x=1"] = ["/api"],
-        ["/x/../api"] = ["/x/~~/api"],
-        ["/%61pi/users"] = ["/~61pi/users"],
+        ["/api//v1"] = "/api/v1",
+        ["//api"] = "/api",
+        ["/api%2Fv1"] = "/api/v1",
+        ["/x/../api"] = "/api",
+        ["/%61pi/users"] = "/api/users",
     };
 
     [Fact]
@@ -56,29 +53,40 @@ public sealed class LocationFuzzTests : AnnotationTest
     }
 
     /// <summary>
-    /// Returns whether a backend could read a target as a path that nginx protects with a login or does not route. Only
-    /// then may the proxy refuse the request, or forward the path as nginx has matched it.
+    /// Returns whether a backend could read a target as a path for which nginx requires a login or has no route. Only
+    /// then may the proxy refuse a request that nginx serves. All generated logins have the same users.
     /// </summary>
-    private static async Task<bool> IsUnsafeAsync(string target, Outcome nginx, Func<string, Task<Outcome>> getAsync)
+    private static async Task<bool> MayRefuseAsync(
+        string target, Outcome nginx, NginxServerModel model, Func<string, Task<Outcome>> getAsync)
     {
-        var path = target.Split('?')[0];
-        string[] readings = [path, .. OtherReadings.GetValueOrDefault(path, [])];
-        foreach (var reading in readings)
-        {
-            if (reading != path && (await getAsync(reading)).Status == 404)
-                return true;
+        var matched = MatchedPaths.GetValueOrDefault(target, target).Split('?')[0];
+        var path = matched.Split(';')[0];
+        if (target.Contains(';', StringComparison.Ordinal) && (await getAsync(path)).Status == 404)
+            return true;
 
-            // A lenient backend ignores the case and a final slash. All generated logins have the same users.
-            var stem = reading.TrimEnd('/');
-            string[] stems = [stem, stem.ToLowerInvariant(), stem.ToUpperInvariant()];
-            foreach (var variant in stems.SelectMany(text => new[] { text, $"{text}/" }).Where(text => text != ""))
-            {
-                if (nginx.Status == 200 && (await getAsync(variant)).Status == 401)
-                    return true;
-            }
+        // A lenient backend also ignores the case and a final slash.
+        var stem = path.TrimEnd('/');
+        string[] stems = [stem, stem.ToLowerInvariant(), stem.ToUpperInvariant()];
+        foreach (var reading in stems.SelectMany(text => new[] { text, $"{text}/" }).Where(text => text.Length > 0))
+        {
+            var hasLogin = (await getAsync(reading)).Status == 401 || model.HasEarlierLogin(matched, reading);
+            if (nginx.Status == 200 && hasLogin)
+                return true;
         }
 
         return false;
+    }
+
+    /// <summary>Returns whether the proxy has served a request as nginx has, but with an unambiguous path.</summary>
+    private static bool DiffersOnlyInSpelling(string target, bool hasLogin, Outcome nginx, Outcome proxy)
+    {
+        // The result of a rewrite must not start with two slashes, which can introduce a host.
+        if (!nginx.Detail.EndsWith($" {target}", StringComparison.Ordinal))
+            return proxy == nginx.Replace(" //", " /");
+
+        // The client's spelling could avoid a login, and its dot segments could leave the routed paths.
+        var mayBeUnsafe = hasLogin || target.Contains("..", StringComparison.Ordinal);
+        return mayBeUnsafe && MatchedPaths.TryGetValue(target, out var path) && proxy == nginx.Replace(target, path);
     }
 
     private static async Task<Outcome> GetAsync(HttpClient client, int port, string host, string target)
@@ -141,16 +149,18 @@ public sealed class LocationFuzzTests : AnnotationTest
         using var connection = await ConnectAsync();
         var proxyPort = ((IPEndPoint)connection.RemoteEndPoint!).Port;
         var findings = new List<string>();
-        foreach (var (index, (host, _)) in sites.Index())
+        foreach (var (index, (host, ingresses)) in sites.Index())
         {
+            var hasLogin = ingresses.Exists(ingress => ingress.HasLogin);
+            var model = new NginxServerModel(host, ingresses);
             foreach (var target in Targets)
             {
                 var nginx = await GetAsync(client, port, host, target);
                 var proxy = await GetAsync(client, proxyPort, host, target);
-                if (nginx.Normalize() == proxy.Normalize())
+                if (nginx == proxy || DiffersOnlyInSpelling(target, hasLogin, nginx, proxy))
                     continue;
-                var isPrecaution = proxy.Status == 400 || proxy == nginx.WithMatchedPath();
-                if (isPrecaution && await IsUnsafeAsync(target, nginx, path => GetAsync(client, port, host, path)))
+                if (proxy.Status == 400
+                    && await MayRefuseAsync(target, nginx, model, url => GetAsync(client, port, host, url)))
                     continue;
                 findings.Add($"GET {target}: nginx {nginx}, proxy {proxy}\n{manifests[index]}\n{servers[index]}");
                 break;
@@ -200,10 +210,7 @@ public sealed class LocationFuzzTests : AnnotationTest
     /// <param name="Detail">The Service and its target, the realm, or the location of the redirect.</param>
     private sealed record Outcome(int Status, string Detail)
     {
-        public Outcome WithMatchedPath() =>
-            this with { Detail = Uri.UnescapeDataString(Detail).Replace("/x/..", "", StringComparison.Ordinal) };
-
-        /// <summary>Merges slashes, which only nginx does in a capture, and only the proxy at a path's start.</summary>
-        public Outcome Normalize() => this with { Detail = Detail.Replace("//", "/", StringComparison.Ordinal) };
+        public Outcome Replace(string text, string replacement) =>
+            this with { Detail = Detail.Replace(text, replacement, StringComparison.Ordinal) };
     }
 }

@@ -1,8 +1,10 @@
+using System.Text.RegularExpressions;
+
 namespace Clarion.Tests.Integration.Proxy.Fuzzing.Locations;
 
 /// <summary>
 /// Models the <c>server</c> block that ingress-nginx 1.15 writes for the Ingresses of one host. The model uses no code
-/// of Clarion, and leaves all matching to nginx.
+/// of Clarion, and leaves the routing to nginx.
 /// </summary>
 internal sealed class NginxServerModel
 {
@@ -48,6 +50,14 @@ internal sealed class NginxServerModel
             }
             """;
     }
+
+    /// <summary>
+    /// Returns whether a reading of a path matches a protected expression that precedes the path's own location. A
+    /// request to nginx does not show that if a third expression precedes both.
+    /// </summary>
+    public bool HasEarlierLogin(string path, string reading) => UsesRegex && locations
+        .TakeWhile(item => !item.Matches(path))
+        .Any(item => item.Ingress is { HasLogin: true } && item.Matches(reading));
 
     /// <summary>Splits a plain prefix into a location with a slash and, unless it exists, an exact location.</summary>
     private static List<Location> Expand(Location location, List<Location> declared)
@@ -110,5 +120,7 @@ internal sealed class NginxServerModel
         public bool IsRewritten => Ingress?.RewriteTarget is { } target && target != Path;
 
         public bool NeedsRegex => IsRewritten || Ingress is { UsesRegex: true };
+
+        public bool Matches(string path) => Regex.IsMatch(path, $"^{Path}", RegexOptions.IgnoreCase);
     }
 }
