@@ -51,6 +51,7 @@ public sealed class ExternalAuthFilterTests : AccessFilterTest
     [InlineData("/in?a=1#top", "next", "/in?a=1&next=http://A.example:8080%2Fx%3Frd%3D1%26b%3D%2541#top")]
     [InlineData("https://$host/in?rd=$escaped_request_uri", null, "https://a.example/in?rd=%2Fx%3Frd%3D1%26b%3D%2541")]
     [InlineData("/?rd=$scheme://$http_host$request_uri", null, "/?rd=http://A.example:8080/x?rd=1&b=%41")]
+    [InlineData("/in?a=1&rd=/home", null, "/in?a=1&rd=/home")]
     [InlineData("/${request_method}s$uri?rd=$hostname", null, "/GETs/x?rd=$hostname")]
     public async Task Status_401_redirects_to_the_sign_in_URL(string url, string? parameter, string expected)
     {
