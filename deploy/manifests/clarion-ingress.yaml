@@ -169,10 +169,6 @@ rules:
   - apiGroups: [networking.k8s.io]
     resources: [ingresses/status]
     verbs: [patch]
-  # Record which namespace owns each host.
-  - apiGroups: [clarion-lb.dev]
-    resources: [hostownerships]
-    verbs: [list, watch, create, update, delete]
   # Save the address record of a class's Service, so that a recreated Service gets the same IP.
   - apiGroups: [networking.k8s.io]
     resources: [ingressclasses]

@@ -1096,83 +1096,6 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
-  name: hostownerships.clarion-lb.dev
-  labels:
-    app: metallb
-  annotations:
-    helm.sh/resource-policy: keep
-spec:
-  group: clarion-lb.dev
-  names:
-    kind: HostOwnership
-    listKind: HostOwnershipList
-    plural: hostownerships
-    singular: hostownership
-  scope: Cluster
-  conversion:
-    strategy: None
-  versions:
-  - name: v1alpha1
-    served: true
-    storage: true
-    additionalPrinterColumns:
-    - name: Class
-      type: string
-      jsonPath: ".spec.ingressClassName"
-    - name: Host
-      type: string
-      jsonPath: ".spec.host"
-    - name: Owner
-      type: string
-      jsonPath: ".spec.owner"
-    - name: Guests
-      type: string
-      jsonPath: ".spec.guests"
-    - name: Unused
-      type: date
-      jsonPath: ".spec.unusedSince"
-    schema:
-      openAPIV3Schema:
-        type: object
-        properties:
-          spec:
-            type: object
-            properties:
-              guests:
-                type: array
-                items:
-                  type: string
-                description: "The other namespaces that have paths on the host, in the order of their arrival."
-              host:
-                type: string
-                description: "A hostname or a wildcard. It is empty for the rules without a host."
-              ingressClassName:
-                type: string
-                description: "The name of the IngressClass that serves the host."
-              owner:
-                type: string
-                description: "The namespace that owns the host."
-              reservesNames:
-                type: boolean
-                description: "Whether the host is a wildcard below which new names need consent."
-              unusedSince:
-                type: string
-                format: date-time
-                description: "The start of the grace period. It is absent while the owner has an Ingress for the host."
-            description: "The host and the namespaces that use it."
-          apiVersion:
-            type: string
-            description: "The group and version of this object, for example metallb.io/v1beta1."
-          kind:
-            type: string
-            description: "The kind of this object."
-          metadata:
-            type: object
-        description: "HostOwnership records which namespace owns a host of an IngressClass. The gateway controller creates it when it first serves the host, and deletes it after a grace period without an Ingress. It is cluster-scoped, so that no permission in a namespace can change it."
----
-apiVersion: apiextensions.k8s.io/v1
-kind: CustomResourceDefinition
-metadata:
   name: ipaddresspools.metallb.io
   labels:
     app: metallb
@@ -2623,7 +2546,7 @@ spec:
                       x-kubernetes-validations:
                       - rule: "self.matches('^[-A-Za-z0-9!#$%&*+.^_|~\\\\x27\\\\x60]+$')"
                         message: "must be an HTTP header name"
-                    description: "The request headers that the server receives. For HTTP, the server always receives Authorization, and the default is Accept, Cookie, Origin, User-Agent and X-Requested-With. For GRPC, the default is all headers."
+                    description: "The request headers that the server receives. For HTTP, the server always receives Authorization and Proxy-Authorization, and the default is Accept, Cookie, Origin, User-Agent and X-Requested-With. For GRPC, the default is all headers."
                     minItems: 1
                     maxItems: 64
                   responseHeaders:
@@ -2673,6 +2596,17 @@ spec:
                         type: boolean
                         description: "Whether the host may be added to the preload lists of browsers."
                     description: "Sets the Strict-Transport-Security response header (HSTS)."
+                  preserve:
+                    type: array
+                    items:
+                      type: string
+                      maxLength: 64
+                      x-kubernetes-validations:
+                      - rule: "self.matches('^[-A-Za-z0-9!#$%&*+.^_|~\\\\x27\\\\x60]+$')"
+                        message: "must be an HTTP header name"
+                    description: "The request headers that the backend receives as the client sent them, for a login server that other proxies query. Each name starts with X-Original- or X-Forwarded-, or is Proxy-Authorization. Any client can forge the values."
+                    minItems: 1
+                    maxItems: 16
                   request:
                     type: object
                     properties:

@@ -74,6 +74,9 @@ internal sealed class NearMisses
         {
             foreach (var match in matches)
             {
+                // The expressions of an Ingress host are listed in order, so none of the rest can outrank this one.
+                if (match == winner && match.Rule.PrefixPrecedence is not null)
+                    break;
                 if (!tenants.Admits(match.Rule.Route))
                     continue;
                 var competes = meter.TryExamine(match.Path.Length) && !ReferenceEquals(match.Rule, winner?.Rule)

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Clarion.Routing.Snapshots;
 
@@ -7,16 +6,13 @@ namespace Clarion.Routing.Matching;
 /// <summary>Computes the <see cref="Protection"/> of each rule of a port once, when a request needs it.</summary>
 internal sealed class RuleProtections(GatewayPort port, IReadOnlyDictionary<string, ProxyPolicy> policies)
 {
-    private readonly ConcurrentDictionary<(GatewayListener Listener, HttpRule Rule), Protection> values = new(
-        EqualityComparer<(GatewayListener Listener, HttpRule Rule)>.Create(
-            (left, right) => ReferenceEquals(left.Listener, right.Listener) && ReferenceEquals(left.Rule, right.Rule),
-            key => RuntimeHelpers.GetHashCode(key.Listener) ^ RuntimeHelpers.GetHashCode(key.Rule)));
+    private readonly ConditionalWeakTable<GatewayListener, ConditionalWeakTable<HttpRule, Protection>> values = [];
 
     /// <summary>The value of <see cref="RoutingSnapshot.Policies"/>.</summary>
     public IReadOnlyDictionary<string, ProxyPolicy> Policies => policies;
 
     public Protection Get(GatewayListener listener, HttpRule rule) =>
-        values.GetOrAdd((listener, rule), key => Protection.Create(policies, port, key.Listener, key.Rule));
+        values.GetOrAdd(listener, _ => []).GetOrAdd(rule, _ => Protection.Create(policies, port, listener, rule));
 
     public EffectivePolicy GetPolicy(GatewayListener listener, HttpRule rule) =>
         EffectivePolicy.Create(policies, port, listener, rule.Policies);

@@ -117,6 +117,17 @@ public sealed class MergedHostTests : AnnotationTest
         Assert.Empty(GetCodes("b/open"));
     }
 
+    [Theory]
+    [InlineData("/a.i/", "a/api")]
+    [InlineData("/ap./+", "400")]
+    public async Task Near_miss_counts_only_for_an_earlier_expression(string protectedPath, string outcome)
+    {
+        Put("a/api", "Prefix /api+ api", UseRegex);
+        Put("a/admin", $"Prefix {protectedPath} web", UseRegex, Private);
+
+        await AssertOutcomesAsync($"{Shop}api -> {outcome}");
+    }
+
     [Fact]
     public void Path_that_is_hidden_by_the_same_login_loses_no_protection()
     {

@@ -78,14 +78,17 @@ public sealed class LocationFuzzTests : AnnotationTest
     }
 
     /// <summary>Returns whether the proxy has served a request as nginx has, but with an unambiguous path.</summary>
-    private static bool DiffersOnlyInSpelling(string target, bool hasLogin, Outcome nginx, Outcome proxy)
+    private static bool DiffersOnlyInSpelling(
+        string target, List<GeneratedIngress> ingresses, Outcome nginx, Outcome proxy)
     {
         // The result of a rewrite must not start with two slashes, which can introduce a host.
         if (!nginx.Detail.EndsWith($" {target}", StringComparison.Ordinal))
             return proxy == nginx.Replace(" //", " /");
 
-        // The client's spelling could avoid a login, and its dot segments could leave the routed paths.
-        var mayBeUnsafe = hasLogin || target.Contains("..", StringComparison.Ordinal);
+        // The client's spelling could avoid a login, and its dot segments could leave the routed paths. A rule with
+        // a rewrite gets the matched path even if the rewrite changes nothing.
+        var mayBeUnsafe = target.Contains("..", StringComparison.Ordinal) || ingresses.Exists(ingress =>
+            ingress.HasLogin || (ingress.RewriteTarget is not null && nginx.Detail == $"{ingress.Service} {target}"));
         return mayBeUnsafe && MatchedPaths.TryGetValue(target, out var path) && proxy == nginx.Replace(target, path);
     }
 
@@ -151,13 +154,12 @@ public sealed class LocationFuzzTests : AnnotationTest
         var findings = new List<string>();
         foreach (var (index, (host, ingresses)) in sites.Index())
         {
-            var hasLogin = ingresses.Exists(ingress => ingress.HasLogin);
             var model = new NginxServerModel(host, ingresses);
             foreach (var target in Targets)
             {
                 var nginx = await GetAsync(client, port, host, target);
                 var proxy = await GetAsync(client, proxyPort, host, target);
-                if (nginx == proxy || DiffersOnlyInSpelling(target, hasLogin, nginx, proxy))
+                if (nginx == proxy || DiffersOnlyInSpelling(target, ingresses, nginx, proxy))
                     continue;
                 if (proxy.Status == 400
                     && await MayRefuseAsync(target, nginx, model, url => GetAsync(client, port, host, url)))

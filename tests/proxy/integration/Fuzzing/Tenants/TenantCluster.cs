@@ -76,7 +76,7 @@ internal sealed class TenantCluster
     /// <summary>The tenant has every name except for the victim's two hosts, including their wildcard.</summary>
     private static readonly Tenancy Tenancy = new(new Dictionary<string, IReadOnlyList<string>>
     {
-        ["*"] = ["hostile", "accomplice"],
+        ["*"] = ["hostile", "accomplice", "normal"],
         [RouteHost] = ["victim"],
         [IngressHost] = ["victim"],
     });
