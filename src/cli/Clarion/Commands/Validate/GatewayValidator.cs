@@ -75,6 +75,10 @@ internal sealed class GatewayValidator
             notChecked.Add("Gateway API", $"unknown fields and the rules of the CRDs; {DryRunHint}");
         if (manifests.Checked.Any(manifest => manifest.Group == Kinds.Ingress.Group))
             notChecked.Add("Ingress API", $"unknown fields and the rules of the API server; {DryRunHint}");
+        var sharesGateway = objects.Routes.Any(entry => entry.Route.ParentRefs.Any(
+            parent => parent.Namespace is { } ns && ns != entry.Route.Metadata.Namespace));
+        if (sharesGateway || objects.Ingress.Ingresses.Any())
+            notChecked.Add("Helm value multiTenancy", "the assigned domains and consents, if it is on");
         if (Translate(objects) is not { } result)
             return;
         var missingGrants = GetDiagnostics(result).Where(entry => AssumedGrants.IsMissing(entry.Diagnostic)).ToList();

@@ -51,7 +51,7 @@ internal sealed class IngressState
         TrafficPolicies = binder.Bind(IngressNames.Kind, Key, features, _ => null);
         Defaults = new ClassDefaults(this);
 
-        // Until its Secret or server is resolved, a login admits nobody.
+        // Until its Secret or server is resolved, a login admits no client.
         var hasLogin = Settings is not { BasicAuth: null, ExternalAuth: null, ClientValidation: null };
         SetProtection(hasLogin ? ProxyPolicy.DenyAll : Settings.Policy with { Overrides = Defaults.Overrides });
         DeclaresProtection = IsProtected;

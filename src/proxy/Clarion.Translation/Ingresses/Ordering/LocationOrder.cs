@@ -50,7 +50,7 @@ internal static class LocationOrder
         return ingress.IsNginxClass ? ingress == host.Oldest : ingress.GetSpec(host.Name).HasRule;
     }
 
-    /// <summary>For unknown hosts, an Ingress that is meant for them precedes those that name other hosts.</summary>
+    /// <summary>An Ingress that is meant for unknown hosts precedes those that name other hosts.</summary>
     private static IEnumerable<Location> GetDefaultBackends(MergedHost host) =>
         from ingress in host.Ingresses
         where ingress.DefaultBackend is not null && CanSupplyDefaultBackend(host, ingress)

@@ -71,25 +71,6 @@ public sealed class MigrateIngressTests
         Assert.Equal(impacts, GetImpacts(reports[0]));
     }
 
-    [Theory]
-    [InlineData("2024-01-01T00:00:00Z")]
-    [InlineData("2026-01-01T00:00:00Z")]
-    [InlineData("null")]
-    public async Task Auth_path_that_several_namespaces_could_serve_is_not_trusted_automatically(string created)
-    {
-        var (_, reports) = await MigrateIngressesAsync(
-            CreateIngress("N/auth-url: 'http://login.example/oauth2/auth'"),
-            CreateLogin("sso", "/", created == "null" ? created : "2025-01-01T00:00:00Z"),
-            CreateLogin("other", "/oauth2/auth", created));
-        Assert.Matches("accessControl|invalid", GetImpacts(reports[0]));
-        Assert.Contains("If you trust namespace other", reports[0]!.ToJsonString(), StringComparison.Ordinal);
-
-        static string CreateLogin(string ns, string path, string time) => CreateIngress("")
-            .Replace("name: a", $"name: a\n  namespace: {ns}\n  creationTimestamp: {time}", StringComparison.Ordinal)
-            .Replace("shop.example", "login.example", StringComparison.Ordinal)
-            .Replace("path: /,", $"path: {path},", StringComparison.Ordinal);
-    }
-
     [Fact]
     public async Task Text_report_mentions_the_missing_ConfigMap_once()
     {

@@ -63,7 +63,7 @@ public sealed class MigrateNginxDifferenceTests
     [InlineData("auth-type=basic", "auth-tls-secret=ca", "ca.crl")]
     [InlineData("custom-http-errors=404", "default-backend=errors", "cannot change the status")]
     [InlineData("permanent-redirect=https://a.example", Ranges, "before it is redirected")]
-    [InlineData("rewrite-target=https://a.example", Auth, "before it is redirected")]
+    [InlineData("rewrite-target=https://a.example", "denylist-source-range=192.0.2.1", "before it is redirected")]
     [InlineData("ssl-passthrough=true", Ranges, "passed through")]
     [InlineData(BackendTls, "proxy-ssl-verify=on", "SERVICE.NAMESPACE.svc")]
     [InlineData(BackendTls + " proxy-ssl-server-name=off", "proxy-ssl-name=a", "still sent as SNI")]

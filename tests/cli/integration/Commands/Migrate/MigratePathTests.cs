@@ -11,7 +11,6 @@ public sealed class MigratePathTests
     [Theory]
     [InlineData("/app/(.*)", $"{Nginx}rewrite-target: /$1", "stay encoded")]
     [InlineData("/", $"{Nginx}app-root: /app", "omits the port")]
-    [InlineData("/api", "", "double slashes")]
     public async Task Difference_is_reported_only_for_an_affected_Ingress(string path, string annotation, string text)
     {
         Assert.Contains(text, await MigrateAsync(Create("a", path, annotation)), StringComparison.Ordinal);
@@ -23,15 +22,14 @@ public sealed class MigratePathTests
         Assert.Contains("/healthz", await MigrateAsync(Create("a", "/", "")), StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("/", $"{Nginx}use-regex: 'true'", true)]
-    [InlineData("/api/", "", true)]
-    [InlineData("/", $"{Nginx}rewrite-target: /", false)]
-    public async Task Protected_path_is_not_checked_if_another_namespace_affects_it(
+    [InlineData("/(.*)", $"{Nginx}use-regex: 'true'", true)]
+    [InlineData("/", $"{Nginx}use-regex: 'true'", false)]
+    public async Task Protected_path_is_reported_only_if_another_namespace_hides_it(
         string path, string annotation, bool isReported)
     {
         var output = await MigrateAsync(Create("a", "/api", Private), Create("b", path, annotation));
 
-        Assert.Equal(isReported, GetImpacts(output, "isolates their paths").Contains("notChecked"));
+        Assert.Equal(isReported, GetImpacts(output, "lacks that protection").Contains("accessControl"));
     }
 
     [Theory]

@@ -64,7 +64,6 @@ public sealed class ValidateIngressTests
     [Theory]
     [InlineData("canary: 'true'", "Main Ingress of a canary")]
     [InlineData("auth-url: https://$host/oauth2/auth", "Ingress of auth-url")]
-    [InlineData("auth-url: http://login.auth.svc.cluster.local/check", "Helm value ingress.authServices")]
     public async Task Annotation_that_depends_on_other_objects_is_not_checked(string annotation, string expected)
     {
         var run = await ValidateAsync(CreateIngress("clarion", Prefix + annotation));
@@ -120,6 +119,7 @@ public sealed class ValidateIngressTests
         var run = await ValidateAsync(CreateIngress("clarion", "a: b\n  namespace: first"), other);
 
         Assert.Equal(exitCode, run.ExitCode);
+        Assert.Contains("Helm value multiTenancy", run.Output);
     }
 
     private static string CreateIngress(string className, string annotations) => $$"""

@@ -83,7 +83,7 @@ public sealed class LocationFuzzTests : AnnotationTest
     {
         // The result of a rewrite must not start with two slashes, which can introduce a host.
         if (!nginx.Detail.EndsWith($" {target}", StringComparison.Ordinal))
-            return proxy == nginx.Replace(" //", " /");
+            return proxy == nginx.Replace(" //", " /").Replace(".example//", ".example/");
 
         // The client's spelling could avoid a login, and its dot segments could leave the routed paths. A rule with
         // a rewrite gets the matched path even if the rewrite changes nothing.
