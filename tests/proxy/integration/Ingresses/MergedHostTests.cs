@@ -129,6 +129,18 @@ public sealed class MergedHostTests : AnnotationTest
     }
 
     [Fact]
+    public async Task Redirect_precedes_the_login_but_an_Ingress_without_rules_keeps_its_login_and_backend()
+    {
+        string[] annotations = ["rewrite-target=http://new.example/", "auth-type=basic", "auth-secret=users"];
+        Cluster.ConfigureClass("nginx-compatible=true");
+        PutSite(annotations);
+        Cluster.PutIngress("a/all", $"defaultBackend: {Backend("web")}", Nginx(annotations));
+
+        await AssertOutcomesAsync($"{Shop} -> 302 http://new.example/", "http://unknown/ -> 401");
+        Assert.Equal("a/web", await GetOutcomeAsync("http://unknown/", LogIn));
+    }
+
+    [Fact]
     public void Path_that_is_hidden_by_the_same_login_loses_no_protection()
     {
         Put("a/api", "Prefix /api api", "auth-type=basic", "auth-secret=users", "auth-realm=API");

@@ -104,7 +104,7 @@ internal sealed class IngressState
     public bool IsCanary { get; }
 
     /// <summary>Whether the rules have neither a backend nor the login of the annotations.</summary>
-    public bool OnlyRedirects => IsNginxClass && Settings.RedirectsAll;
+    public bool OnlyRedirects => IsNginxClass && Settings.RedirectsAll && !RootLocation.IsCatchAll(this);
 
     public TargetPolicies TrafficPolicies { get; }
 
