@@ -142,6 +142,52 @@ public sealed class PathGuardTests
         Assert.Equal("a/site", rule?.Route);
     }
 
+    [Theory]
+    [InlineData("/api", "/ /x/..;/api")]
+    [InlineData("/api=login", Rejected)]
+    [InlineData("/API=login", Rejected)]
+    public void Interpretation_that_selects_redirects_needs_the_protection_behind_them(string behind, string expected)
+    {
+        var match = new HttpRouteMatch(new HttpPathMatch("Exact", "/api"));
+        var filter = new HttpRouteFilter("RequestRedirect", RequestRedirect: new HttpRequestRedirect());
+        var redirect = new HttpRule("a/redirect", [""], [match], [filter], []);
+        HttpRule[] rules = [redirect, redirect with { Index = 1 }, CreateRule("/"), CreateRule(behind)];
+
+        Assert.Equal(expected, Select(CreateTable(new GatewayListener("a", "", rules)), "/x/..;/api"));
+    }
+
+    [Theory]
+    [InlineData("/API", "/api=login", "/API", false)]
+    [InlineData("/API?a", "/api=login", "/API?a=1", false)]
+    [InlineData("/api", "/api=login?a", "/api?A=1", true)]
+    [InlineData("/api?b", "/api=login?a", "/api?b=1&A=1", true)]
+    [InlineData("/api?a", "/=login", "/api?a=1&a=2", true)]
+    [InlineData("/api?a", "/", "/api?a=1&a=2", false)]
+    public void Near_miss_depends_on_the_query_parameters(string open, string other, string target, bool isRejected)
+    {
+        var rules = new[] { open, other }.Select(text => text.Split('?')).Select(parts =>
+        {
+            var rule = CreateRule(parts[0]);
+            var parameters = parts.Skip(1).Select(name => new HttpValueMatch(name, "1"));
+            return rule with { Matches = [rule.Matches[0] with { QueryParams = [.. parameters] }] };
+        });
+
+        Assert.Equal(isRejected, Select(CreateTable(new GatewayListener("a", "", [.. rules])), target) == Rejected);
+    }
+
+    [Theory]
+    [InlineData("/API")]
+    [InlineData("/x/..;/api")]
+    public void Unsafe_path_is_not_forwarded_wherever_the_steps_run_out(string path)
+    {
+        var table = CreateTable("/ /api=login", isNginx: false);
+        var request = new CanonicalRequest("GET", "a", path);
+
+        Assert.All(
+            Enumerable.Range(0, 1_000),
+            steps => Assert.Equal(SafeSpelling.None, table.Select(request, policies, new MatchMeter(steps)).Spelling));
+    }
+
     [Fact]
     public void Changed_policy_applies_to_an_unchanged_table()
     {

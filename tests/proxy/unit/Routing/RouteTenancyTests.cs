@@ -92,6 +92,16 @@ public sealed class RouteTenancyTests
         Assert.Equal(expected, FindRoute("bank.example", "/ADMIN"));
     }
 
+    [Theory]
+    [InlineData("a+b+c", true)]
+    [InlineData("a+c", false)]
+    public void Rules_of_a_wildcard_serve_a_domain_only_if_it_lists_all_their_authors(string names, bool isAllowed)
+    {
+        var tenancy = TrustOptions.ParseDomains($"*.example=a+b,shop.example={names}");
+
+        Assert.Equal(isAllowed, tenancy.AllowsRules("*.example", "shop.example"));
+    }
+
     [Fact]
     public void Older_TLSRoute_gets_no_connections_for_the_name_of_another_namespace()
     {

@@ -10,6 +10,8 @@ internal sealed record GeneratedIngress(string Id, string? Host, int CreatedAt, 
     /// <summary>The NAMESPACE/NAME of the Service, which sorts like that of the Ingress.</summary>
     public string Service => $"{Namespace}/{Id}";
 
+    public string ClassName { get; init; } = "nginx";
+
     public bool HasDefaultBackend { get; init; }
 
     public bool HasLogin { get; init; }

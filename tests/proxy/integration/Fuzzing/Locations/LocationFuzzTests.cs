@@ -1,4 +1,7 @@
 using System.Net;
+using System.Text.RegularExpressions;
+using Clarion.Api.Gateways;
+using Clarion.Routing.Matching;
 using Clarion.Testing.Fuzzing;
 using Clarion.Testing.Network;
 using Clarion.Testing.Processes;
@@ -50,6 +53,35 @@ public sealed class LocationFuzzTests : AnnotationTest
         {
             folder.Delete(recursive: true);
         }
+    }
+
+    [Fact]
+    public void Index_of_the_proxy_selects_the_first_matching_location_in_every_class()
+    {
+        const string Host = "site.example";
+        Cluster.ConfigureClass("serve-nginx-class=true");
+        var generator = new IngressGenerator(seed: 1);
+        foreach (var round in Enumerable.Range(0, 300))
+        {
+            var ingresses = generator.Create(Host).Select((ingress, index) =>
+                ingress with { HasLogin = false, ClassName = index < round % 2 ? "nginx" : "clarion" });
+            var manifests = ReplaceIngresses(0, [.. ingresses]);
+            var table = new RouteTable(Cluster.Translate().Snapshot.Ports[0]);
+            var rules = table.FindListener(Host)!.Rules;
+            foreach (var path in Targets.Except(MatchedPaths.Keys).Select(target => target.Split('?')[0]))
+            {
+                var first = rules.FirstOrDefault(rule => Matches(rule.Matches[0].Path!, path));
+                Assert.True(first == table.Find(new CanonicalRequest("GET", Host, path)), $"GET {path}\n{manifests}");
+            }
+        }
+
+        static bool Matches(HttpPathMatch match, string path) => match.Type switch
+        {
+            "Exact" => path == match.Value,
+            "PathPrefix" => $"{path}/".StartsWith($"{match.Value!.TrimEnd('/')}/", StringComparison.Ordinal),
+            "StringPrefix" => path.StartsWith(match.Value!, StringComparison.Ordinal),
+            _ => Regex.IsMatch(path, $"^{match.Value}", RegexOptions.IgnoreCase),
+        };
     }
 
     /// <summary>
@@ -198,7 +230,7 @@ public sealed class LocationFuzzTests : AnnotationTest
             annotations.Add($"rewrite-target={target}");
         if (ingress.Redirect is { } url)
             annotations.Add($"permanent-redirect={url}");
-        List<string> spec = ["ingressClassName: nginx"];
+        List<string> spec = [$"ingressClassName: {ingress.ClassName}"];
         if (ingress.HasDefaultBackend)
             spec.Add($"defaultBackend: {Backend(ingress.Id)}");
         string[] paths = [.. ingress.Paths.Select(entry => $"{entry.Type} {entry.Path} {ingress.Id}")];
