@@ -85,7 +85,10 @@ internal sealed class GatewayReader(ClusterSession session, CancellationToken ca
     }
 
     private static TrustOptions? FindTrust(ComponentPod? controller) =>
-        controller is null ? null : TrustOptions.Read(ComponentContainer.Find(controller.Object)?.Args ?? []);
+        controller is null ? null : TrustOptions.Read(GetArguments(controller));
+
+    private static IEnumerable<string> GetArguments(ComponentPod pod) =>
+        ComponentContainer.Find(pod.Object)?.Args ?? [];
 
     /// <summary>Returns the budgets of a gateway controller, or the defaults if they are unknown.</summary>
     private static NamespaceBudgets FindBudgets(ComponentPod? controller)
@@ -128,8 +131,12 @@ internal sealed class GatewayReader(ClusterSession session, CancellationToken ca
                 secret.Entries!.GetValueOrDefault("tls.crt", ""), secret.Entries!.GetValueOrDefault("tls.key", "")),
         };
         var isIngressEnabled = hasIngressClass && FindControllerFlag(pods, "--ingress") != false;
-        var controller = pods?.Where(pod => pod.Component == "gateway-controller")
-            .MaxBy(pod => pod.Object.Metadata.CreationTimestamp);
+
+        // During a rollout, the options of a new pod are not in effect before the old pods have ended.
+        var controllers = (pods ?? []).Where(pod => pod.Component == "gateway-controller")
+            .Where(pod => pod.Object.Status.Phase is not ("Failed" or "Succeeded"))
+            .OrderBy(pod => pod.Object.Metadata.CreationTimestamp).ToList();
+        var controller = controllers.FirstOrDefault();
         var trust = FindTrust(controller);
         objects = (trust ?? TrustOptions.Default).ApplyTo(objects) with
         {
@@ -149,7 +156,8 @@ internal sealed class GatewayReader(ClusterSession session, CancellationToken ca
             Events = (await events).ToLookup(
                 item => new ObjectKey(item.InvolvedObject.Namespace ?? "", item.InvolvedObject.Name)),
             AllIngresses = allIngresses,
-            IsTenancyKnown = trust is not null,
+            IsTenancyKnown = trust is not null
+                && controllers.TrueForAll(pod => GetArguments(pod).SequenceEqual(GetArguments(controllers[0]))),
             IsIngressEnabled = isIngressEnabled,
             ReadErrors = [.. GetReadErrors(), .. view.ReadErrors],
             ErrorsByKind = errorsByKind,

@@ -36,7 +36,7 @@ internal sealed record GatewayView(
     /// <summary>Whether Clarion has an IngressClass, and the gateway controller is not known to ignore it.</summary>
     public bool IsIngressEnabled { get; init; }
 
-    /// <summary>Whether the gateway controller's options were read. Otherwise multi-tenancy counts as off.</summary>
+    /// <summary>Whether the options of the gateway controller were read, and are the same in all of its pods.</summary>
     public bool IsTenancyKnown { get; init; }
 
     /// <summary>The Events of the gateway controller by object, or null if they were not requested.</summary>

@@ -12,7 +12,8 @@ internal static class TenancyErrors
         var detail = host.Length == 0
             ? $"Rules without a host are not served, because \"*\" is not assigned to namespace {ns}."
             : $"Host {host} is not served, because it is not assigned to namespace {ns}.";
-        return RoutingReason.HostNotAssigned.ToDiagnostic(detail, tenancy.GetRemedy(ns, host));
+        var fix = $"Have the cluster operator {DescribeEdit(tenancy, ns, host)}.";
+        return RoutingReason.HostNotAssigned.ToDiagnostic(detail, fix);
     }
 
     /// <summary>Creates the error for a route, whose wildcards still match the names that are assigned.</summary>
@@ -24,18 +25,17 @@ internal static class TenancyErrors
                 $"List those names in spec.hostnames, or have the cluster operator {DescribeEdit(tenancy, ns, host)}.")
             : tenancy.CreateError(ns, host);
 
-    /// <summary>Returns a sentence with the line that assigns a hostname to a further namespace.</summary>
-    public static string GetRemedy(this Tenancy tenancy, string ns, string host) =>
-        $"Have the cluster operator {DescribeEdit(tenancy, ns, host)}.";
-
     /// <summary>The line repeats the namespaces that have the hostname now, because they would lose it.</summary>
     private static string DescribeEdit(Tenancy tenancy, string ns, string host)
     {
         var domain = GetDomain(host);
         var line = $"\"{domain}\": [{string.Join(", ", tenancy.FindNamespaces(host).Union([ns]).Select(ToYaml))}]";
-        return tenancy.Domains?.ContainsKey(domain) == true
+        var edit = tenancy.Domains?.ContainsKey(domain) == true
             ? $"replace the domain's line with '{line}' in the Helm value multiTenancy.domains"
             : $"add the line '{line}' to the Helm value multiTenancy.domains";
+        return tenancy.FindNamespaces(host).Count > 0
+            ? $"{edit}, without any namespace that must not receive the requests and passwords for that name"
+            : edit;
     }
 
     private static string GetDomain(string host) => host.Length == 0 ? "*" : host;

@@ -43,6 +43,7 @@ public enum RoutingReason
     PathNotServed,
     ProtectedPathHidden,
     PathsNotChecked,
+    LoginServerNotChecked,
     HostNotServed,
     RequestsDenied,
     CertificateExpired,
@@ -141,6 +142,9 @@ public static class RoutingReasons
         RoutingReason.PathsNotChecked => (
             "A host has too many regular expressions to check whether one of them hides a protected path.",
             "Test the protected paths yourself, or use fewer regular expressions on the host."),
+        RoutingReason.LoginServerNotChecked => (
+            "An auth-url selects the root path of the protected host, whose application may allow every request.",
+            "Add a separate path for the URL, or name the Service of the authorization server in the URL."),
         RoutingReason.HostNotServed => (
             "An Ingress receives no requests for an alias, or no HTTPS requests for a host with ssl-passthrough.",
             "Use another host."),

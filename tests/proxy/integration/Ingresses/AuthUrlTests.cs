@@ -88,14 +88,16 @@ public sealed class AuthUrlTests : AnnotationTest
     }
 
     [Theory]
-    [InlineData("Prefix / api", "a/api:80")]
-    [InlineData("Prefix /check web", "a/web:80")]
-    public void Another_application_or_a_separate_path_of_the_same_one_can_be_the_server(string path, string server)
+    [InlineData("Prefix / api", "a/api:80", "LoginServerNotChecked")]
+    [InlineData("Prefix /check web", "a/web:80", "")]
+    public void Another_application_or_a_separate_path_of_the_same_one_can_be_the_server(
+        string path, string server, string warning)
     {
         Put("a/public", path);
         Put("a/site", "Prefix /admin web", "auth-url=https://$host/check");
 
         Assert.Equal(server, FindServer());
+        Assert.Equal(warning, string.Concat(Cluster.GetProblems("a/site")).Split(':')[0]);
     }
 
     [Fact]

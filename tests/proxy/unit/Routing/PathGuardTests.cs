@@ -96,6 +96,10 @@ public sealed class PathGuardTests
     [InlineData("/api /admin=login", "/ADMIN/../api", "/api /api", "/api /api")]
     [InlineData("/api=rewrite", "/%61pi//a%2Fb?c=//", "/api /api//a%2Fb?c=//", "/api /api/a/b?c=//")]
     [InlineData("/=server", "/a//../b", "/ /a/b", "/ /b")]
+    [InlineData("/ /api=login", "/%78/..;/api", Rejected, Rejected)]
+    [InlineData("/=rewrite /api=login", "/x/..;/api", Rejected, Rejected)]
+    [InlineData("/ /a/b=login", "/a;x\\b", Rejected, Rejected)]
+    [InlineData("/a;v /b=login", "/a;v/..;/b", Rejected, Rejected)]
     [InlineData("/a;v", "/a;v/b", "/a;v /a;v/b", "/a;v /a;v/b")]
     public void Listener_determines_the_rule_and_the_spelling(string rules, string path, string standard, string nginx)
     {
@@ -162,6 +166,7 @@ public sealed class PathGuardTests
     [InlineData("/api", "/api=login?a", "/api?A=1", true)]
     [InlineData("/api?b", "/api=login?a", "/api?b=1&A=1", true)]
     [InlineData("/api?a", "/=login", "/api?a=1&a=2", true)]
+    [InlineData("/", "/=login?a", "/?A=1", true)]
     [InlineData("/api?a", "/", "/api?a=1&a=2", false)]
     public void Near_miss_depends_on_the_query_parameters(string open, string other, string target, bool isRejected)
     {
@@ -186,6 +191,46 @@ public sealed class PathGuardTests
         Assert.All(
             Enumerable.Range(0, 1_000),
             steps => Assert.Equal(SafeSpelling.None, table.Select(request, policies, new MatchMeter(steps)).Spelling));
+    }
+
+    [Theory]
+    [InlineData("Exact", "/api", "PathPrefix", "/API")]
+    [InlineData("RegularExpression", "/a..", "PathPrefix", "/API")]
+    [InlineData("RegularExpression", "/a..", "RegularExpression", "/...")]
+    public void Near_miss_counts_for_a_match_with_a_higher_or_an_equal_rank(
+        string type, string path, string openType, string openPath)
+    {
+        HttpRule[] rules =
+        [
+            CreateRule("/=login") with { Matches = [new HttpRouteMatch(new HttpPathMatch(type, path))] },
+            CreateRule("/") with { Matches = [new HttpRouteMatch(new HttpPathMatch(openType, openPath))] },
+        ];
+
+        Assert.Equal(Rejected, Select(CreateTable(new GatewayListener("a", "", rules)), "/API"));
+    }
+
+    [Fact]
+    public void Near_miss_counts_for_a_more_specific_hostname()
+    {
+        HttpRule[] rules = [CreateRule("/api=login") with { Hostnames = ["a"] }, CreateRule("/")];
+
+        Assert.Equal(Rejected, Select(CreateTable(new GatewayListener("a", "", rules)), "/API"));
+    }
+
+    [Fact]
+    public void Hidden_dot_segment_reaches_neither_an_authorization_filter_nor_the_rewrite_of_a_backend()
+    {
+        var modifier = new HttpPathModifier("ReplacePrefixMatch", ReplacePrefixMatch: "/tenant");
+        var rewrite = new HttpRouteFilter("URLRewrite", UrlRewrite: new HttpUrlRewrite(Path: modifier));
+        var rewritten = CreateRule("/app") with { Backends = [new WeightedBackend("web", 1, [rewrite])] };
+        GatewayListener[] listeners =
+        [
+            new GatewayListener("a", "", [CreateRule("/")]) { AuthServers = [Server] },
+            new GatewayListener("a", "", [CreateRule("/") with { AuthServers = [Server] }]),
+            new GatewayListener("a", "", [CreateRule("/"), rewritten]),
+        ];
+
+        Assert.All(listeners, listener => Assert.Equal(Rejected, Select(CreateTable(listener), "/app/..;/b")));
     }
 
     [Fact]

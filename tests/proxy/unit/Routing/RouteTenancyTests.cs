@@ -103,6 +103,16 @@ public sealed class RouteTenancyTests
     }
 
     [Fact]
+    public void Asterisk_covers_unlisted_names_and_one_domain_suffices_for_a_wildcard()
+    {
+        var tenancy = TrustOptions.ParseDomains("*=a,shop.example=b,shop.test=b");
+
+        Assert.True(tenancy.Allows("a", "other.example"));
+        Assert.True(tenancy.AllowsAny("b", "*.example"));
+        Assert.False(tenancy.AllowsAny("b", "*.invalid"));
+    }
+
+    [Fact]
     public void Older_TLSRoute_gets_no_connections_for_the_name_of_another_namespace()
     {
         cluster.ModifyListeners(listener => listener with { Protocol = "TLS", Tls = new() { Mode = "Passthrough" } });

@@ -175,7 +175,7 @@ internal sealed class IngressSource : IMigrationSource
             var impact = problem.Code switch
             {
                 nameof(RoutingReason.ProtectedPathHidden) => LossImpact.AccessControl,
-                nameof(RoutingReason.PathsNotChecked) => LossImpact.NotChecked,
+                _ when problem.Effect == DiagnosticEffect.NotChecked => LossImpact.NotChecked,
                 // Another namespace can serve the host without the protection.
                 nameof(RoutingReason.HostNotAssigned) when !served.Protection.IsOpen => LossImpact.AccessControl,
                 // The old controller also serves a duplicate path only once.

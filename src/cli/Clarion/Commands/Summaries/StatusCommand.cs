@@ -190,7 +190,7 @@ internal static class StatusCommand
     private static Cell SummarizeTenancy(GatewayView view)
     {
         if (!view.IsTenancyKnown)
-            return new Cell("not checked (cannot read the gateway controller's options)", null);
+            return new Cell("not checked (the gateway controllers' options are unreadable or differ)", null);
         return view.Objects.Tenancy.Domains is { } domains
             ? new Cell($"on, {Cell.FormatCount(domains.Count, "domain")} assigned", JsonValue.Create(true))
             : new Cell("off (namespaces trust each other)", JsonValue.Create(false));

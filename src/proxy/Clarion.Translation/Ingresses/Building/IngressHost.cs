@@ -107,6 +107,8 @@ internal sealed class IngressHost
                 var key = new PartKey(PartKind.Policy, $"{ingress.Name}/auth-url {ingressClass.Name} {Host.Name}");
                 Policies.Add(new SnapshotPart(key, Policy: new ProxyPolicy { ExternalAuth = auth.Server }));
                 names.Add(ingress, key.Name);
+                if (auth.Warning is { } warning)
+                    Problems.Add(new IngressProblem(ingress, warning));
             }
         }
 

@@ -34,7 +34,12 @@ internal sealed class AuthServerFinder(IngressState ingress, WorkMeter meter)
 
         var hosts = name is null ? [host] : findHosts(name);
         if (FindLocation(hosts) is { } location)
-            return CreateServer(location, name ?? host.Name);
+        {
+            var isOwnRoot = (name ?? host.Name) == host.Name && IsUnlistedRoot(location);
+            var result = CreateServer(location, name ?? host.Name);
+            return isOwnRoot && result.Error is null ? result with { Warning = CreateRootWarning(location) } : result;
+        }
+
         if (hosts.Count > 0)
             return CreateMissingPathError(hosts[0]);
 
@@ -56,6 +61,13 @@ internal sealed class AuthServerFinder(IngressState ingress, WorkMeter meter)
         return new AuthResolution(null, error.NeedsOtherIngress());
     }
 
+    /// <summary>Some applications check the logins for others on their host, so this is no error.</summary>
+    private static Diagnostic CreateRootWarning(Location location) => RoutingReason.LoginServerNotChecked.ToDiagnostic(
+        $"The URL in {IngressAuthUrl.Field} selects the {location.Description} of Ingress {location.Ingress.Key}, so "
+            + $"every client is admitted if Service {location.Path.Service} responds to it with 200.",
+        "Add a separate path for the URL, or name the Service of the authorization server in the URL.")
+        .NeedsOtherIngress().AtAnnotation(IngressAuthUrl.Annotation);
+
     /// <summary>The authorization request bypasses the location's filters, so none may decide the result.</summary>
     private static bool OnlyForwards(Location location)
     {
@@ -72,11 +84,11 @@ internal sealed class AuthServerFinder(IngressState ingress, WorkMeter meter)
     /// The root of a wildcard also matches a server outside the cluster, or one whose Ingress has been deleted. DNS can
     /// lead back to that root, so it is no alternative if the protected application would respond there.
     /// </summary>
-    private bool PrefersDns(Location location)
-    {
-        var isListed = location.Path.Service is { } service && ingress.Class.AuthServices.Contains(service);
-        return IsRoot(location) && !isListed && !(OnlyForwards(location) && HasProtectedBackend(location));
-    }
+    private bool PrefersDns(Location location) =>
+        IsUnlistedRoot(location) && !(OnlyForwards(location) && HasProtectedBackend(location));
+
+    private bool IsUnlistedRoot(Location location) =>
+        IsRoot(location) && !(location.Path.Service is { } service && ingress.Class.AuthServices.Contains(service));
 
     private AuthResolution ResolveWithDns(MergedHost host) =>
         auth.Url.Host is null ? CreateMissingPathError(host) : new(auth.CreateDirectServer(), auth.Error);
@@ -126,4 +138,4 @@ internal sealed class AuthServerFinder(IngressState ingress, WorkMeter meter)
 }
 
 /// <summary>Either an authorization server, or the reason why there is none.</summary>
-internal sealed record AuthResolution(AuthServer? Server, Diagnostic? Error = null);
+internal sealed record AuthResolution(AuthServer? Server, Diagnostic? Error = null, Diagnostic? Warning = null);

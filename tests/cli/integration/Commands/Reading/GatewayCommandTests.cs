@@ -187,6 +187,19 @@ public sealed class GatewayCommandTests
     }
 
     [Fact]
+    public async Task Unassigned_host_is_reported_from_the_status_if_the_options_of_the_controller_are_unknown()
+    {
+        await using var api = await RecordedApiServer.StartAsync("gateways");
+        api.Forbid("pods").Add("""
+            {kind: HTTPRoute, metadata: {name: other, namespace: shop}, spec: {parentRefs: [{name: front}]},
+             status: {parents: [{parentRef: {name: front}, controllerName: clarion-lb.dev/gateway, conditions:
+               [{type: Accepted, status: 'False', reason: HostNotAssigned, message: Host a is not served.}]}]}}
+            """);
+
+        Assert.Matches("HTTPRoute/shop/other +Host a is not", (await RecordedCli.RunAsync(api, "warnings")).Output);
+    }
+
+    [Fact]
     public async Task Services_are_not_reported_as_missing_if_they_cannot_be_listed()
     {
         await using var api = await RecordedApiServer.StartAsync("gateways");

@@ -286,6 +286,22 @@ public sealed class IngressCommandTests
     }
 
     [Fact]
+    public async Task Multi_tenancy_is_not_reported_as_enforced_while_an_older_controller_runs_without_it()
+    {
+        await using var api = await StartAsync();
+        api.Add("""
+            kind: Pod
+            metadata: {name: new, namespace: edge, creationTimestamp: "2025-12-31T00:00:00Z",
+              labels: {app: metallb, component: gateway-controller}}
+            spec: {containers: [{name: gateway-controller, args: [gateway-controller, --ingress, --multi-tenancy]}]}
+            status: {phase: Pending}
+            """);
+
+        Assert.Matches("Multi-tenancy:? +not checked", (await RecordedCli.RunAsync(api, "status")).Output);
+        Assert.DoesNotContain("HostNotAssigned", (await RecordedCli.RunAsync(api, "explain ingress/shop/www")).Output);
+    }
+
+    [Fact]
     public async Task Budget_Event_of_an_Ingress_is_a_notice()
     {
         await using var api = await StartAsync();
