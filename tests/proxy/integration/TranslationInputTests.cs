@@ -182,12 +182,13 @@ public sealed class TranslationInputTests : IAsyncDisposable
     public void Lookups_of_earlier_routes_do_not_accumulate()
     {
         RunLoopOnce();
+        var initialCount = reader.Services.LookupCount;
         var objects = reader.Read(isFullTranslation: false);
         for (var i = 0; i <= InputReader.MaxAddedLookups; i++)
             objects.FindService(new ObjectKey("used", $"{i}"));
 
         Assert.Equal(Work.Full, RunLoopOnce());
-        Assert.Equal(0, reader.Services.LookupCount);
+        Assert.Equal(initialCount, reader.Services.LookupCount);
         Assert.Equal(Work.None, RunLoopOnce());
     }
 

@@ -37,7 +37,7 @@ public sealed class TrafficPolicyExampleTests
     [InlineData("source-ranges", "sourceRanges:{allow:[10.0.0.0/8],deny:[10.9.0.0/16]}")]
     [InlineData("basic-auth", "basicAuth:{realm:Staff,users:{ann:$apr1$salt$0123456789012345678901}}")]
     [InlineData("jwt", "jwt:{issuer:https://id.example,audiences:[shop],jwksUrl:https://id.example/keys,"
-        + "claimsToHeaders:[{claim:sub,header:X-User}]}")]
+        + "claimsToHeaders:[{claim:sub,header:X-User}],privateJwksRanges:")]
     [InlineData("external-auth", "http:{allowedHeaders:[Cookie],allowedResponseHeaders:[X-User],path:/oauth2/auth}},"
         + "usesHttp2:false,hasFixedPath:true,signInUrl:/oauth2/start}")]
     [InlineData("rate-limit", "rateLimits:[{requests:20,period:00:01:00,burst:40,key:{statusCode:429}}]")]

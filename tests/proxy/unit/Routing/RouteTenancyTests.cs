@@ -174,7 +174,7 @@ public sealed class RouteTenancyTests
     [InlineData("x", "bank.example", "replace the domain's line with '\"bank.example\": [bank, login, x]'")]
     [InlineData("007", "", "add the line '\"*\": [\"007\"]'")]
     public void Suggested_line_keeps_the_current_namespaces(string ns, string host, string expected) =>
-        Assert.Contains(expected, cluster.Tenancy.GetRemedy(ns, host), StringComparison.Ordinal);
+        Assert.Contains(expected, cluster.Tenancy.CreateError(ns, host).Fix, StringComparison.Ordinal);
 
     [Theory]
     [InlineData("a.example")]

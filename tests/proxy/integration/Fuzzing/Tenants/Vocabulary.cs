@@ -65,6 +65,7 @@ internal static class Vocabulary
         (".port .number", ["80", "80", "80", "1@"]),
         (".host .hosts .hostname .hostnames", [.. Hosts, .. Hosts, .. VictimHosts]),
         (".path .value .pattern", [.. Paths, .. Patterns]),
+        ("headers.preserve", ["X-Original-@<a>"]),
         (".operator", ["In", "NotIn", "Exists"]),
         ("contentType contentTypes", ["text/x@<a>"]),
         ("cipherSuites", ["TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"]),
