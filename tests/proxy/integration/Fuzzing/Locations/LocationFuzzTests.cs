@@ -101,7 +101,11 @@ public sealed class LocationFuzzTests : AnnotationTest
         string[] stems = [stem, stem.ToLowerInvariant(), stem.ToUpperInvariant()];
         foreach (var reading in stems.SelectMany(text => new[] { text, $"{text}/" }).Where(text => text.Length > 0))
         {
-            var hasLogin = (await getAsync(reading)).Status == 401 || model.HasEarlierLogin(matched, reading);
+            // The backend knows nothing about the redirect that appends a slash, so the prefix behind it counts.
+            var outcome = await getAsync(reading);
+            if (outcome.Status == 301 && outcome.Detail.EndsWith($"{reading}/", StringComparison.Ordinal))
+                outcome = await getAsync($"{reading}/x");
+            var hasLogin = outcome.Status == 401 || model.HasEarlierLogin(matched, reading);
             if (nginx.Status == 200 && hasLogin)
                 return true;
         }
