@@ -380,6 +380,61 @@ public sealed class AccessRevocationTests : ProxyTest
         Assert.Equal(0, revoked.Available);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Forwarded_WebSocket_is_closed_only_if_the_client_IP_header_changes(bool changesHeader)
+    {
+        var port = CreatePort(CreateRule()) with { TrustedProxies = BothRange };
+        await ApplyAsync(port);
+        using var direct = await OpenWebSocketAsync(Kept, 1);
+        using var forwarded = await OpenWebSocketAsync(Kept, 1, forwardedFor: "192.0.2.1");
+        await ApplyAsync(
+            changesHeader ? port with { ClientIPHeader = "X-Real-IP" } : port with { TrustedProxies = KeptRange });
+        Assert.Equal(!changesHeader, await EchoesAsync(forwarded));
+        Assert.True(await EchoesAsync(direct));
+    }
+
+    [Theory]
+    [InlineData("Exact", "/chat/room", false)]
+    [InlineData("Exact", "/chat", true)]
+    [InlineData("PathPrefix", "/chat/", false)]
+    [InlineData("RegularExpression", "/chat/.*", false)]
+    public async Task Policy_of_an_edited_rule_closes_a_WebSocket_whose_path_it_can_match(
+        string type, string path, bool isKept)
+    {
+        var other = CreateRule() with { Matches = [new HttpRouteMatch(new HttpPathMatch("Exact", "/other"))] };
+        await ApplyAsync(CreatePort(other, CreateRule()));
+        using var socket = await OpenWebSocketAsync(Revoked, 1, path: "/chat/room");
+        var edited = CreateRule() with { Matches = [new HttpRouteMatch(new HttpPathMatch(type, path))] };
+        await ApplyAsync(CreatePort(other, edited with { Policies = AllowOnly(KeptRange) }));
+        Assert.Equal(isKept, await EchoesAsync(socket));
+    }
+
+    [Fact]
+    public async Task Client_validation_of_a_listener_closes_a_cleartext_WebSocket()
+    {
+        var port = CreatePort(CreateRule());
+        await ApplyAsync(port);
+        using var socket = await OpenWebSocketAsync(Revoked, 1);
+        var validation = new ClientValidation(authority.CertificatePem, false);
+        await ApplyAsync(port with { Listeners = [port.Listeners[0] with { ClientValidation = validation }] });
+        Assert.False(await EchoesAsync(socket));
+    }
+
+    [Fact]
+    public async Task Source_ranges_close_a_relayed_connection_by_the_client_in_its_PROXY_header()
+    {
+        using var backend = new TcpBackend("!");
+        var port = CreateStreamPort(PortProtocol.Tcp, null) with { TrustedProxies = KeptRange };
+        await ApplyAsync(port with { Policies = AllowOnly(BothRange) }, backend.Endpoint);
+        await using var revoked = await ConnectAsync(Kept, $"PROXY TCP4 {Revoked} 192.0.2.2 1 2\r\n");
+        await revoked.ReadExactlyAsync(new byte[1], Cancellation);
+        await ApplyAsync(port with { Policies = AllowOnly(KeptRange) }, backend.Endpoint);
+        Assert.Equal(1, Statistics.Errors["access_revoked"]);
+        await AssertClosedAsync(revoked);
+    }
+
     private static Prefix[] ParseRanges(string text) => Prefix.TryParse(text, out var range) ? [range] : [];
 
     private static async Task AssertClosedAsync(Stream connection)

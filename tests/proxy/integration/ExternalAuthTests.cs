@@ -239,6 +239,65 @@ public sealed class ExternalAuthTests : ProxyTest
         Assert.Equal(3, connections);
     }
 
+    [Theory]
+    [InlineData(200, "0", "00000000020A00", 200)]
+    [InlineData(500, "0", "00000000020A00", 503)]
+    [InlineData(200, "13", "00000000020A00", 503)]
+    [InlineData(200, null, "00000000020A00", 503)]
+    [InlineData(200, "0", "01000000020A00", 503)]
+    [InlineData(200, "0", "00000000030A00", 503)]
+    [InlineData(200, "0", "00000000000A00", 503)]
+    [InlineData(200, "0", "00000000", 503)]
+    public async Task Ext_authz_approval_counts_only_in_a_successful_and_well_framed_response(
+        int httpStatus, string? grpcStatus, string frame, int status)
+    {
+        await using var auth = await TestBackend.StartAsync(async context =>
+        {
+            await context.Request.Body.CopyToAsync(Stream.Null, context.RequestAborted);
+            context.Response.StatusCode = httpStatus;
+            await context.Response.Body.WriteAsync(Convert.FromHexString(frame), context.RequestAborted);
+            if (grpcStatus is not null)
+                context.Response.AppendTrailer("grpc-status", grpcStatus);
+        });
+        await ServeAsync(auth.Http2Endpoint, GrpcAuthSettings);
+        using var response = await GetAsync("/");
+        Assert.Equal(status, (int)response.StatusCode);
+    }
+
+    [Theory]
+    [InlineData(127, "\u007F")]
+    [InlineData(128, "\u0080\u0001")]
+    [InlineData(300, "\u00AC\u0002")]
+    public async Task Ext_authz_request_with_a_long_header_has_correct_lengths(int length, string varint)
+    {
+        await using var auth = await TestBackend.StartAsync(context => HandleCheckAsync(context, AllowResponse));
+        await ServeAsync(auth.Http2Endpoint, GrpcAuthSettings);
+        var value = new string('x', length);
+
+        await SendRawAsync($"GET / HTTP/1.0\r\nHost: a\r\nX-Long: {value}\r\n\r\n");
+
+        Assert.Contains($"x-long\u0012{varint}{value}", checkRequest, StringComparison.Ordinal);
+        var frame = Encoding.Latin1.GetBytes(checkRequest);
+        Assert.Equal(frame.Length - 5, BinaryPrimitives.ReadInt32BigEndian(frame.AsSpan(1)));
+    }
+
+    [Fact]
+    public async Task Approval_without_a_header_list_copies_neither_Host_nor_hop_by_hop_headers()
+    {
+        await using var auth = await TestBackend.StartAsync(context =>
+        {
+            context.Response.Headers.Host = "private.example";
+            context.Response.Headers.Connection = "X-Hop";
+            context.Response.Headers["X-Hop"] = "private";
+            context.Response.Headers["X-User"] = "ann";
+            return Task.CompletedTask;
+        });
+        await ServeAsync(auth.Endpoint, HttpAuthSettings with { Http = null });
+        var response = await SendRawAsync("GET / HTTP/1.0\r\nHost: a\r\n\r\n");
+        Assert.Contains("\nX-User: ann\n", response, StringComparison.Ordinal);
+        Assert.DoesNotContain("private", response, StringComparison.Ordinal);
+    }
+
     /// <summary>Behaves like oauth2-proxy.</summary>
     private static async Task AuthorizeAsync(HttpContext context)
     {
@@ -283,4 +342,21 @@ public sealed class ExternalAuthTests : ProxyTest
     private Task ServeAsync(string server, GatewayListener listener) => Proxy.ApplySnapshotAsync(new RoutingSnapshot(
         [new GatewayPort("a/front", Port, Port, [listener]) { AllowsUnderscores = true }],
         new Dictionary<string, IReadOnlyList<string>> { ["pod"] = [Backend.Endpoint], ["auth"] = [server] }));
+
+    /// <summary>Tests a proxy whose memory budget cannot hold the body for the authorization server.</summary>
+    public sealed class WithoutCapacity() : ProxyTest(memoryBytes: MemoryBytes)
+    {
+        private const int MemoryBytes = 64 * 1024 * 1024;
+
+        [Fact]
+        public async Task Request_that_is_not_admitted_to_the_auth_server_is_rejected_with_503()
+        {
+            var settings = HttpAuthSettings with { ForwardBody = new ForwardBody(MemoryBytes) };
+            await ServeAsync(new ProxyPolicy { ExternalAuth = new AuthServer("pod", settings) });
+            var response = await SendRawAsync(
+                "POST / HTTP/1.1\r\nHost: a\r\nConnection: close\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n");
+            Assert.StartsWith("HTTP/1.1 503", response, StringComparison.Ordinal);
+            Assert.DoesNotContain("X-Pod", response, StringComparison.Ordinal);
+        }
+    }
 }

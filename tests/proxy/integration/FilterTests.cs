@@ -202,6 +202,11 @@ public sealed class FilterTests : ManualTimeProxyTest
     [Theory]
     [InlineData("https://a.example", "https://a.example")]
     [InlineData("https://c.example", "")]
+    [InlineData("https://x.b.example", "https://x.b.example")]
+    [InlineData("https://.b.example", "")]
+    [InlineData("http://www.b.example", "")]
+    [InlineData("https://evilb.example", "")]
+    [InlineData("https://x.b.example.evil.example", "")]
     public async Task Backend_response_gets_CORS_headers_only_for_allowed_origins(string origin, string expected)
     {
         await ServeCorsAsync(hasCredentials: true);
@@ -209,6 +214,18 @@ public sealed class FilterTests : ManualTimeProxyTest
         Assert.Equal(expected, GetCorsHeader(response, "Allow-Origin"));
         Assert.Equal(expected.Length > 0 ? "X-Pod" : "", GetCorsHeader(response, "Expose-Headers"));
         Assert.Equal(["yes"], response.Headers.GetValues("X-Pod"));
+    }
+
+    [Theory]
+    [InlineData("GET", "Origin: https://a.example\r\nAccess-Control-Request-Method: PUT")]
+    [InlineData("OPTIONS", "Origin: https://a.example")]
+    [InlineData("OPTIONS", "Access-Control-Request-Method: PUT")]
+    public async Task Request_that_is_not_a_CORS_preflight_reaches_the_backend(string method, string headers)
+    {
+        await ServeCorsAsync(hasCredentials: true);
+        var response = await SendRawAsync($"{method} / HTTP/1.0\r\nHost: a\r\n{headers}\r\n\r\n");
+        Assert.Contains("\r\nX-Pod: yes\r\n", response, StringComparison.Ordinal);
+        Assert.Contains("\r\nVary: Origin\r\n", response, StringComparison.Ordinal);
     }
 
     private static string GetCorsHeader(HttpResponseMessage response, string name) =>

@@ -35,7 +35,15 @@ public sealed class CleartextClientValidationTests : AccessFilterTest
         Assert.Equal(403, (await SendToAsync("GET /.well-known/acme-challenge/other", First)).Status);
     }
 
-    private Task ServeHostAsync(string mode, bool redirects)
+    [Fact]
+    public async Task Acme_challenge_is_rejected_if_its_rule_also_matches_other_paths()
+    {
+        await ServeHostAsync("required", redirects: false, new HttpRouteMatch(new HttpPathMatch("PathPrefix", "/app")));
+
+        Assert.Equal(403, (await SendToAsync($"GET {ChallengePath}", First)).Status);
+    }
+
+    private Task ServeHostAsync(string mode, bool redirects, params HttpRouteMatch[] otherSolverMatches)
     {
         var options = mode switch
         {
@@ -44,7 +52,8 @@ public sealed class CleartextClientValidationTests : AccessFilterTest
             "error page" => new ClientCertificateOptions { ErrorPageUrl = "https://help.example/" },
             _ => null,
         };
-        var solver = CreateRule() with { Matches = [new HttpRouteMatch(new HttpPathMatch("Exact", ChallengePath))] };
+        var challenge = new HttpRouteMatch(new HttpPathMatch("Exact", ChallengePath));
+        var solver = CreateRule() with { Matches = [challenge, .. otherSolverMatches] };
         var listener = new GatewayListener("http", "", [solver, CreateRule()])
         {
             ClientValidation = new ClientValidation("", false) { Options = options },

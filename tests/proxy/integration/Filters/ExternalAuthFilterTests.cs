@@ -200,6 +200,39 @@ public sealed class ExternalAuthFilterTests : AccessFilterTest
         Assert.Equal(expected, connections.Count);
     }
 
+    [Theory]
+    [InlineData(1, null, 403)]
+    [InlineData(1, 0, 403)]
+    [InlineData(0, 1, 200)]
+    public async Task Server_of_a_backend_denies_only_requests_to_that_backend(int weight, int? openWeight, int status)
+    {
+        List<WeightedBackend> backends = [new WeightedBackend("pod", weight, []) { AuthServers = [Server] }];
+        if (openWeight is not null)
+            backends.Add(new WeightedBackend("pod", openWeight.Value, []));
+        await ServeWithServersAsync(CreateRule() with { Backends = [.. backends] });
+        Assert.Equal(status, await GetStatusAsync(First, "X-Status: 403"));
+    }
+
+    [Theory]
+    [InlineData(200, "yes")]
+    [InlineData(202, null)]
+    public async Task Route_filter_forwards_a_request_only_after_status_200(int status, string? backendHeader)
+    {
+        await ServeWithServersAsync(CreateRule() with { AuthServers = [Server with { HasFixedPath = false }] });
+        var reply = await SendAsync(First, $"X-Status: {status}");
+        Assert.Equal(status, reply.Status);
+        Assert.Equal(backendHeader, reply["X-Pod"]);
+    }
+
+    [Fact]
+    public async Task Server_with_a_fixed_path_receives_the_real_method_and_no_unlisted_header()
+    {
+        await ServeAsync(Server);
+        await SendToAsync("DELETE /x", First, "X-Status: 200", "X-Forwarded-Method: GET", "Cookie: a=1");
+        Assert.Contains("X-Forwarded-Method: DELETE", received);
+        Assert.DoesNotContain("Cookie: a=1", received);
+    }
+
     private Task AuthorizeAsync(HttpContext context)
     {
         if (context.Request.ContentType == "application/grpc")

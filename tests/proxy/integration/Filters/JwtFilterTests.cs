@@ -47,6 +47,26 @@ public sealed class JwtFilterTests : AccessFilterTest
     }
 
     [Fact]
+    public async Task Key_that_names_an_algorithm_accepts_no_other()
+    {
+        await ServeAsync(Rule with { Jwks = $$"""{"keys":[{{TestIssuer.Rsa.Jwk[..^1]}},"alg":"PS256"}]}""" });
+        Assert.Equal(200, await GetStatusAsync(First, TestIssuer.Rsa.Bearer(header: """{"alg":"PS256"}""")));
+        AssertRejected(await SendAsync(First, TestIssuer.Rsa.Bearer()), "No key matches the key ID and the algorithm");
+    }
+
+    [Theory]
+    [InlineData("AA", false)]
+    [InlineData("AQ", false)]
+    [InlineData("AAE", false)]
+    [InlineData("AQAAAQ", true)]
+    [InlineData("AQAAAAE", false)]
+    public void Rsa_key_is_ignored_if_its_exponent_is_below_2_or_longer_than_4_bytes(string exponent, bool isUsed)
+    {
+        var jwks = Rule.Jwks!.Replace("\"AQAB\"", $"\"{exponent}\"", StringComparison.Ordinal);
+        Assert.Equal(isUsed, SigningKeySet.Parse(jwks).Keys.Any(key => key.Id == "rsa"));
+    }
+
+    [Fact]
     public async Task Missing_malformed_forged_and_oversized_tokens_are_rejected()
     {
         await ServeAsync(Rule);

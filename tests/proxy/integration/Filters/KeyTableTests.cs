@@ -1,3 +1,4 @@
+using System.Net;
 using Clarion.Proxy.Backends.Dns;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Filters.Access;
@@ -62,6 +63,31 @@ public sealed class KeyTableTests
         Assert.Null(counters.TryAcquire(client, 1));
         counters.Release(lease!.Value);
         Assert.NotNull(counters.TryAcquire(client, 1));
+    }
+
+    [Fact]
+    public void Connection_limit_returns_an_entry_when_the_last_connection_of_its_client_ends()
+    {
+        var budget = new Quota(100);
+        using var counters = new ConcurrencyCounters("a", budget);
+        var first = counters.TryAcquire(new LimitedClient(7, 7), 2);
+        var second = counters.TryAcquire(new LimitedClient(7, 7), 2);
+        counters.Release(first!.Value);
+        Assert.Equal(1, budget.Used);
+        counters.Release(second!.Value);
+        Assert.Equal(0, budget.Used);
+    }
+
+    [Theory]
+    [InlineData("2001:db8::1", "2001:db8:0:ffff::1", true)]
+    [InlineData("2001:db8::1", "2001:db8:1::1", false)]
+    [InlineData("192.0.2.1", "192.0.2.2", false)]
+    public void Clients_share_a_network_only_within_an_IPv6_site(string first, string second, bool isShared)
+    {
+        Assert.Equal(isShared, GetNetwork(first) == GetNetwork(second));
+
+        static UInt128 GetNetwork(string address) =>
+            LimitedClient.FromAddress(new ClientAddress(IPAddress.Parse(address))).Network;
     }
 
     [Fact]
