@@ -19,7 +19,11 @@ namespace Clarion.Tests.Integration.Proxy.Ingresses;
 public sealed class IncrementalIngressTests : IAsyncDisposable
 {
     private static readonly string[] Hosts = ["", "a.example", "b.example", "*.example"];
-    private static readonly string[] Paths = ["Prefix /", "Exact /a", "Prefix /a", "ImplementationSpecific /a/"];
+    private static readonly string[] Paths =
+    [
+        "Prefix /", "Prefix /", "Exact /", "Exact /a", "Prefix /a", "ImplementationSpecific /a/", "Prefix /(a|b).*",
+        "Exact /(a|b).*", "Prefix /(invalid", "Prefix /~/a|b",
+    ];
 
     private static readonly string[] Annotations =
     [
@@ -30,6 +34,7 @@ public sealed class IncrementalIngressTests : IAsyncDisposable
         "auth-url=https://n0.a.svc:80/", "default-backend=n1 custom-http-errors=404", "allowlist-source-range=x",
         "canary=true use-regex=true allowlist-source-range=::1",
 
+        "use-regex=true allowlist-source-range=::1", "rewrite-target=http://new/ auth-url=http://$host/a",
         // This value is too large for an alias to copy.
         $"affinity=cookie session-cookie-name={new string('a', 70_000)}",
     ];

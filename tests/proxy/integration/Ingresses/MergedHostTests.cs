@@ -141,6 +141,16 @@ public sealed class MergedHostTests : AnnotationTest
     }
 
     [Fact]
+    public void Path_that_the_guard_of_an_invalid_expression_hides_is_reported()
+    {
+        PutSite();
+        Put("a/admin", "Prefix /admin web", Private);
+        Put("b/invalid", "Prefix /a(unclosed web", UseRegex, Private);
+
+        Assert.Equal(["PathNotServed"], GetCodes("a/admin"));
+    }
+
+    [Fact]
     public void Path_that_is_hidden_by_the_same_login_loses_no_protection()
     {
         Put("a/api", "Prefix /api api", "auth-type=basic", "auth-secret=users", "auth-realm=API");

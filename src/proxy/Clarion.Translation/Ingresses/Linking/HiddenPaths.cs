@@ -94,7 +94,9 @@ internal static class HiddenPaths
     private static IEnumerable<string> GetSamples(Location location, MatchMeter steps)
     {
         IEnumerable<string> paths = [location.LiteralStart];
-        if (location is { IsExpression: true, Path.Expression.IsSimple: false })
+
+        // A guard matches only the literal start of its expression, which may be invalid.
+        if (location is { Kind: LocationKind.Backend, IsExpression: true, Path.Expression.IsSimple: false })
         {
             var tree = PatternParser.ParseTree(location.Path.Pattern, maxCaptures: 0).Root!;
             steps.TrySpend((location.Path.Pattern.Length + tree.Size) * WorkMeter.StepsPerSymbol);
