@@ -91,6 +91,10 @@
     and proxy_pass.
   explanation: Traefik does not redirect.
 
+- name: foreign-canary
+  nginx: mergeAlternativeBackends in controller.go compares the host, the path and its type, but not the namespace.
+  explanation: Traefik ignores a canary in another namespace.
+
 - name: exact-on-regex-host
   nginx: buildLocation in template.go makes every path of such a host a regular expression, even an Exact one.
   explanation: Traefik still matches Exact paths exactly.

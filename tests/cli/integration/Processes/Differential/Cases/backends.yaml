@@ -248,4 +248,7 @@
     - {send: GET http://all.example/, headers: {Cookie: beta=never}, expect: {backend: main4 GET /}}
     - {send: GET http://half.example/, times: 40, expect: {backend: canary5 GET / and main5 GET /}}
     - {send: GET http://orphan.example/, expect: {status: 404}}
-    - {send: GET http://foreign.example/, expect: {backend: main6 GET /}}
+    - send: GET http://foreign.example/
+      expect: {backend: canary6 GET /}
+      traefik: {backend: main6 GET /}
+      because: [foreign-canary]

@@ -108,7 +108,10 @@
       because: [exact-on-regex-host]
     - {send: GET http://regex.example/PREFIX/a, expect: {backend: second GET /PREFIX/a}}
     - {send: GET http://regex.example/foreign, expect: {backend: third GET /foreign}}
-    - {send: GET http://regex.example/FOREIGNER, expect: {status: 404}}
+    - send: GET http://regex.example/FOREIGNER
+      expect: {backend: third GET /FOREIGNER, status: 200}
+      traefik: {status: 404}
+      because: [exact-on-regex-host]
 
 - name: rewrites
   ingresses:
