@@ -45,7 +45,8 @@ public sealed class KubectlExecTests(ClusterFixture fixture) : InstalledClusterT
     {
         await base.PrepareAsync();
         await RunShell(GatewayApiCrds.InstallCommand);
-        await RunShell("kubectl apply -f deploy/manifests/clarion-gateway.yaml");
+        await RunShell(@"sed -E 's/^( +- )gateway-controller$/&\n\1--allow-control-plane-backends/' "
+            + "deploy/manifests/clarion-gateway.yaml | kubectl apply -f -");
         await RunShell($"openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN={Host} "
             + $"-addext subjectAltName=DNS:{Host} -keyout {folder}/tls.key -out {folder}/tls.crt");
         await RunShell($"kubectl create secret tls api -n default --cert={folder}/tls.crt --key={folder}/tls.key");
