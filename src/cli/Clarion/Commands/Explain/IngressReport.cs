@@ -161,10 +161,12 @@ internal static class IngressReport
         Title = "Hosts",
     };
 
+    /// <summary>A canary has no rule, so only its backend shows its namespace.</summary>
     private static Cell ListNamespaces(ServedRule served) => Cell.FromList(
         served.Listener.Rules.Append(served.Rule).Select(rule => rule.Route)
             .Concat(served.Listener.Streams?.Select(rule => rule.Route) ?? [])
-            .Select(route => route.Split('/')[0]).Distinct().Order(StringComparer.Ordinal));
+            .Concat(served.Listener.Rules.SelectMany(rule => rule.Backends, (_, backend) => backend.Name))
+            .OfType<string>().Select(name => name.Split('/')[0]).Distinct().Order(StringComparer.Ordinal));
 
     private static IEnumerable<string> DescribeTls(GatewayView view, ServedRule rule)
     {

@@ -302,6 +302,26 @@ public sealed class IngressCommandTests
     }
 
     [Fact]
+    public async Task Namespaces_of_a_host_include_that_of_a_canary()
+    {
+        await using var api = await StartAsync();
+        api.Add("{kind: Service, metadata: {name: web, namespace: beta}, spec: {ports: [{port: 80}]}}").Add("""
+            kind: Ingress
+            metadata:
+              name: canary
+              namespace: beta
+              annotations: {nginx.ingress.kubernetes.io/canary: 'true', nginx.ingress.kubernetes.io/canary-weight: '5'}
+            spec:
+              ingressClassName: clarion
+              rules:
+              - host: www.shop.example
+                http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}
+            """);
+
+        Assert.Matches("beta, ?shop", (await RecordedCli.RunAsync(api, "explain ingress/shop/www")).Output);
+    }
+
+    [Fact]
     public async Task Budget_Event_of_an_Ingress_is_a_notice()
     {
         await using var api = await StartAsync();
