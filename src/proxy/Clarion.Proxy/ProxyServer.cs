@@ -75,9 +75,9 @@ internal sealed class ProxyServer : IAsyncDisposable
         DnsBackends = new DnsBackends(time, logger);
         backends = new BackendCache(time, DnsBackends);
         healthChecker = new HealthChecker(GetSnapshot, statistics, time, logger);
-        streams = new StreamProxy(statistics, time, logger, GetSnapshot);
         errorListener = new KestrelErrorListener(statistics.CountError);
         Capacity = new ProxyCapacity(limits ?? ProxyLimits.CreateForProcess(), statistics, time, logger);
+        streams = new StreamProxy(Capacity, statistics, time, logger, GetSnapshot);
         currentSnapshot = new ServedSnapshot(RoutingSnapshot.Empty, certificates, backends);
         var mirrors = new RequestMirrors(Capacity, statistics.Failures, time, logger);
         access = new AccessState(accessOptions ?? new AccessOptions(), DnsBackends, time, logger);

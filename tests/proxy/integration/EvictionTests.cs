@@ -40,7 +40,7 @@ public sealed class EvictionTests() : ProxyTest(memoryBytes: MemoryBytes)
     {
         const int Evictions = 20;
         await ServeTlsAsync();
-        while (Connections.Budget.UsedBytes < MemoryBytes * 2 / 3)
+        while (Connections.Budget.UsedBytes < MemoryBytes / 2)
             await (kind == "WebSocket" ? OpenWebSocketAsync() : OpenStreamAsync());
         var established = Connections.All.ToList();
 
@@ -52,35 +52,22 @@ public sealed class EvictionTests() : ProxyTest(memoryBytes: MemoryBytes)
         Assert.All(established, connection => Assert.Null(connection.ClosedReason));
     }
 
-    [Fact]
-    public void Heaviest_client_is_evicted_before_a_larger_site_with_many_clients()
+    [Theory]
+    [InlineData("WebSocket")]
+    [InlineData("TLSRoute")]
+    public async Task New_streams_are_rejected_before_established_ones_are_evicted(string kind)
     {
-        var site = Enumerable.Range(1, 60).Select(i => AddConnection(Connections, i, "quiet/www", true)).ToList();
-        var heavy = Enumerable.Range(1, 40).Select(_ => AddConnection(Connections, 99, "other/www", true)).ToList();
-        var victims = EvictionPolicy.Choose([.. site, .. heavy], 90 * MemoryCosts.Connection);
-        Assert.Equal(10, victims.Count);
-        Assert.Empty(victims.Except(heavy));
-    }
+        await ServeTlsAsync();
+        var rejected = 0;
 
-    [Fact]
-    public void Established_connections_cannot_displace_all_new_connections()
-    {
-        var site = Enumerable.Range(1, 90).Select(i => AddConnection(Connections, i, "noisy/www", true)).ToList();
-        var pending = Enumerable.Range(100, 10).Select(i => AddConnection(Connections, i, "a/front", false)).ToList();
-        var victims = EvictionPolicy.Choose([.. site, .. pending], 90 * MemoryCosts.Connection);
-        Assert.Equal(10, victims.Count);
-        Assert.Empty(victims.Except(site));
-    }
+        for (var i = 0; i < MemoryBytes / MemoryCosts.Tls && rejected < 5; i++)
+        {
+            if (await Record.ExceptionAsync(kind == "WebSocket" ? OpenWebSocketAsync : OpenStreamAsync) is not null)
+                rejected++;
+        }
 
-    [Fact]
-    public void Connection_limit_evicts_pending_connections_before_established_ones()
-    {
-        using var connections = new ClientConnections(
-            new ProxyLimits(50, MemoryBytes, MemoryBytes), TimeProvider.System, (_, _) => { });
-        var site = Enumerable.Range(1, 30).Select(_ => AddConnection(connections, 1, "a/www", true)).ToList();
-        var pending = Enumerable.Range(2, 30).Select(i => AddConnection(connections, i, "a/front", false)).ToList();
-        Assert.All(site, connection => Assert.Null(connection.ClosedReason));
-        Assert.Equal(10, pending.Count(connection => connection.ClosedReason is not null));
+        Assert.Equal(5, rejected);
+        Assert.Equal(["too_many_requests"], Statistics.Capacity.ShedCounts.Keys);
     }
 
     private static async Task<byte[]> CreateClientHelloAsync()
@@ -89,23 +76,6 @@ public sealed class EvictionTests() : ProxyTest(memoryBytes: MemoryBytes)
         await using var stream = new SslStream(output);
         await Assert.ThrowsAsync<IOException>(() => stream.AuthenticateAsClientAsync(ClientOptions, Cancellation));
         return output.ToArray();
-    }
-
-    /// <summary>Adds a connection that carries no traffic. Its socket needs only a remote address.</summary>
-    private ClientConnection AddConnection(ClientConnections connections, int client, string owner, bool hasRequest)
-    {
-        var socket = Keep(new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp));
-        socket.Connect(IPAddress.Parse($"127.0.1.{client}"), Port);
-        var connection = connections.Add(socket);
-        connection.Owner = owner;
-        if (hasRequest)
-        {
-            connection.AddRequest(
-                new Exchange(new RequestChannel(new DefaultHttpContext().Features), TimeProvider.System));
-            connection.Charge(MemoryCosts.Connection - connection.ChargedBytes);
-        }
-
-        return connection;
     }
 
     private async Task BeginHandshakeAsync(string source, byte[] hello)

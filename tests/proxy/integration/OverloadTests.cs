@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Net.WebSockets;
 using System.Runtime.CompilerServices;
 using Clarion.Api.Gateways;
 using Clarion.Proxy.Capacity;
@@ -98,6 +99,44 @@ public sealed class OverloadTests() : ProxyTest(memoryBytes: MemoryBytes)
         using var response = await client.GetAsync("http://a/", Cancellation);
         Assert.Equal(HttpStatusCode.OK, response.StatusCode);
         sockets.ForEach(socket => socket.Dispose());
+        await WaitUntilAsync(() => Capacity.Requests.Used == 0);
+    }
+
+    /// <param name="method">The HPACK index of GET, whose response is not read, or of POST, whose body stalls.</param>
+    [Theory]
+    [InlineData(0x82)]
+    [InlineData(0x83)]
+    public async Task Stalled_clients_are_evicted_for_a_visitor_of_the_same_site_and_address(byte method)
+    {
+        const int Count = MaxRequests + 10;
+        var isUpload = method == 0x83;
+        // The backend echoes the header, so that the response does not fit in Kestrel's buffer.
+        var padding = new HttpHeaderFilter(Set: [new("X-Padding", new string('x', 10_000))]);
+        await ServeAsync(new ProxyPolicy { RequestHeaders = padding }, CreateRule() with { BuffersBody = true });
+        using var client = LoopbackClient.CreateHttpClient(Attacker, Port);
+        using var webSocket = new ClientWebSocket();
+        await webSocket.ConnectAsync(new Uri("ws://b/"), client, Cancellation);
+        byte[] request =
+        [
+            .. Http2Frames.Preface,
+            // SETTINGS_INITIAL_WINDOW_SIZE is 0.
+            .. Http2Frames.Encode(4, 0, 0, [0, 4, 0, 0, 0, 0]),
+            .. Http2Frames.Encode(1, isUpload ? (byte)4 : (byte)5, 1, [method, 0x86, 0x84, 1, 1, (byte)'b']),
+        ];
+        var sockets = new List<Socket>();
+
+        for (var i = 0; i < Count; i++)
+        {
+            sockets.Add(await LoopbackClient.ConnectAsync(Attacker, Port));
+            await sockets[^1].SendAsync(request, Cancellation);
+            await client.GetStringAsync("http://b/", Cancellation);
+        }
+
+        await WaitUntilAsync(() => Logs.Lines.Any(line => line.Contains("reason Evicted", StringComparison.Ordinal)));
+        await webSocket.SendAsync(new byte[1], WebSocketMessageType.Binary, true, Cancellation);
+        Assert.Equal(1, (await webSocket.ReceiveAsync(new byte[1], Cancellation)).Count);
+        webSocket.Abort();
+        sockets.ForEach(socket => socket.Close(timeout: 0));
         await WaitUntilAsync(() => Capacity.Requests.Used == 0);
     }
 

@@ -116,12 +116,16 @@ public sealed record ConnectionLimitPolicy(
 /// </param>
 public sealed record IngressOverridesPolicy(bool? AllowList = null, bool? BodySize = null, bool? AcmeChallenges = null);
 
-/// <summary>The size limits of requests.</summary>
+/// <summary>The limits of requests.</summary>
 /// <param name="BodySize">The maximum size of a request body, such as 10Mi. By default, there is no limit.</param>
 /// <param name="HeaderSize">
 /// The maximum size of the request line and of the request headers. A change applies to new connections. For Gateways
 /// and listeners only. Defaults to 64Ki.
 /// </param>
+/// <param name="BodyTimeout">
+/// The maximum time for which a client can pause a request body, from 1s to 720h. Defaults to 60s.
+/// </param>
 public sealed record LimitsPolicy(
     [property: Length(1, 16), Rule(1, PolicyRules.Size, PolicyRules.SizeMessage)] string? BodySize = null,
-    [property: OneOf("8Ki", "16Ki", "32Ki", "64Ki", "128Ki", "256Ki")] string? HeaderSize = null);
+    [property: OneOf("8Ki", "16Ki", "32Ki", "64Ki", "128Ki", "256Ki")] string? HeaderSize = null,
+    [property: Length(1, 32), Rule(1, PolicyRules.Duration, PolicyRules.DurationMessage)] string? BodyTimeout = null);

@@ -23,6 +23,9 @@ internal sealed class ClientConnection
     /// <summary>The charge of a connection that has ended. It stays negative whatever is charged later.</summary>
     private const long Released = long.MinValue / 2;
 
+    /// <summary>The buffers per stream from which a connection has a backlog. An idle stream stays below it.</summary>
+    private const int BacklogBytes = 48 * 1024;
+
     private static readonly AsyncLocal<ClientConnection?> CurrentConnection = new();
 
     private readonly Action<ClientConnection, string> onClosed;
@@ -32,6 +35,7 @@ internal sealed class ClientConnection
     private readonly Lock gate = new();
 
     private long chargedBytes;
+    private long bufferBytes;
     private string? closedReason;
     private Action? abort;
 
@@ -70,11 +74,14 @@ internal sealed class ClientConnection
     /// <summary>The generation of the last snapshot that has allowed <see cref="Grant"/>.</summary>
     public long ReviewedGeneration { get; set; }
 
+    /// <summary>Whether the connection has been admitted to a TCP or TLS backend.</summary>
+    public bool IsRelayed { get; set; }
+
     /// <summary>
-    /// Whether the connection has delivered the headers of a request, or is relayed to a backend. Until then, the
-    /// connection is pending, for example in its TLS handshake.
+    /// The time at which the connection was accepted or its last request ended, in <see cref="TimeProvider"/> timestamp
+    /// ticks. Incomplete headers do not change it.
     /// </summary>
-    public bool IsEstablished { get; set; }
+    public long WaitingSince { get; set; }
 
     /// <summary>The memory that the connection occupies, in bytes.</summary>
     public long ChargedBytes => Math.Max(0, Volatile.Read(ref chargedBytes));
@@ -97,6 +104,13 @@ internal sealed class ClientConnection
     {
         if (Interlocked.Add(ref chargedBytes, bytes) >= 0)
             Budget.Charge(bytes);
+    }
+
+    /// <summary>Charges or releases a buffer for data in transit. See <see cref="Charge"/>.</summary>
+    public void ChargeBuffer(long bytes)
+    {
+        Interlocked.Add(ref bufferBytes, bytes);
+        Charge(bytes);
     }
 
     /// <summary>Releases all charges and ignores later ones. Call it when the connection has ended.</summary>
@@ -131,20 +145,64 @@ internal sealed class ClientConnection
         Volatile.Read(ref abort)?.Invoke();
     }
 
-    public void AddRequest(IRequestInFlight request)
+    /// <returns>The number of requests in flight, including this one.</returns>
+    public int AddRequest(IRequestInFlight request)
     {
-        IsEstablished = true;
         lock (gate)
         {
             requests.Add(request);
             Headers.OnRequestStarted(request.HeaderBytes, requests.Count);
+            return requests.Count;
         }
     }
 
     public void RemoveRequest(IRequestInFlight request)
     {
+        WaitingSince = request.Transfer.LastActivity;
         lock (gate)
             requests.Remove(request);
+    }
+
+    public IRequestInFlight[] GetRequests()
+    {
+        lock (gate)
+            return [.. requests];
+    }
+
+    /// <summary>Describes the connection for an eviction. It is as protected as its most protected request.</summary>
+    /// <param name="reason">The <see cref="CloseReason"/> for an eviction.</param>
+    public Holder ToHolder(long size, string reason, TimeProvider time)
+    {
+        var current = GetRequests();
+        var state = IsRelayed ? HolderState.Established : HolderState.WaitingForClient;
+        var delay = time.GetElapsedTime(WaitingSince);
+        if (current.Length > 0)
+        {
+            state = current.Max(request => request.State);
+            delay = current.Max(request => request.Transfer.Delay);
+        }
+
+        var hasBacklog = Volatile.Read(ref bufferBytes) >= BacklogBytes * Math.Max(1, current.Length);
+        if (state == HolderState.Established && hasBacklog)
+            state = HolderState.Busy;
+        return new Holder(Client.Key, Owner, state, size, delay, () => Close(reason));
+    }
+
+    /// <summary>Releases the capacity of one request immediately, and resets the request soon afterwards.</summary>
+    public void Evict(IRequestInFlight request)
+    {
+        request.ReleaseCapacity();
+        // An abort can run the rest of the request, which must not delay the newcomer that needs the capacity.
+        ThreadPool.UnsafeQueueUserWorkItem(Abort, request, preferLocal: false);
+
+        void Abort(IRequestInFlight victim)
+        {
+            lock (gate)
+            {
+                if (requests.Contains(victim))
+                    victim.Abort(LocalReplyReason.Evicted);
+            }
+        }
     }
 
     /// <summary>Calls an action for each request in flight. Kestrel does not reuse its context meanwhile.</summary>

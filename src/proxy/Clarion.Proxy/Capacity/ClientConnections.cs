@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net;
 using System.Net.Sockets;
 using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Telemetry;
@@ -6,13 +7,12 @@ using Clarion.Proxy.Telemetry;
 namespace Clarion.Proxy.Capacity;
 
 /// <summary>
-/// Tracks open client connections and enforces the connection limit, the memory budget and the idle timeout. At the
-/// connection limit, it closes the longest-idle connections of the client that has the most connections, starting with
-/// pending ones. Above the memory budget, it closes the connections that <see cref="EvictionPolicy"/> chooses.
+/// Tracks open client connections and enforces the connection limit, the memory budget and the idle timeout.
 /// </summary>
 internal sealed class ClientConnections : IDisposable
 {
-    private static readonly TimeSpan IdleTimeout = TimeSpan.FromHours(1);
+    /// <summary>The deadline for every wait of a request or a connection that has no other timeout.</summary>
+    public static readonly TimeSpan IdleTimeout = TimeSpan.FromHours(1);
 
     /// <summary>
     /// The interval of the idle check and of <see cref="HeaderMeter.Expire"/>. It is at least Kestrel's request header
@@ -21,7 +21,9 @@ internal sealed class ClientConnections : IDisposable
     private static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<ClientConnection, bool> connections = new();
-    private readonly Lock gate = new();
+    private readonly Evictor evictor;
+    private readonly TimeProvider time;
+    private readonly Action<string, IPAddress, string> onRequestEvicted;
     private readonly int limit;
     private readonly Action<ClientConnection, string> onClosed;
     private readonly ITimer timer;
@@ -30,8 +32,18 @@ internal sealed class ClientConnections : IDisposable
     private int openCount;
 
     /// <param name="onClosed">Called with the <see cref="CloseReason"/> when the proxy closes a connection.</param>
-    public ClientConnections(ProxyLimits limits, TimeProvider time, Action<ClientConnection, string> onClosed)
+    /// <param name="onRequestEvicted">Called with the reason, the client and the owner of an evicted request.</param>
+    public ClientConnections(
+        ProxyLimits limits,
+        TimeProvider time,
+        Action<ClientConnection, string> onClosed,
+        Action<string, IPAddress, string> onRequestEvicted)
     {
+        this.time = time;
+        this.onRequestEvicted = onRequestEvicted;
+        evictor = new Evictor(
+            () => Open.Select(connection => connection.ToHolder(1, CloseReason.TooManyConnections, time)),
+            EvictionPolicy.Choose);
         limit = limits.MaxConnections;
         this.onClosed = (connection, reason) =>
         {
@@ -60,17 +72,11 @@ internal sealed class ClientConnections : IDisposable
     /// <exception cref="SocketException">The client has already disconnected.</exception>
     public ClientConnection Add(Socket client)
     {
-        var connection = new ClientConnection(client, Budget, onClosed);
+        var connection = new ClientConnection(client, Budget, onClosed) { WaitingSince = time.GetTimestamp() };
         connection.Charge(MemoryCosts.Connection);
         connections[connection] = true;
-        if (Interlocked.Increment(ref openCount) <= limit)
-            return connection;
-        lock (gate)
-        {
-            if (Volatile.Read(ref openCount) > limit)
-                EvictIdleConnections();
-        }
-
+        if (Interlocked.Increment(ref openCount) > limit)
+            evictor.TryMakeRoom(() => Volatile.Read(ref openCount) <= limit);
         return connection;
     }
 
@@ -82,33 +88,60 @@ internal sealed class ClientConnections : IDisposable
         connection.ReleaseCharges();
     }
 
-    /// <summary>
-    /// Closes the longest-idle connections. Scanning all connections is expensive, so each call closes 1% of the limit.
-    /// </summary>
-    public void EvictIdleConnections()
+    /// <summary>Closes some connections, because the process has no file descriptor left.</summary>
+    public void FreeFileDescriptors() => evictor.TryEvictBatch();
+
+    /// <summary>Lists the requests in flight as the holders of a quota.</summary>
+    /// <param name="reason">The reason that is reported for an eviction.</param>
+    public IEnumerable<Holder> GetRequestHolders(Func<IRequestInFlight, long> getSize, string reason) =>
+        All.SelectMany(connection => GetRequestHolders(connection, getSize, reason));
+
+    private static void AbortIfIdle(IRequestInFlight request)
     {
-        lock (gate)
+        var idleTime = request.Transfer.IdleTime;
+        // A timeout of the route gets one interval to end the request with a response.
+        if (idleTime >= IdleTimeout && !request.AllowsWait(idleTime - SweepInterval))
+            request.Abort(LocalReplyReason.IdleTimeout);
+    }
+
+    private IEnumerable<Holder> GetRequestHolders(
+        ClientConnection connection, Func<IRequestInFlight, long> getSize, string reason)
+    {
+        foreach (var request in connection.GetRequests())
         {
-            var pending = Open.Where(connection => !connection.IsEstablished).ToList();
-            var eligible = pending.Count > limit / EvictionPolicy.PendingShareDivisor ? pending : Open;
-            var busiestClient = eligible.GroupBy(connection => connection.Client.Key).MaxBy(group => group.Count());
-            // If no client holds more than 1% of the limit, evict across all clients. Otherwise a distributed attack
-            // could get a legitimate client evicted, such as an office behind one NAT address.
-            var candidates = busiestClient?.Count() > limit / 100 ? busiestClient : eligible;
-            // Behind source NAT all clients have one address, so prefer the route or Gateway with the most connections.
-            var victims = candidates.GroupBy(connection => connection.Owner)
-                .OrderByDescending(group => group.Count())
-                .SelectMany(group => group.OrderByDescending(connection => connection.GetIdleTime()))
-                .Take(1 + (limit / 100));
-            foreach (var connection in victims.ToList())
-                connection.Close(CloseReason.TooManyConnections);
+            yield return new Holder(
+                request.Client.Key, request.Owner, request.State, getSize(request), request.Transfer.Delay, Evict);
+
+            void Evict()
+            {
+                connection.Evict(request);
+                onRequestEvicted(reason, request.Client.Value, request.Owner);
+            }
         }
+    }
+
+    /// <summary>
+    /// Lists a connection as a holder of memory. If an HTTP/2 connection also carries better protected requests, its
+    /// waiting requests are separate holders.
+    /// </summary>
+    private IEnumerable<Holder> GetMemoryHolders(ClientConnection connection)
+    {
+        const string Reason = CloseReason.OutOfMemory;
+        var whole = connection.ToHolder(connection.ChargedBytes, Reason, time);
+        if (whole.State == HolderState.WaitingForClient)
+            return [whole];
+        var waiting = GetRequestHolders(connection, request => request.AdmittedBytes + request.BufferedBytes, Reason)
+            .Where(holder => holder.State == HolderState.WaitingForClient)
+            .ToList();
+        return [.. waiting, whole with { Size = whole.Size - EvictionPolicy.Sum(waiting) }];
     }
 
     private void FreeMemory(long targetBytes)
     {
-        foreach (var connection in EvictionPolicy.Choose(Open, targetBytes))
-            connection.Close(CloseReason.OutOfMemory);
+        // Compute the excess from the same reading as the holders, because memory is released concurrently.
+        var holders = Open.SelectMany(GetMemoryHolders).ToList();
+        foreach (var victim in EvictionPolicy.Choose(holders, EvictionPolicy.Sum(holders) - targetBytes))
+            victim.Evict();
     }
 
     private void Sweep()
@@ -116,7 +149,9 @@ internal sealed class ClientConnections : IDisposable
         foreach (var connection in Open)
         {
             connection.ExpireHeaders(SweepInterval);
-            if (connection.GetIdleTime() >= IdleTimeout)
+            if (connection.HasRequests)
+                connection.VisitRequests(AbortIfIdle);
+            else if (connection.GetIdleTime() >= IdleTimeout)
                 connection.Close(CloseReason.Silence);
         }
     }

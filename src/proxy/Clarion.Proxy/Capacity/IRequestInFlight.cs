@@ -1,11 +1,36 @@
 namespace Clarion.Proxy.Capacity;
 
-/// <summary>The facts about a request that its <see cref="ClientConnection"/> needs to account for it.</summary>
+/// <summary>The facts about a request that accounting and eviction need. Any thread can read them.</summary>
 internal interface IRequestInFlight
 {
+    ClientAddress Client { get; }
+
+    /// <summary>The NAMESPACE/NAME of the request's route, or of its Gateway if it has no route.</summary>
+    string Owner { get; }
+
+    HolderState State { get; }
+
+    ClientTransfer Transfer { get; }
+
     /// <summary>The memory that the request line and the headers occupied on arrival, in bytes.</summary>
     long HeaderBytes { get; }
 
+    /// <summary>The part of <see cref="ProxyCapacity.Requests"/> that the request holds, in bytes.</summary>
+    long AdmittedBytes { get; }
+
+    /// <summary>The part of <see cref="ProxyCapacity.Bodies"/> that the request holds, in bytes.</summary>
+    long BufferedBytes { get; }
+
     /// <summary>The time since the request arrived.</summary>
     TimeSpan Elapsed { get; }
+
+    /// <summary>Returns whether the request's route explicitly allows a wait of the given length.</summary>
+    bool AllowsWait(TimeSpan duration);
+
+    /// <summary>Returns the request's capacity to the quotas. It can be called more than once.</summary>
+    void ReleaseCapacity();
+
+    /// <summary>Resets the request. The caller holds the lock of its <see cref="ClientConnection"/>.</summary>
+    /// <param name="reason">The <see cref="Telemetry.LocalReplyReason"/> for the access log.</param>
+    void Abort(string reason);
 }

@@ -15,6 +15,11 @@ internal sealed partial class ProxyCapacity : IDisposable
     /// <summary>The minimum time between two log lines with the same reason.</summary>
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(10);
 
+    /// <summary>
+    /// The delay from which an upload can lose its buffer. Streaming a new body is better than aborting a steady one.
+    /// </summary>
+    private static readonly TimeSpan MinBodyDelay = TimeSpan.FromSeconds(2);
+
     private readonly ConcurrentDictionary<string, long> lastLogTimestamps = new(StringComparer.Ordinal);
     private readonly RequestStatistics statistics;
     private readonly TimeProvider time;
@@ -28,14 +33,17 @@ internal sealed partial class ProxyCapacity : IDisposable
         this.logger = logger;
         Limits = limits;
         Lag = new LagMonitor(threadProbe.RunAsync);
-        Requests = CreateQuota(limits.RequestBytes, "too_many_requests");
+        Connections = new ClientConnections(limits, time, OnConnectionClosed, ReportShedding);
+        Requests = CreateQuota(limits.RequestBytes, "too_many_requests", request => request.AdmittedBytes);
         Mirrors = CreateQuota(limits.RequestBytes / 8, "too_many_mirrored_requests");
         Encoders = CreateQuota(limits.RequestBytes / 4, "too_many_encoders");
         Pages = CreateQuota(limits.RequestBytes / 8, "too_many_page_requests");
-        Bodies = CreateQuota(limits.RequestBytes / 2, "too_many_buffered_bodies");
+        Bodies = CreateQuota(
+            limits.RequestBytes / 2,
+            "too_many_buffered_bodies",
+            request => request.Transfer.Delay >= MinBodyDelay ? request.BufferedBytes : 0);
         var udpSessionBytes = limits.RequestBytes / 4;
         UdpSessions = new Quota(udpSessionBytes);
-        Connections = new ClientConnections(limits, time, OnConnectionClosed);
         statistics.Capacity.Limits = new BudgetSizes(limits.MemoryBytes, limits.RequestBytes, udpSessionBytes);
         statistics.Capacity.GetUsage =
             () => new BudgetSizes(Connections.Budget.UsedBytes, Requests.Used, UdpSessions.Used);
@@ -51,7 +59,7 @@ internal sealed partial class ProxyCapacity : IDisposable
     /// <summary>The memory for requests and relayed connections in flight to backends.</summary>
     public Quota Requests { get; }
 
-    /// <summary>The memory for buffered request bodies. Slow uploads therefore use up no request capacity.</summary>
+    /// <summary>The memory for buffered request bodies.</summary>
     public Quota Bodies { get; }
 
     /// <summary>The memory for mirrored requests.</summary>
@@ -81,8 +89,14 @@ internal sealed partial class ProxyCapacity : IDisposable
     private static partial void LogShedding(
         ILogger logger, string reason, IPAddress client, string owner, string limit);
 
-    private Quota CreateQuota(long bytes, string sheddingReason) =>
-        new Quota(bytes, (client, owner) => ReportShedding(sheddingReason, client, owner));
+    /// <param name="getEvictableBytes">The bytes that evicting a request would free, or null to evict nothing.</param>
+    private Quota CreateQuota(long bytes, string reason, Func<IRequestInFlight, long>? getEvictableBytes = null)
+    {
+        var evictor = getEvictableBytes is null
+            ? null
+            : new Evictor(() => Connections.GetRequestHolders(getEvictableBytes, reason), EvictionPolicy.ChooseWaiting);
+        return new Quota(bytes, (client, owner) => ReportShedding(reason, client, owner), evictor);
+    }
 
     private void OnConnectionClosed(ClientConnection connection, string reason)
     {

@@ -21,6 +21,15 @@ internal sealed record ProxyLimits(int MaxConnections, long MemoryBytes, long Re
     /// <summary>The divisor that derives <see cref="IdleUpstreamBytes"/> from <see cref="RequestBytes"/>.</summary>
     private const int IdleUpstreamDivisor = 4;
 
+    /// <summary>The part of the memory and of the connections that a full request budget corresponds to.</summary>
+    private const double AdmittedFraction = 0.85;
+
+    /// <summary>
+    /// The part of the request budget that a new WebSocket or relayed connection must leave free, in bytes. Such
+    /// streams are not evicted, so they could otherwise lock out all ordinary requests.
+    /// </summary>
+    public long StreamHeadroomBytes => RequestBytes / 16;
+
     /// <summary>
     /// The limit on the idle HTTP/1.1 connections to all endpoints, in bytes. It is in addition to the memory budget,
     /// and it keeps those connections below an eighth of the file descriptors.
@@ -50,6 +59,15 @@ internal sealed record ProxyLimits(int MaxConnections, long MemoryBytes, long Re
         Math.Min(MaxDefaultConnections, fileDescriptors / 3),
         memoryBytes,
         Math.Min(memoryBytes / RequestDivisor, (long)fileDescriptors / 3 * MemoryCosts.Request));
+
+    /// <summary>
+    /// Returns the least part of the request budget for work that keeps a connection open. With this charge, the
+    /// request budget fills up before the memory and the connections do, so a newcomer is rejected before an
+    /// established stream would have to be evicted.
+    /// </summary>
+    /// <param name="memoryBytes">The memory of the work and of its connection.</param>
+    public long GetMinimumCharge(long memoryBytes) =>
+        (long)(RequestBytes * Math.Max((double)memoryBytes / MemoryBytes, 1.0 / MaxConnections) / AdmittedFraction);
 
     /// <summary>Returns what an operator has to raise if the proxy sheds load for a reason.</summary>
     public string DescribeLimitToRaise(string sheddingReason)

@@ -12,7 +12,8 @@ namespace Clarion.Proxy.Capacity;
 /// </remarks>
 /// <param name="capacity">The capacity, in bytes or slots.</param>
 /// <param name="onRejected">Called with the client and the owner of rejected work.</param>
-internal sealed class Quota(long capacity, Action<IPAddress, string>? onRejected = null)
+/// <param name="evictor">Makes room before work is rejected, or null if the quota evicts nothing.</param>
+internal sealed class Quota(long capacity, Action<IPAddress, string>? onRejected = null, Evictor? evictor = null)
 {
     /// <summary>
     /// The number of counters. Shares are hashed into them with a random seed, so that the table cannot grow.
@@ -53,7 +54,9 @@ internal sealed class Quota(long capacity, Action<IPAddress, string>? onRejected
     /// <param name="client">The client's key. See <see cref="ClientAddress.Key"/>.</param>
     /// <param name="bytes">The memory that the work needs.</param>
     /// <param name="permit">The permit, which must be disposed exactly once.</param>
-    public bool TryAcquire(string owner, string? backend, IPAddress client, long bytes, out Permit permit)
+    /// <param name="headroom">Additional memory that must stay free.</param>
+    public bool TryAcquire(
+        string owner, string? backend, IPAddress client, long bytes, out Permit permit, long headroom = 0)
     {
         int[] shares = [];
         if (used.Estimate + bytes > capacity / UncontendedDivisor)
@@ -61,8 +64,14 @@ internal sealed class Quota(long capacity, Action<IPAddress, string>? onRejected
             var namespaceShare = GetShare(GetNamespace(owner));
             var backendShare = ToIndex(HashCode.Combine(namespaceShare, backend));
             var clientShare = ToIndex(HashCode.Combine(client));
-            var held = counters[namespaceShare] + counters[backendShare] + (ClientWeight * counters[clientShare]);
-            if (!HasRoom(bytes + (held / ShareDivisor)))
+            var needed = bytes + headroom;
+            bool Fits()
+            {
+                var held = counters[namespaceShare] + counters[backendShare] + (ClientWeight * counters[clientShare]);
+                return HasRoom(needed + (held / ShareDivisor));
+            }
+
+            if (!Fits() && evictor?.TryMakeRoom(Fits) != true)
             {
                 onRejected?.Invoke(client, owner);
                 permit = default;
@@ -110,6 +119,8 @@ internal sealed class Quota(long capacity, Action<IPAddress, string>? onRejected
     /// <param name="shares">The indexes of the counters that include the memory.</param>
     internal readonly struct Permit(Quota? quota, int[] shares, long bytes) : IDisposable
     {
+        public long Bytes => bytes;
+
         private ClientConnection? Connection { get; init; }
 
         private long ChargedBytes { get; init; }

@@ -1,4 +1,6 @@
 using System.Buffers;
+using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
 using Clarion.Proxy.Capacity;
 
 namespace Clarion.Proxy.Exchanges;
@@ -7,62 +9,40 @@ namespace Clarion.Proxy.Exchanges;
 /// Holds the start of a request body in memory. Capacity is acquired as the data arrives and is released as it is
 /// sent, so neither an idle client nor a long upload reserves a whole buffer.
 /// </summary>
-internal sealed class BufferedBody(Exchange exchange, Quota quota) : IDisposable
+internal sealed class BufferedBody(Exchange exchange, Quota quota)
 {
-    private const int SegmentBytes = 16 * 1024;
+    public const int SegmentBytes = 16 * 1024;
 
-    private readonly Queue<(byte[] Bytes, Quota.Permit Permit)> segments = new();
+    private readonly Queue<byte[]> segments = new();
 
-    /// <summary>The unused end of the last segment.</summary>
-    private Memory<byte> free;
+    /// <summary>The permits are separate, because an eviction must not remove data from a body that is sent.</summary>
+    private readonly ConcurrentStack<Quota.Permit> permits = new();
 
-    /// <summary>The number of bytes that have been added and not taken.</summary>
-    public int Length => (segments.Count * SegmentBytes) - free.Length;
+    /// <summary>The part of the quota that the body holds, in bytes. It can be read on any thread.</summary>
+    public int ChargedBytes => permits.Count * SegmentBytes;
 
-    /// <summary>Whether the end of the body has been added.</summary>
-    public bool IsComplete { get; set; }
-
-    /// <returns>False if there is no capacity for the data. The buffer is then unusable.</returns>
-    public bool TryAdd(ReadOnlySequence<byte> data)
+    /// <summary>Copies the first <see cref="SegmentBytes"/> of the data, unless the quota is full.</summary>
+    public bool TryAddSegment(ReadOnlySequence<byte> data)
     {
-        while (!data.IsEmpty)
-        {
-            if (free.IsEmpty && !TryAddSegment())
-                return false;
-            var count = (int)Math.Min(data.Length, free.Length);
-            data.Slice(0, count).CopyTo(free.Span);
-            data = data.Slice(count);
-            free = free[count..];
-        }
-
-        return true;
-    }
-
-    /// <summary>Removes and returns the oldest segment. The buffer must not be empty.</summary>
-    public ReadOnlySequence<byte> Take()
-    {
-        var count = Math.Min(Length, SegmentBytes);
-        var (bytes, permit) = segments.Dequeue();
-        permit.Dispose();
-        if (segments.Count == 0)
-            free = default;
-        return new ReadOnlySequence<byte>(bytes, 0, count);
-    }
-
-    public void Dispose()
-    {
-        while (segments.Count > 0)
-            Take();
-    }
-
-    private bool TryAddSegment()
-    {
-        var owner = exchange.Rule!.Route;
-        if (!quota.TryAcquire(owner, exchange.Backend, exchange.Client.Key, SegmentBytes, out var permit))
+        if (!quota.TryAcquire(exchange.Owner, exchange.Backend, exchange.Client.Key, SegmentBytes, out var permit))
             return false;
-        var bytes = new byte[SegmentBytes];
-        segments.Enqueue((bytes, permit.ChargeTo(exchange.Downstream.Connection, SegmentBytes)));
-        free = bytes;
+        permits.Push(permit.ChargeTo(exchange.Downstream.Connection, SegmentBytes));
+        segments.Enqueue(data.Slice(0, SegmentBytes).ToArray());
         return true;
+    }
+
+    /// <summary>Removes the oldest segment, and returns false if there is none.</summary>
+    public bool TryTake([NotNullWhen(true)] out byte[]? segment)
+    {
+        if (permits.TryPop(out var permit))
+            permit.Dispose();
+        return segments.TryDequeue(out segment);
+    }
+
+    /// <summary>Returns all capacity to the quota. It can be called on any thread.</summary>
+    public void ReleaseCapacity()
+    {
+        while (permits.TryPop(out var permit))
+            permit.Dispose();
     }
 }

@@ -22,6 +22,9 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
 {
     private static readonly CanonicalRequest InvalidRequest = new("", "", "");
 
+    private Quota.Permit permit;
+    private ClientBody? body;
+
     public DefaultHttpContext Context { get; } = channel.Context;
 
     /// <summary>The clock for the timestamps and timeouts of the request.</summary>
@@ -52,6 +55,12 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
 
     /// <summary>The framing of the request's body. Later changes to the headers do not affect it.</summary>
     public RequestFraming Framing { get; set; } = RequestFraming.Read(channel.Context, channel.BodyDetection);
+
+    /// <summary>The reader for the body. Use it only if <see cref="Framing"/> has a body.</summary>
+    public ClientBody Body => body ?? Interlocked.CompareExchange(ref body, new ClientBody(this), null) ?? body;
+
+    /// <summary>The longest pause in the body under the policies that apply so far.</summary>
+    public TimeSpan BodyTimeout { get; set; } = ClientBody.DefaultTimeout;
 
     /// <summary>The start of the body, which has already been read from the client, or null.</summary>
     public BufferedBody? BufferedBody { get; set; }
@@ -88,8 +97,29 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// <summary>The memory that the request line and the headers occupied on arrival, in bytes.</summary>
     public long HeaderBytes { get; set; }
 
-    /// <summary>The capacity that the request holds. It is the default value until the request is admitted.</summary>
-    public Quota.Permit Permit { get; set; }
+    /// <summary>Whether another request was in flight on the connection when this one arrived.</summary>
+    public bool SharesConnection { get; set; }
+
+    public string Owner => Rule?.Route ?? Downstream.Gateway;
+
+    public long AdmittedBytes => permit.Bytes;
+
+    public long BufferedBytes => BufferedBody?.ChargedBytes ?? 0;
+
+    public ClientTransfer Transfer { get; } = new(time, time.GetTimestamp());
+
+    public HolderState State
+    {
+        get
+        {
+            if (Transfer.IsBlocked)
+                return HolderState.WaitingForClient;
+            if (HasEndpointResponse)
+                return HolderState.Established;
+            var isUploading = Framing.HasBody && body is not { IsComplete: true };
+            return isUploading ? HolderState.WaitingForClient : HolderState.Busy;
+        }
+    }
 
     /// <summary>
     /// The request body size limit, in bytes. It is <see cref="long.MaxValue"/> if there is no limit.
@@ -115,7 +145,7 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     public Activity? Span { get; set; }
 
     /// <summary>The arrival time of the request, in <see cref="TimeProvider"/> timestamp ticks.</summary>
-    public long StartTimestamp { get; } = time.GetTimestamp();
+    public long StartTimestamp => Transfer.StartTimestamp;
 
     /// <summary>The time since the request arrived.</summary>
     public TimeSpan Elapsed => time.GetElapsedTime(StartTimestamp);
@@ -184,6 +214,39 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
 
     /// <summary>Whether an error page replaces the body that belongs to the response's status and headers.</summary>
     public bool HasErrorPage => ErrorPageMatcher?.Invoke(Context.Response) == true;
+
+    /// <summary>Sets the capacity that the request holds, and releases the previous one. It is thread-safe.</summary>
+    public void ReplacePermit(Quota.Permit next)
+    {
+        lock (Transfer)
+        {
+            permit.Dispose();
+            permit = next;
+        }
+    }
+
+    public void ReleaseCapacity()
+    {
+        BufferedBody?.ReleaseCapacity();
+        if (AdmittedBytes > 0)
+            ReplacePermit(default);
+    }
+
+    public bool AllowsWait(TimeSpan duration)
+    {
+        TimeSpan?[] timeouts =
+        [
+            Rule?.Timeout, Rule?.AttemptTimeout, UpstreamSettings?.ReadTimeout, UpstreamSettings?.SendTimeout,
+            BodyTimeout,
+        ];
+        return Array.Exists(timeouts, timeout => timeout >= duration || timeout == TimeSpan.Zero);
+    }
+
+    public void Abort(string reason)
+    {
+        Reason = reason;
+        Context.Abort();
+    }
 
     public void AddRetriedFailure(string endpoint, Failure failure) =>
         (RetriedFailures ??= []).Add((endpoint, failure));

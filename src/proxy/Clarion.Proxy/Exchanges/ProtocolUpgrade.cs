@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using System.Text;
 using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
 using Microsoft.AspNetCore.Http;
@@ -27,12 +28,14 @@ internal sealed class ProtocolUpgrade
     private const string WebSocketKeySuffix = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 
     private readonly HttpContext context;
+    private readonly ClientTransfer transfer;
     private readonly string webSocketKey;
     private string[] protocols;
 
-    private ProtocolUpgrade(HttpContext context, string[] protocols, string webSocketKey)
+    private ProtocolUpgrade(Exchange exchange, string[] protocols, string webSocketKey)
     {
-        this.context = context;
+        context = exchange.Context;
+        transfer = exchange.Transfer;
         this.protocols = protocols;
         this.webSocketKey = webSocketKey;
     }
@@ -45,9 +48,10 @@ internal sealed class ProtocolUpgrade
     public Failure? Failure { get; private set; }
 
     /// <summary>Returns the upgrade that a request asks for, or null if it offers no permitted protocol.</summary>
-    /// <param name="received">The request headers, including the hop-by-hop headers.</param>
-    public static ProtocolUpgrade? Read(HttpContext context, IHeaderDictionary received)
+    public static ProtocolUpgrade? Read(Exchange exchange)
     {
+        var context = exchange.Context;
+        var received = exchange.ReceivedHeaders;
         var request = context.Request;
         if (request.Protocol == "HTTP/2")
         {
@@ -55,7 +59,7 @@ internal sealed class ProtocolUpgrade
                 return null;
             // An HTTP/2 handshake has no key, but an HTTP/1.1 endpoint requires one.
             var key = Convert.ToBase64String(RandomNumberGenerator.GetBytes(WebSocketKeyLength));
-            return new ProtocolUpgrade(context, [WebSocket], key);
+            return new ProtocolUpgrade(exchange, [WebSocket], key);
         }
 
         // A server must ignore the Upgrade header of an HTTP/1.0 request.
@@ -64,7 +68,7 @@ internal sealed class ProtocolUpgrade
         var protocols = ParseProtocols(received.Upgrade).Where(IsPermitted).ToArray();
         return protocols.Length == 0
             ? null
-            : new ProtocolUpgrade(context, protocols, received.SecWebSocketKey.ToString());
+            : new ProtocolUpgrade(exchange, protocols, received.SecWebSocketKey.ToString());
     }
 
     /// <summary>Returns whether the request is an HTTP/2 extended CONNECT for a WebSocket.</summary>
@@ -169,8 +173,8 @@ internal sealed class ProtocolUpgrade
     {
         await using var client = await AcceptAsync(protocol);
         using var stopSource = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, stopToken);
-        var upload = StreamRelay.CopyAsync(client, endpoint, endpoint, stopSource.Token);
-        var download = StreamRelay.CopyAsync(endpoint, client, endpoint, stopSource.Token);
+        var upload = StreamRelay.CopyAsync(client, endpoint, endpoint, transfer, stopSource.Token);
+        var download = StreamRelay.CopyAsync(endpoint, client, endpoint, transfer, stopSource.Token);
         var first = await Task.WhenAny(upload, download);
         await stopSource.CancelAsync();
         await Task.WhenAll(upload, download).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

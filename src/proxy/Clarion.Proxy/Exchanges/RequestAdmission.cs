@@ -14,7 +14,8 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
     private const int MaxReusedHeaderBytes = 8 * 1024;
 
     /// <summary>Registers a request with its connection, after its headers have been measured.</summary>
-    public static void Begin(Exchange exchange) => exchange.Downstream.Connection.AddRequest(exchange);
+    public static void Begin(Exchange exchange) =>
+        exchange.SharesConnection = exchange.Downstream.Connection.AddRequest(exchange) > 1;
 
     /// <summary>
     /// Admits a request to the authorization servers of its listener or policies, before it has a backend.
@@ -24,7 +25,7 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
     {
         var backend = servers.Count > 0 ? servers[0].Name : null;
         var bytes = MemoryCosts.Request + GetAuthBytes(exchange, servers);
-        return TryAdmit(exchange, exchange.Rule?.Route ?? exchange.Port.Gateway, backend, bytes);
+        return TryAdmit(exchange, backend, bytes);
     }
 
     /// <summary>Admits a request to its backend, and to the authorization servers of its rule and backend.</summary>
@@ -41,13 +42,13 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
         var recordsBody = rule.Retry is not null || rule.Mirrors.Count + backend.Mirrors.Count > 0;
         if (recordsBody && exchange.Framing.HasBody)
             bytes += Math.Min(exchange.Framing.Length ?? long.MaxValue, ReplayBuffer.MaxLength);
-        return TryAdmit(exchange, rule.Route, backend.Name, bytes);
+        return TryAdmit(exchange, backend.Name, bytes);
     }
 
     /// <summary>Releases everything that a request holds.</summary>
     public static void End(Exchange exchange)
     {
-        exchange.Permit.Dispose();
+        exchange.ReleaseCapacity();
         exchange.Downstream.Connection.RemoveRequest(exchange);
         // Kestrel skips decoding a value that equals the previous request's. Large values must be decoded, because
         // they would otherwise take bytes from the header meter that belong to another stream.
@@ -67,21 +68,30 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
         return exchange.HeaderBytes + (2 * bodyBytes);
     }
 
-    private bool TryAdmit(Exchange exchange, string owner, string? backend, long bytes)
+    /// <summary>Returns the memory that a request's connection occupies while the request waits.</summary>
+    private static long GetConnectionBytes(Exchange exchange) =>
+        MemoryCosts.Connection + MemoryCosts.Stream + MemoryCosts.IdleBuffers
+        + (exchange.Downstream.Scheme == Uri.UriSchemeHttps ? MemoryCosts.Tls : 0);
+
+    private bool TryAdmit(Exchange exchange, string? backend, long bytes)
     {
-        exchange.Permit.Dispose();
-        exchange.Permit = default;
+        exchange.ReleaseCapacity();
+        var limits = capacity.Limits;
         var connection = exchange.Downstream.Connection;
+        var owner = exchange.Owner;
         connection.Owner = owner;
-        var totalBytes = bytes + exchange.HeaderBytes;
-        if (!capacity.Requests.TryAcquire(owner, backend, exchange.Client.Key, totalBytes, out var permit))
+        var charge = bytes + exchange.HeaderBytes;
+        if (!exchange.SharesConnection)
+            charge = Math.Max(charge, limits.GetMinimumCharge(charge + GetConnectionBytes(exchange)));
+        var headroom = exchange.Upgrade is null ? 0 : limits.StreamHeadroomBytes;
+        if (!capacity.Requests.TryAcquire(owner, backend, exchange.Client.Key, charge, out var permit, headroom))
         {
             exchange.SetLocalReply(StatusCodes.Status503ServiceUnavailable, LocalReplyReason.Overloaded);
             return false;
         }
 
         // The header meter has already charged the connection for the headers.
-        exchange.Permit = permit.ChargeTo(connection, bytes);
+        exchange.ReplacePermit(permit.ChargeTo(connection, bytes));
         return true;
     }
 }

@@ -70,13 +70,8 @@ internal sealed class Attempt(Exchange exchange)
 
     /// <summary>Returns the request body as HTTP content, or null if the request has no body.</summary>
     /// <param name="timer">The timer that measures the writes, or null.</param>
-    public RequestBody? OpenBody(TransferTimer? timer) => Framing.HasBody
-        ? new RequestBody(Context.Request, Framing.Length, Replay, exchange.MaxBodyLength)
-        {
-            Timer = timer,
-            Buffered = exchange.BufferedBody,
-        }
-        : null;
+    public RequestBody? OpenBody(TransferTimer? timer) =>
+        Framing.HasBody ? new RequestBody(exchange, Replay) { Timer = timer } : null;
 
     /// <summary>Starts the read and send timeouts, which close a connection. Returns null if there are none.</summary>
     public TransferTimer? StartTimer(Http1Connection connection) =>
@@ -116,8 +111,12 @@ internal sealed class Attempt(Exchange exchange)
 
         Context.Response.Clear();
         exchange.HasEndpointResponse = false;
-        if (body?.Fault is { } fault)
-            return fault;
+        if (body?.Fault is var (status, reason))
+        {
+            exchange.SetLocalReply(status, reason);
+            return AttemptResult.Completed;
+        }
+
         Failure = failure;
         if (failure.Cause is FailureCause.RouteTimeout or FailureCause.ReadTimeout or FailureCause.SendTimeout)
             return AttemptResult.TimedOut;
@@ -134,7 +133,7 @@ internal sealed class Attempt(Exchange exchange)
 /// <summary>The result of an attempt to forward a request.</summary>
 internal enum AttemptResult
 {
-    /// <summary>The response was sent to the client, or the client disconnected.</summary>
+    /// <summary>The response was sent, the client's body was rejected, or the client disconnected.</summary>
     Completed,
 
     /// <summary>Connecting to the endpoint failed, so the endpoint has not received the request.</summary>
@@ -154,12 +153,6 @@ internal enum AttemptResult
 
     /// <summary>The endpoint failed, and the request body cannot be replayed.</summary>
     FailedWithoutReplay,
-
-    /// <summary>The client's request body is malformed.</summary>
-    MalformedBody,
-
-    /// <summary>The client's request body exceeds the size limit.</summary>
-    BodyTooLarge,
 
     /// <summary>The endpoint returned a status code that triggers a retry.</summary>
     RetriableStatus,

@@ -167,13 +167,13 @@ internal static class HttpClientForwarder
         // Flush the headers if the body is not available yet, because streaming clients wait for them.
         var firstRead = body.ReadAsync(Memory<byte>.Empty, deadlineToken);
         if (!firstRead.IsCompleted)
-            await output.FlushAsync(deadlineToken);
+            await exchange.Transfer.FlushAsync(output, deadlineToken);
         await firstRead;
         while (await body.ReadAsync(output.GetMemory(BufferLength), deadlineToken) is var bytesRead and > 0)
         {
             output.Advance(bytesRead);
             exchange.HasResponseBody = true;
-            await output.FlushAsync(deadlineToken);
+            await exchange.Transfer.FlushAsync(output, deadlineToken);
         }
 
         foreach (var (name, values) in response.TrailingHeaders.NonValidated)

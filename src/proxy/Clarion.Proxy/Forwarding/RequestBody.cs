@@ -3,21 +3,17 @@ using System.Net;
 using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Protocols.Http;
-using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Forwarding;
 
 /// <summary>
-/// Streams the client's request body to an endpoint. It fails instead of sending a body that does not have the declared
-/// length. Every failure outside a write is attributed to the client, so that it does not count against the endpoint.
+/// Streams the client's request body to an endpoint. Every failure outside a write is attributed to the client, so
+/// that it does not count against the endpoint.
 /// </summary>
-/// <param name="declaredLength">See <see cref="RequestFraming.Length"/>.</param>
 /// <param name="replay">
 /// Records the body, and supplies the part that an earlier attempt has read. Null disables recording.
 /// </param>
-/// <param name="maxLength">The body size limit, in bytes.</param>
-internal sealed class RequestBody(HttpRequest request, long? declaredLength, ReplayBuffer? replay, long maxLength)
-    : HttpContent
+internal sealed class RequestBody(Exchange exchange, ReplayBuffer? replay) : HttpContent
 {
     private readonly CancellationTokenSource stopSource = new();
     private readonly TaskCompletionSource copyFinished = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -27,15 +23,12 @@ internal sealed class RequestBody(HttpRequest request, long? declaredLength, Rep
     /// <summary>The timer that measures the writes to the endpoint, or null.</summary>
     public TransferTimer? Timer { get; init; }
 
-    /// <inheritdoc cref="Exchange.BufferedBody"/>
-    public BufferedBody? Buffered { get; init; }
-
     /// <summary>Whether the body can be sent again, because it has not been read yet or has been recorded.</summary>
     public bool IsReplayable =>
         Fault is null && (Volatile.Read(ref hasStarted) == 0 || replay is { IsDiscarded: false });
 
-    /// <summary>The error in the client's body, or null if there is none.</summary>
-    public AttemptResult? Fault { get; private set; }
+    /// <summary>The local reply for an error in the client's body, or null if there is none.</summary>
+    public (int Status, string Reason)? Fault { get; private set; }
 
     /// <summary>Whether the client reset its connection or its stream during the upload.</summary>
     public bool IsAbandoned { get; private set; }
@@ -80,8 +73,8 @@ internal sealed class RequestBody(HttpRequest request, long? declaredLength, Rep
 
     protected override bool TryComputeLength(out long length)
     {
-        length = declaredLength ?? 0;
-        return declaredLength is not null;
+        length = exchange.Framing.Length ?? 0;
+        return exchange.Framing.Length is not null;
     }
 
     /// <summary>
@@ -91,41 +84,37 @@ internal sealed class RequestBody(HttpRequest request, long? declaredLength, Rep
     {
         if (replay is { Bytes.Length: > 0 })
             await WriteAsync(stream, new ReadOnlySequence<byte>(replay.Bytes), cancellationToken);
-        long length = replay?.Bytes.Length ?? 0;
-        while (Buffered is { Length: > 0 })
+        if (replay?.IsComplete == true)
+            return;
+        while (exchange.BufferedBody?.TryTake(out var bytes) == true)
         {
-            var segment = Buffered.Take();
-            length += segment.Length;
-            replay?.Add(segment, isLast: Buffered is { Length: 0, IsComplete: true });
+            var segment = new ReadOnlySequence<byte>(bytes);
+            replay?.Add(segment, isLast: false);
             await WriteAsync(stream, segment, cancellationToken);
         }
 
-        if (replay?.IsComplete == true || Buffered?.IsComplete == true)
-            return;
-        var reader = request.BodyReader;
-        if (!reader.TryRead(out var readResult))
+        var body = exchange.Body;
+        if (!body.TryRead(out var data))
         {
             await WriteAsync(stream, ReadOnlySequence<byte>.Empty, cancellationToken);
-            readResult = await reader.ReadMoreAsync(cancellationToken);
+            data = await body.ReadAsync(cancellationToken);
         }
 
         while (true)
         {
             try
             {
-                length += readResult.Buffer.Length;
-                CheckLength(length, readResult.IsCompleted);
-                replay?.Add(readResult.Buffer, readResult.IsCompleted);
-                await WriteAsync(stream, readResult.Buffer, cancellationToken);
+                replay?.Add(data, body.IsComplete);
+                await WriteAsync(stream, data, cancellationToken);
             }
             finally
             {
-                reader.AdvanceTo(readResult.Buffer.End);
+                body.Advance(data, data.Length);
             }
 
-            if (readResult.IsCompleted)
+            if (body.IsComplete)
                 return;
-            readResult = await reader.ReadMoreAsync(cancellationToken);
+            data = await body.ReadAsync(cancellationToken);
         }
     }
 
@@ -139,27 +128,9 @@ internal sealed class RequestBody(HttpRequest request, long? declaredLength, Rep
         isWriting = false;
     }
 
-    private void CheckLength(long length, bool isComplete)
-    {
-        if (length > maxLength)
-        {
-            throw new BadHttpRequestException(
-                $"The request body exceeds the limit of {maxLength} bytes.", StatusCodes.Status413PayloadTooLarge);
-        }
-
-        if (length > declaredLength || (isComplete && length < declaredLength))
-            throw new BadHttpRequestException($"The request body does not have the declared {declaredLength} bytes.");
-    }
-
     private void RecordClientFailure(Exception exception)
     {
-        Fault = exception switch
-        {
-            BadHttpRequestException { StatusCode: StatusCodes.Status413PayloadTooLarge } => AttemptResult.BodyTooLarge,
-            // Kestrel reports a chunk size of 2 GiB or more as an overflow.
-            BadHttpRequestException or { InnerException: OverflowException } => AttemptResult.MalformedBody,
-            _ => null,
-        };
+        Fault = ClientBody.GetReply(exception);
         IsAbandoned = Fault is null;
         replay?.IsDiscarded = true;
     }

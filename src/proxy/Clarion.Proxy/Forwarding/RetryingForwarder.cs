@@ -213,9 +213,7 @@ internal sealed class RetryingForwarder : IDisposable
 
     private bool CanRetry(Attempt attempt, AttemptResult result)
     {
-        var cannotReplay =
-            result is AttemptResult.FailedWithoutReplay or AttemptResult.MalformedBody or AttemptResult.BodyTooLarge
-            || attempt.Replay is { IsDiscarded: true };
+        var cannotReplay = result == AttemptResult.FailedWithoutReplay || attempt.Replay is { IsDiscarded: true };
         var deadline = GetDeadline(attempt.Exchange.Rule!.Timeout, attempt.Exchange.StartTimestamp);
         return !cannotReplay && time.GetTimestamp() < deadline;
     }
@@ -236,23 +234,19 @@ internal sealed class RetryingForwarder : IDisposable
         var hasPolicyTimeout = attempt.Settings?.ConnectTimeout is not null;
         if (hasPolicyTimeout && exchange.Failure?.Cause == FailureCause.ConnectTimeout)
             result = AttemptResult.TimedOut;
-        var (status, reason) = result switch
-        {
-            AttemptResult.MalformedBody => (StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest),
-            AttemptResult.BodyTooLarge => (StatusCodes.Status413PayloadTooLarge, LocalReplyReason.BodyTooLarge),
-            AttemptResult.TimedOut => (StatusCodes.Status504GatewayTimeout, LocalReplyReason.TimedOut),
-            _ => (StatusCodes.Status502BadGateway, LocalReplyReason.PodFailed),
-        };
-        exchange.SetLocalReply(status, reason);
+        if (result == AttemptResult.TimedOut)
+            exchange.SetLocalReply(StatusCodes.Status504GatewayTimeout, LocalReplyReason.TimedOut);
+        else
+            exchange.SetLocalReply(StatusCodes.Status502BadGateway, LocalReplyReason.PodFailed);
     }
 
     /// <summary>
-    /// Returns the timestamp at which a timeout expires, or <see cref="long.MaxValue"/> if the timeout is null.
+    /// Returns the timestamp at which a timeout expires, or <see cref="long.MaxValue"/> if it is null or zero.
     /// </summary>
     /// <param name="start">The timestamp at which the timeout starts, or null for the current time.</param>
     private long GetDeadline(TimeSpan? timeout, long? start = null)
     {
-        if (timeout is null)
+        if (timeout is null || timeout == TimeSpan.Zero)
             return long.MaxValue;
         var ticks = (long)(timeout.Value.TotalSeconds * time.TimestampFrequency);
         return (start ?? time.GetTimestamp()) + ticks;

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Capacity.Cpu;
-using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Configuration;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Filters.Access;
@@ -112,9 +111,13 @@ internal sealed class ConnectionDispatcher(
                     && policy.AllowsClient(connection.Client.Value)
                     && AccessReview.TryGrant(connection, grant with { Stream = (serverName, rule.Route) }, getSnapshot))
                 {
-                    await RelayAsync(
-                        connection, rule, policy, terminatesTls: hello is not null && !listener.IsPassthrough,
-                        () => streams.ServeAsync(client, snapshot, gateway, listener, rule, hello));
+                    connection.Owner = rule.Route;
+                    using var reservation =
+                        ConnectionLimits.Create(policy, access)?.Reserve(connection.Client, headers: null);
+                    if (reservation?.ReachedLimit is null)
+                        await streams.ServeAsync(client, snapshot, gateway, listener, rule, hello);
+                    else
+                        onClosed("connection_limit");
                 }
 
                 return false;
@@ -132,27 +135,6 @@ internal sealed class ConnectionDispatcher(
         };
         await getHttpServer(gateway).HandOverAsync(client, downstream, gateway.Protocol, timeoutSource.Token);
         return true;
-    }
-
-    /// <summary>Runs a relay if its route and its client have capacity left.</summary>
-    private async Task RelayAsync(
-        ClientConnection connection, StreamRule rule, EffectivePolicy policy, bool terminatesTls, Func<Task> relay)
-    {
-        connection.Owner = rule.Route;
-        using var reservation = ConnectionLimits.Create(policy, access)?.Reserve(connection.Client, headers: null);
-        if (reservation?.ReachedLimit is not null)
-        {
-            onClosed("connection_limit");
-            return;
-        }
-
-        // The route stands in for its backends, because the relay has not selected one yet.
-        var client = connection.Client.Key;
-        if (!capacity.Requests.TryAcquire(rule.Route, rule.Route, client, MemoryCosts.Request, out var permit))
-            return;
-        // If the proxy terminates TLS, it may also use TLS to the backend.
-        using (permit.ChargeTo(connection, MemoryCosts.Request + (terminatesTls ? 2 * MemoryCosts.Tls : 0)))
-            await relay();
     }
 
     /// <returns>The PROXY header. If the connection has none, the result contains no client address.</returns>

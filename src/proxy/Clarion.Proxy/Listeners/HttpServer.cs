@@ -143,7 +143,7 @@ internal sealed class HttpServer : IDisposable
 
     private void Configure(KestrelServerOptions options, int maxHeaderBytes)
     {
-        // The backend decides how large and how slow a request body can be. Routes can set their own size limit.
+        // ClientBody enforces each route's size limit and timeout.
         options.Limits.MaxRequestBodySize = null;
         options.Limits.MinRequestBodyDataRate = null;
         // This limit applies only while response data is waiting for the client to read it.

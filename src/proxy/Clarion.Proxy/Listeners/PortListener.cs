@@ -75,7 +75,7 @@ internal sealed class PortListener : IAsyncDisposable
             catch (SocketException exception) when (!stopSource.IsCancellationRequested)
             {
                 if (exception.SocketErrorCode == SocketError.TooManyOpenSockets)
-                    connections.EvictIdleConnections();
+                    connections.FreeFileDescriptors();
                 // Other errors mean that the client disconnected before it was accepted.
                 await Task.Delay(RetryDelay, RealTime.Clock);
             }

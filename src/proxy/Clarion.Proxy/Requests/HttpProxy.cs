@@ -88,7 +88,7 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         channel.Exchange = null;
         exchange.Reason ??= exchange.Downstream.Connection.ClosedReason switch
         {
-            CloseReason.OutOfMemory or CloseReason.TooManyConnections => LocalReplyReason.Overloaded,
+            CloseReason.OutOfMemory or CloseReason.TooManyConnections => LocalReplyReason.Evicted,
             CloseReason.AccessRevoked => LocalReplyReason.AccessRevoked,
             _ => null,
         };
@@ -174,8 +174,10 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
     /// <summary>Runs the listener's authorization before matching, because its headers can select the rule.</summary>
     private async Task AuthorizeAndRouteAsync(Exchange exchange, RouteTable table)
     {
+        var policy = exchange.Snapshot.GetPolicy(exchange.Port, exchange.Listener, null);
+        exchange.BodyTimeout = policy.Find(entry => entry.BodyTimeout) ?? exchange.BodyTimeout;
         // A denied client must not reach the authorization servers. The filters of the listener reject it.
-        if (!exchange.Snapshot.GetPolicy(exchange.Port, exchange.Listener, null).AllowsClient(exchange.Client.Value))
+        if (!policy.AllowsClient(exchange.Client.Value))
             await Filters.RunAsync(exchange);
         else if (await new ExternalAuthFilter(exchange.Listener!.AuthServers!, admission).AuthorizeAsync(exchange))
             await RouteAsync(exchange, table);

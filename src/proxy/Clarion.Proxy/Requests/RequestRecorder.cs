@@ -59,7 +59,6 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
 
     private static bool CanBeCausedByClient(Exchange exchange, Failure failure) => failure.Cause switch
     {
-        FailureCause.IncompleteRequestBody => true,
         // The timeout includes the time that the client takes to send the request and to receive the response.
         FailureCause.RouteTimeout => exchange.Framing.HasBody || exchange.HasEndpointResponse,
         // A working endpoint can end the connection because of a slow or large body, or an unexpected upgrade.

@@ -70,7 +70,7 @@ internal static class RequestSanitizer
                 headers.TryAdd(header.Name.Text, header.Values);
         }
 
-        exchange.Upgrade = ProtocolUpgrade.Read(exchange.Context, exchange.ReceivedHeaders);
+        exchange.Upgrade = ProtocolUpgrade.Read(exchange);
         exchange.Upgrade?.SetRequestHeaders();
         var isTrusted = ForwardedHeaders.AreTrusted(exchange);
         // A trusted proxy overwrites only the exact spelling, and passes its client's other spellings through.

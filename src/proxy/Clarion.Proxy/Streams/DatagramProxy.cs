@@ -44,7 +44,7 @@ internal sealed class DatagramProxy : IAsyncDisposable
     private readonly RequestStatistics statistics;
     private readonly TimeProvider time;
     private readonly ILogger logger;
-    private readonly Queue<DatagramSession> evictionCandidates = new();
+    private readonly Evictor evictor;
     private readonly Task loops;
 
     /// <param name="getSnapshot">Returns the active snapshot.</param>
@@ -68,6 +68,7 @@ internal sealed class DatagramProxy : IAsyncDisposable
         this.statistics = statistics;
         this.time = time;
         this.logger = logger;
+        evictor = new Evictor(() => sessions.Select(entry => ToHolder(entry.Value)), EvictionPolicy.ChooseWaiting);
         socket.DualMode = true;
         try
         {
@@ -170,8 +171,8 @@ internal sealed class DatagramProxy : IAsyncDisposable
 
         if (ChooseEndpoint(snapshot.GetEndpoints(backend), rule, backend, out resolution) is not { } endpoint)
             return null;
-        if (existing is not null && sessions.TryRemove(KeyValuePair.Create(existing.Client, existing)))
-            existing.Dispose();
+        if (existing is not null)
+            Close(existing);
         var key = new ClientAddress(source).Key;
         if (!TryAdmit(rule.Route, backend, key, out var permit))
             return null;
@@ -200,9 +201,6 @@ internal sealed class DatagramProxy : IAsyncDisposable
 
         sessions[client] = session;
         onSessionOpened();
-        evictionCandidates.Enqueue(session);
-        if (evictionCandidates.Count > maxSessions)
-            evictionCandidates.Dequeue();
         // A snapshot that was activated in the meantime has not been checked against this session.
         CloseIfRevoked(session);
         return session;
@@ -227,7 +225,7 @@ internal sealed class DatagramProxy : IAsyncDisposable
         statistics.Failures.Record(logger, key, endpoint, failure.Detail);
     }
 
-    /// <summary>Acquires capacity for a new session, and evicts another session if necessary.</summary>
+    /// <summary>Acquires capacity for a new session, and evicts other sessions if necessary.</summary>
     private bool TryAdmit(string route, string backend, IPAddress client, out Quota.Permit permit)
     {
         permit = default;
@@ -240,7 +238,8 @@ internal sealed class DatagramProxy : IAsyncDisposable
         {
             statistics.CountError("too_many_sessions");
             capacity.ReportShedding("too_many_sessions", client, route);
-            if (!TryEvict() || !quota.TryAcquire(route, backend, client, MemoryCosts.Request, out permit))
+            if (!evictor.TryEvictBatch()
+                || !quota.TryAcquire(route, backend, client, MemoryCosts.Request, out permit))
                 return false;
         }
 
@@ -259,21 +258,19 @@ internal sealed class DatagramProxy : IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// Evicts the oldest session that is not established, and returns false if there is none. A spoofed client never
-    /// becomes established, because the attacker does not receive the replies.
-    /// </summary>
-    private bool TryEvict()
-    {
-        while (evictionCandidates.TryDequeue(out var candidate))
-        {
-            if (candidate.IsEstablished || !sessions.TryRemove(KeyValuePair.Create(candidate.Client, candidate)))
-                continue;
-            candidate.Dispose();
-            return true;
-        }
+    /// <summary>A spoofed client never becomes established, because the attacker receives no replies.</summary>
+    private Holder ToHolder(DatagramSession session) => new Holder(
+        new ClientAddress(session.Source).Key,
+        session.Route,
+        session.IsEstablished ? HolderState.Established : HolderState.WaitingForClient,
+        Size: 1,
+        session.IdleTime,
+        () => Close(session));
 
-        return false;
+    private void Close(DatagramSession session)
+    {
+        if (sessions.TryRemove(KeyValuePair.Create(session.Client, session)))
+            session.Dispose();
     }
 
     /// <summary>Periodically closes idle sessions.</summary>
@@ -283,10 +280,10 @@ internal sealed class DatagramProxy : IAsyncDisposable
         {
             await Task.Delay(IdleTimeout / 4, time, stopSource.Token)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            foreach (var (client, session) in sessions)
+            foreach (var (_, session) in sessions)
             {
-                if (session.IsIdleFor(IdleTimeout) && sessions.TryRemove(KeyValuePair.Create(client, session)))
-                    session.Dispose();
+                if (session.IdleTime >= IdleTimeout)
+                    Close(session);
             }
         }
     }

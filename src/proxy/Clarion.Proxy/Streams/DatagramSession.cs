@@ -79,8 +79,7 @@ internal sealed partial class DatagramSession : IDisposable
     /// <summary>Whether the client has sent another datagram after a reply from the endpoint.</summary>
     public bool IsEstablished { get; private set; }
 
-    public bool IsIdleFor(TimeSpan duration) =>
-        Endpoint.Time.GetElapsedTime(Volatile.Read(ref lastActivity)) >= duration;
+    public TimeSpan IdleTime => Endpoint.Time.GetElapsedTime(Volatile.Read(ref lastActivity));
 
     public async ValueTask SendAsync(ReadOnlyMemory<byte> datagram)
     {

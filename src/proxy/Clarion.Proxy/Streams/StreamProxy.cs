@@ -18,7 +18,11 @@ namespace Clarion.Proxy.Streams;
 /// <summary>Proxies TCP connections without inspecting their content (TCPRoute and TLSRoute).</summary>
 /// <param name="getSnapshot">Returns the active snapshot.</param>
 internal sealed partial class StreamProxy(
-    RequestStatistics statistics, TimeProvider time, ILogger logger, Func<ServedSnapshot> getSnapshot)
+    ProxyCapacity capacity,
+    RequestStatistics statistics,
+    TimeProvider time,
+    ILogger logger,
+    Func<ServedSnapshot> getSnapshot)
 {
     private const int MaxConnectAttempts = 3;
 
@@ -62,6 +66,10 @@ internal sealed partial class StreamProxy(
         }
 
         await using var clientEnd = new StreamEnd(client, stream);
+        // Admission follows the handshake, so that a stalled client holds only what can be evicted.
+        using var permit = TryAdmit(rule.Route, backend, terminatesTls: stream is SslStream);
+        if (permit is null)
+            return;
         var settings = UpstreamRule.Merge(snapshot.GetPolicy(port, listener, rule.Policies));
         var health = settings?.HealthCheck is { } check
             ? snapshot.FindHealth(HealthCheckTarget.Create(port, listener, rule.Route, selected, check))
@@ -137,13 +145,26 @@ internal sealed partial class StreamProxy(
             : Failure.CreateNoEndpoints(string.Join(" or ", names));
     }
 
+    /// <returns>The capacity for the current connection, or null if its route or its client has none left.</returns>
+    private Quota.Permit? TryAdmit(string route, string backend, bool terminatesTls)
+    {
+        var connection = ClientConnection.Current!;
+        // If the proxy terminates TLS, it may also use TLS to the backend.
+        var bytes = MemoryCosts.Request + (terminatesTls ? 2 * MemoryCosts.Tls : 0);
+        var charge = Math.Max(MemoryCosts.Request, capacity.Limits.GetMinimumCharge(bytes + MemoryCosts.Connection));
+        var headroom = capacity.Limits.StreamHeadroomBytes;
+        if (!capacity.Requests.TryAcquire(route, backend, connection.Client.Key, charge, out var permit, headroom))
+            return null;
+        connection.IsRelayed = true;
+        return permit.ChargeTo(connection, bytes);
+    }
+
     /// <returns>The failure of the endpoint that ended the connection, or null if there was none.</returns>
     private async Task<Failure?> RelayAsync(
         StreamEnd clientEnd, BackendEndpoint endpoint, UpstreamSocket socket, Stream stream)
     {
         await using var upstreamEnd = new StreamEnd(socket, stream);
         socket.IsStream = true;
-        ClientConnection.Current?.IsEstablished = true;
         endpoint.BeginRequest();
         Interlocked.Increment(ref connectionCount);
         try

@@ -78,9 +78,6 @@ internal static class FailureCause
     /// <summary>The authorization server did not respond in time.</summary>
     public const string AuthTimeout = "AuthTimeout";
 
-    /// <summary>The client did not send the request body that the authorization server needs.</summary>
-    public const string IncompleteRequestBody = "IncompleteRequestBody";
-
     /// <summary>The status 502, 503 or 504 came from the endpoint or from the authorization server.</summary>
     public const string UpstreamStatus = "UpstreamStatus";
 }

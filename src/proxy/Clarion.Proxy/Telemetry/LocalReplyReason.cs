@@ -12,6 +12,9 @@ internal static class LocalReplyReason
     /// <summary>The request body exceeds the limit of the route or the Gateway.</summary>
     public const string BodyTooLarge = "BodyTooLarge";
 
+    /// <summary>The client paused its request body for longer than the body timeout.</summary>
+    public const string BodyTimeout = "BodyTimeout";
+
     /// <summary>No route rule matches the request.</summary>
     public const string NoRoute = "NoRoute";
 
@@ -86,6 +89,12 @@ internal static class LocalReplyReason
 
     /// <summary>The proxy has no capacity left for the request's client, backend or namespace.</summary>
     public const string Overloaded = "Overloaded";
+
+    /// <summary>The request was reset to make room in a full budget.</summary>
+    public const string Evicted = "Evicted";
+
+    /// <summary>The request was reset, because it transferred no data within the idle timeout.</summary>
+    public const string IdleTimeout = "IdleTimeout";
 
     /// <summary>A configuration change removed the client's access while the request was in flight.</summary>
     public const string AccessRevoked = "AccessRevoked";

@@ -39,6 +39,9 @@ public sealed record ProxyPolicy
     /// <summary>The maximum request body size in bytes. It is positive.</summary>
     public long? MaxBodyBytes { get; init; }
 
+    /// <summary>The longest pause in a request body while the proxy waits for it. It is positive.</summary>
+    public TimeSpan? BodyTimeout { get; init; }
+
     public RegexRedirectRule? RegexRedirect { get; init; }
 
     public DirectResponseRule? DirectResponse { get; init; }

@@ -46,8 +46,7 @@ public sealed record HttpRule(
     public bool UsesNginxHeaders { get; init; }
 
     /// <summary>
-    /// Whether a request body of unknown length is sent with <c>Content-Length</c> if it has at most
-    /// <see cref="MaxBufferedBytes"/>.
+    /// Whether the proxy reads the first <see cref="MaxBufferedBytes"/> of a body before it forwards the request.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool BuffersBody { get; init; }
@@ -61,10 +60,13 @@ public sealed record HttpRule(
     /// <summary>Whether the rule matches only gRPC calls.</summary>
     public bool IsGrpc { get; init; }
 
-    /// <summary>The timeout for the complete response (<c>timeouts.request</c>), or null for none.</summary>
+    /// <summary>
+    /// The timeout for the complete response (<c>timeouts.request</c>). If it is null, only the proxy's idle timeout
+    /// applies. Zero disables both.
+    /// </summary>
     public TimeSpan? Timeout { get; init; }
 
-    /// <summary>The timeout for each attempt (<c>timeouts.backendRequest</c>), or null for none.</summary>
+    /// <summary>The timeout for each attempt (<c>timeouts.backendRequest</c>). See <see cref="Timeout"/>.</summary>
     public TimeSpan? AttemptTimeout { get; init; }
 
     /// <summary>The retry policy. If null, only requests that no backend has received are retried.</summary>

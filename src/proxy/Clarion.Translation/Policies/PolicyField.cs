@@ -45,6 +45,7 @@ internal sealed record PolicyField(string Name, TargetFeatures Needs, Func<Traff
         CreateClientLimit("connectionLimit", Tcp, spec => spec.ConnectionLimit is { Header: null } ? spec : null),
         CreateClientLimit("connectionLimit", Http, spec => spec.ConnectionLimit?.Header),
         new PolicyField("limits.bodySize", Http, spec => spec.Limits?.BodySize) { IsCumulative = true },
+        new PolicyField("limits.bodyTimeout", Http, spec => spec.Limits?.BodyTimeout),
         new PolicyField("headers", Http, FindHeaderChanges) { IsCumulative = true },
         new PolicyField("compression", Http, spec => spec.Compression),
         new PolicyField("regexRewrite", Http, spec => spec.RegexRewrite),

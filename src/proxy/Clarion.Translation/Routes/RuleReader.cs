@@ -80,8 +80,8 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
     {
         IsGrpc = IsGrpc,
         Policies = PolicyBinding.GetNames(trafficPolicies.GetEffective(rule.Name)),
-        Timeout = RuleValidator.ParseDuration(rule.Timeouts?.Request),
-        AttemptTimeout = RuleValidator.ParseDuration(rule.Timeouts?.BackendRequest),
+        Timeout = RuleValidator.ParseTimeout(rule.Timeouts?.Request),
+        AttemptTimeout = RuleValidator.ParseTimeout(rule.Timeouts?.BackendRequest),
         Retry = rule.Retry is not { } retry ? null
             : new RetryRule(
                 retry.Codes ?? [], Math.Min(retry.Attempts ?? 1, RuleValidator.MaxRetryAttempts),

@@ -105,6 +105,9 @@ internal static class RuleValidator
         return duration > TimeSpan.Zero && duration <= MaxTimeout ? duration : null;
     }
 
+    /// <summary>Parses a timeout. Returns null if it is absent, and zero if it is zero or over 30 days.</summary>
+    public static TimeSpan? ParseTimeout(string? text) => text is null ? null : ParseDuration(text) ?? TimeSpan.Zero;
+
     public static bool IsValidPath(string path) => !path.AsSpan().ContainsAnyExcept(PathCharacters);
 
     public static bool IsConnectionHeader(string name) => ConnectionHeaders.Contains(name);

@@ -1,14 +1,24 @@
+using System.Net;
 using System.Net.Sockets;
+using System.Net.WebSockets;
+using System.Security.Cryptography;
 using System.Text;
+using Clarion.Proxy.Backends;
+using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Filters.Selection;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Clocks;
 using Clarion.Testing.Waiting;
+using Clarion.Tests.Integration.Proxy.Upstreams;
+using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Tests.Integration.Proxy.Filters;
 
 public sealed class BodyBufferFilterTests : ProxyTest
 {
+    private const string Chunked = "Transfer-Encoding: chunked";
     private const string Chunk = "5\r\nhello\r\n";
 
     /// <summary>A budget that leaves 1 MiB for bodies.</summary>
@@ -50,30 +60,87 @@ public sealed class BodyBufferFilterTests : ProxyTest
     public async Task Stalled_upload_times_out_and_releases_its_memory()
     {
         await ServeAsync(Rule);
-        using var upload = await StartUploadAsync(Chunk);
+        using var upload = await StartUploadAsync(CreateChunk(16));
         await WaitForUsageAsync(used => used > 0);
 
         var status = ReadStatusAsync(upload);
-        await time.ExpireAsync(status, BodyBufferFilter.IdleTimeout, Cancellation);
+        await time.ExpireAsync(status, ClientBody.DefaultTimeout, Cancellation);
 
         Assert.Equal("408", await status);
         await WaitForUsageAsync(used => used == 0);
     }
 
-    [Fact]
-    public async Task Stalled_uploads_of_one_namespace_leave_room_for_another()
+    [Theory]
+    [InlineData(true, "403")]
+    [InlineData(false, "100")]
+    public async Task Access_checks_precede_100_Continue(bool isDenied, string status)
     {
-        await ServeAsync(CreatePort(Rule, Rule with { Route = "b/www", Hostnames = ["b.example"] }));
+        await ServeAsync(Rule with { Policies = isDenied ? AllowOnly() : null });
+        using var upload = await StartUploadAsync("", "Expect: 100-continue\r\nContent-Length: 5");
+        Assert.Equal(status, await ReadStatusAsync(upload));
+    }
+
+    [Theory]
+    [InlineData("Content-Length: 100")]
+    [InlineData("Content-Length: 9000000000")]
+    [InlineData("Content-Length: 100\r\nContent-Type: application/grpc")]
+    [InlineData(Chunked)]
+    public async Task Stalled_upload_occupies_neither_the_backend_nor_a_buffer(string headers)
+    {
+        await ServeAsync(Rule);
+        using var upload = await StartUploadAsync(Chunk, headers);
+        await Eventually.WaitUntilAsync(
+            "the request is admitted", TimeSpan.FromMinutes(1),
+            _ => Task.FromResult(Proxy.Capacity.Requests.Used > 0), Cancellation);
+        Assert.Equal(0, Proxy.Capacity.Bodies.Used);
+
+        // The backend responds with 200 as soon as it receives a part of a body.
+        var status = ReadStatusAsync(upload);
+        await time.ExpireAsync(status, ClientBody.DefaultTimeout, Cancellation);
+
+        Assert.Equal("408", await status);
+    }
+
+    [Theory]
+    [InlineData(0, Chunked)]
+    [InlineData(5, "Content-Length: 524288")]
+    public async Task Full_buffers_abort_a_stalled_upload_or_stream_the_new_body(int stalledSeconds, string framing)
+    {
+        await ServeAsync(Rule);
         using var first = await StartUploadAsync(CreateChunk(640));
         await WaitForUsageAsync(used => used == 640 * 1024);
-        using var second = await StartUploadAsync(CreateChunk(256));
-        Assert.Equal("503", await ReadStatusAsync(second));
+        time.Advance(TimeSpan.FromSeconds(stalledSeconds));
 
-        using var other = await StartUploadAsync(CreateChunk(256) + CreateChunk(0), "b.example", "127.0.0.2");
-        Assert.Equal("200", await ReadStatusAsync(other));
+        var response = await SendRawAsync(
+            $"POST / HTTP/1.1\r\nHost: a\r\nConnection: close\r\nx-action: later\r\n{Chunked}\r\n\r\n"
+            + CreateChunk(512) + CreateChunk(0));
 
-        first.Close(timeout: 0);
-        await WaitForUsageAsync(used => used == 0);
+        // The backend echoes the headers that it has received, with bare line feeds.
+        Assert.Contains($"\n{framing}\n", response, StringComparison.Ordinal);
+        await WaitForUsageAsync(used => used == (stalledSeconds == 0 ? 640 * 1024 : 0));
+    }
+
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    [InlineData(2, true)]
+    public async Task Body_of_any_size_arrives_unchanged(int version, bool hasLength)
+    {
+        await using var backend = await TestBackend.StartAsync(async context =>
+            await context.Response.Body.WriteAsync(await SHA256.HashDataAsync(context.Request.Body)));
+        await Proxy.ApplySnapshotAsync(new RoutingSnapshot(
+            [CreatePort(Rule)], new Dictionary<string, IReadOnlyList<string>> { ["pod"] = [backend.Endpoint] }));
+        Client.DefaultRequestVersion = version == 1 ? HttpVersion.Version11 : HttpVersion.Version20;
+        Client.DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact;
+
+        foreach (var length in (int[])[0, 1, 16_383, 16_384, 16_385, 600_000, 3_000_000, 5])
+        {
+            var bytes = RandomNumberGenerator.GetBytes(length);
+            using var body = new ByteArrayContent(bytes) { Headers = { ContentLength = hasLength ? length : null } };
+            using var response = await Client.PostAsync($"http://127.0.0.1:{Port}/", body, Cancellation);
+            Assert.Equal(SHA256.HashData(bytes), await response.Content.ReadAsByteArrayAsync(Cancellation));
+        }
     }
 
     private static string CreateChunk(int kibibytes) =>
@@ -85,10 +152,10 @@ public sealed class BodyBufferFilterTests : ProxyTest
         return (await reader.ReadLineAsync(Cancellation))?.Split(' ')[1];
     }
 
-    private async Task<Socket> StartUploadAsync(string chunks, string host = "a.example", string client = "127.0.0.1")
+    private async Task<Socket> StartUploadAsync(string chunks, string headers = Chunked)
     {
-        var socket = await LoopbackClient.ConnectAsync(client, Port);
-        var request = $"POST / HTTP/1.1\r\nHost: {host}\r\nTransfer-Encoding: chunked\r\n\r\n{chunks}";
+        var socket = await LoopbackClient.ConnectAsync("127.0.0.1", Port);
+        var request = $"POST / HTTP/1.1\r\nHost: a.example\r\n{headers}\r\n\r\n{chunks}";
         await socket.SendAsync(Encoding.ASCII.GetBytes(request), Cancellation);
         return socket;
     }

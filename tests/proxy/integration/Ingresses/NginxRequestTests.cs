@@ -87,11 +87,11 @@ public sealed class NginxRequestTests : AnnotationTest
     [Theory]
     [Covers("proxy-request-buffering")]
     [InlineData("nginx", "proxy-body-size=0", "text/plain", "Content-Length: 7")]
-    [InlineData("nginx", "proxy-body-size=0", "application/grpc", "Transfer-Encoding: chunked")]
+    [InlineData("nginx", "proxy-body-size=0", "application/grpc", "Content-Length: 7")]
     [InlineData("nginx", "proxy-request-buffering=off", "text/plain", "Transfer-Encoding: chunked")]
-    [InlineData("clarion", "proxy-body-size=0", "text/plain", "Transfer-Encoding: chunked")]
+    [InlineData("clarion", "proxy-body-size=0", "text/plain", "Content-Length: 7")]
     [InlineData("clarion", "proxy-request-buffering=on", "text/plain", "Content-Length: 7")]
-    public async Task Class_annotation_and_content_type_decide_the_framing(
+    public async Task Only_the_annotation_decides_the_framing(
         string className, string annotation, string type, string framing)
     {
         PutInClass(className, annotation);

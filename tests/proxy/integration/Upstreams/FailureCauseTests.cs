@@ -225,7 +225,6 @@ public sealed class FailureCauseTests
         await rig.SetEndpointsAsync();
         using var client = await rig.SendRawAsync(
             "POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\nno chunk\r\n");
-        Assert.Contains(
-            "cause IncompleteRequestBody,", await rig.WaitForLogAsync(" 503 in "), StringComparison.Ordinal);
+        Assert.Contains("reason BadRequest,", await rig.WaitForLogAsync(" 400 in "), StringComparison.Ordinal);
     }
 }

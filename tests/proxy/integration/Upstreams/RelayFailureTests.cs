@@ -46,7 +46,7 @@ public sealed class RelayFailureTests
         context.Request.Protocol = "HTTP/1.1";
         context.Request.Headers.Upgrade = ProtocolUpgrade.WebSocket;
         context.Features.Set<IHttpUpgradeFeature>(new SendingClient());
-        var upgrade = ProtocolUpgrade.Read(context, context.Request.Headers)!;
+        var upgrade = ProtocolUpgrade.Read(new Exchange(new RequestChannel(context.Features), TimeProvider.System))!;
         await using var endpoint = new UnwritableStream(error);
 
         await upgrade.RelayHttp2Async(endpoint, TestContext.Current.CancellationToken);

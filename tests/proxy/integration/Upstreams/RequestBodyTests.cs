@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Forwarding;
 using Clarion.Proxy.Protocols.Http;
 using Microsoft.AspNetCore.Http;
@@ -19,7 +20,7 @@ public sealed class RequestBodyTests
 
         await AssertCopyFailsAsync(body, Stream.Null);
 
-        Assert.Equal(AttemptResult.MalformedBody, body.Fault);
+        Assert.Equal(400, body.Fault?.Status);
     }
 
     [Fact]
@@ -48,9 +49,9 @@ public sealed class RequestBodyTests
     [Fact]
     public async Task Cancellation_during_a_reset_fails_only_the_read()
     {
-        var reader = new FiveByteReader(isReset: true);
+        var body = CreateExchange(new FiveByteReader(isReset: true) { HasData = false }, null).Body;
         using var timeout = new CancellationTokenSource();
-        var read = reader.ReadMoreAsync(timeout.Token).AsTask();
+        var read = body.ReadAsync(timeout.Token).AsTask();
 
         await timeout.CancelAsync();
 
@@ -61,11 +62,17 @@ public sealed class RequestBodyTests
         Assert.ThrowsAsync<HttpRequestException>(
             () => body.CopyToAsync(endpoint, TestContext.Current.CancellationToken));
 
-    private static RequestBody CreateBody(FiveByteReader reader, long? declaredLength)
+    private static RequestBody CreateBody(FiveByteReader reader, long? declaredLength) =>
+        new RequestBody(CreateExchange(reader, declaredLength), replay: null);
+
+    private static Exchange CreateExchange(FiveByteReader reader, long? declaredLength)
     {
         var context = new DefaultHttpContext();
         context.Features.Set<IRequestBodyPipeFeature>(reader);
-        return new RequestBody(context.Request, declaredLength, replay: null, long.MaxValue);
+        return new Exchange(new RequestChannel(context.Features), TimeProvider.System)
+        {
+            Framing = new RequestFraming(HasBody: true, declaredLength),
+        };
     }
 
     /// <param name="isReset">Whether all calls after a read fail, as in Kestrel after an HTTP/2 reset.</param>
@@ -75,10 +82,12 @@ public sealed class RequestBodyTests
 
         public PipeReader Reader => this;
 
+        public bool HasData { get; init; } = true;
+
         public override bool TryRead(out ReadResult result)
         {
             result = new ReadResult(new ReadOnlySequence<byte>(new byte[5]), isCanceled: false, isCompleted: true);
-            return true;
+            return HasData;
         }
 
         public override ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default) =>

@@ -63,7 +63,8 @@ public sealed class ProtectionClassificationTests
     [Fact]
     public void Every_ProxyPolicy_property_is_classified() => AssertClassified(
         "DeniesAll SourceRanges BasicAuth Jwt ExternalAuth DirectResponse",
-        "RateLimits ConnectionLimit MaxBodyBytes RedirectsToHttps RegexRedirect RegexRewrite RequestHeaders "
+        "RateLimits ConnectionLimit MaxBodyBytes BodyTimeout "
+        + "RedirectsToHttps RegexRedirect RegexRewrite RequestHeaders "
             + "ResponseHeaders Upstream ErrorPages Compression Overridable Overrides PreservedHeaders",
         typeof(ProxyPolicy).GetProperties(BindingFlags.Public | BindingFlags.Instance)
             .ToLookup(Protects, entry => entry.Name));

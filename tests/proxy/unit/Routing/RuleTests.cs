@@ -186,8 +186,8 @@ public sealed class RuleTests
     [Theory]
     [InlineData(null, null)]
     [InlineData("10s", 10.0)]
-    [InlineData("0s", null)]
-    [InlineData("99999h", null)]
+    [InlineData("0s", 0.0)]
+    [InlineData("99999h", 0.0)]
     public void Zero_or_very_long_timeout_disables_the_timeout(string? text, double? seconds)
     {
         cluster.AddGateway("front", "80")

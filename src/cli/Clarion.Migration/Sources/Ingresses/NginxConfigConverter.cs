@@ -13,6 +13,8 @@ internal sealed class NginxConfigConverter(
     /// <summary>The number of Ingresses that a message names.</summary>
     private const int MaxExamples = 5;
 
+    private const int MaxBodyTimeoutSeconds = 720 * 3600;
+
     private readonly NginxConfigReader reader = new(installation, report);
     private readonly JsonObject spec = [];
 
@@ -32,6 +34,12 @@ internal sealed class NginxConfigConverter(
         AddOverrides();
         if (NginxRequestSettings.ConvertHeaderSize(reader) is { } headerSize)
             spec.GetOrAddObject("limits")["headerSize"] = headerSize;
+        if (reader.TakeNumber("client-body-timeout") is { } seconds)
+        {
+            spec.GetOrAddObject("limits")["bodyTimeout"] =
+                NginxConnectionKeys.FormatDuration(Math.Clamp(seconds, 1, MaxBodyTimeoutSeconds));
+        }
+
         NginxRequestSettings.CheckKeys(reader);
         reader.ReportUnreadKeys();
         ReportDefaults();

@@ -15,7 +15,7 @@ internal static class NginxConfigKeys
     private static readonly HashSet<string> TuningKeys =
     [
         "allow-cross-namespace-resources", "allow-snippet-annotations", "annotations-risk-level", "brotli-level",
-        "brotli-min-length", "brotli-types", "client-body-buffer-size", "client-body-timeout",
+        "brotli-min-length", "brotli-types", "client-body-buffer-size",
         "client-header-buffer-size", "client-header-timeout", "debug-connections",
         "default-type", "disable-ipv6-dns", "enable-aio-write", "enable-multi-accept", "enable-serial-reloads",
         "forwarded-for-proxy-protocol-header", "geoip2-autoreload-in-minutes",

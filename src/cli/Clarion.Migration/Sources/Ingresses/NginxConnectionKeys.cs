@@ -114,5 +114,5 @@ internal static class NginxConnectionKeys
     }
 
     /// <summary>Formats a Gateway API duration, whose numbers have at most five digits.</summary>
-    private static string FormatDuration(int seconds) => seconds < 100_000 ? $"{seconds}s" : $"{seconds / 3600}h";
+    public static string FormatDuration(int seconds) => seconds < 100_000 ? $"{seconds}s" : $"{seconds / 3600}h";
 }

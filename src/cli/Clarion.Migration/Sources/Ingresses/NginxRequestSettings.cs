@@ -66,7 +66,7 @@ internal static class NginxRequestSettings
     {
         if (reader.Take(Buffering) == "off")
         {
-            reader.Lose(Buffering, "Clarion delays a chunked upload until it ends or exceeds 1 MiB.",
+            reader.Lose(Buffering, "Clarion delays an upload until it ends or exceeds 1 MiB.",
                 $"Set the annotation {NginxAnnotations.Prefix}{Buffering} to \"off\" on each Ingress that streams.");
         }
         else if (ExceedsBuffer(reader.Take(BodySize)))

@@ -32,7 +32,7 @@ internal static class StreamRelay
         {
             try
             {
-                await CopyAsync(source.Stream, destination.Stream, endpoint.Stream, CancellationToken.None);
+                await CopyAsync(source.Stream, destination.Stream, endpoint.Stream, null, CancellationToken.None);
             }
             // A failed write is not reported, because it also occurs after the endpoint has closed normally.
             catch (UpstreamException exception) when (source == endpoint && !Volatile.Read(ref isAborted))
@@ -54,9 +54,14 @@ internal static class StreamRelay
 
     /// <summary>Copies until the source stream ends.</summary>
     /// <param name="endpoint">The stream to the endpoint, which is either the source or the destination.</param>
+    /// <param name="transfer">The progress of an upgraded request, or null for a relayed connection.</param>
     /// <exception cref="UpstreamException">The stream to the endpoint failed.</exception>
     public static async Task CopyAsync(
-        Stream source, Stream destination, Stream endpoint, CancellationToken cancellationToken)
+        Stream source,
+        Stream destination,
+        Stream endpoint,
+        ClientTransfer? transfer,
+        CancellationToken cancellationToken)
     {
         var connection = ClientConnection.Current;
         var current = source;
@@ -67,7 +72,7 @@ internal static class StreamRelay
                 // Wait with a zero-byte read, so that an idle connection holds no buffer.
                 _ = await source.ReadAsync(Memory<byte>.Empty, cancellationToken);
                 var buffer = ArrayPool<byte>.Shared.Rent(BufferLength);
-                connection?.Charge(BufferLength);
+                connection?.ChargeBuffer(BufferLength);
                 try
                 {
                     int length;
@@ -76,18 +81,19 @@ internal static class StreamRelay
                         length = await source.ReadAsync(buffer, cancellationToken);
                         if (length == 0)
                             return;
+                        transfer?.OnActivity();
                         current = destination;
                         await destination.WriteAsync(buffer.AsMemory(0, length), cancellationToken);
                         // An HTTP/2 stream to an endpoint holds data back until it is flushed.
                         await destination.FlushAsync(cancellationToken);
                         current = source;
                     }
-                    // A large read suggests that more data follows, so keep the buffer.
-                    while (length > BufferLength / 4);
+                    // A full buffer suggests that more data follows, so keep it.
+                    while (length == BufferLength);
                 }
                 finally
                 {
-                    connection?.Charge(-BufferLength);
+                    connection?.ChargeBuffer(-BufferLength);
                     ArrayPool<byte>.Shared.Return(buffer);
                 }
             }

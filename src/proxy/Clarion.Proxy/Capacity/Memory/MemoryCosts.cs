@@ -20,6 +20,9 @@ internal static class MemoryCosts
     /// <summary>Kestrel's object for one HTTP/2 stream or HTTP/1.1 request, without the headers.</summary>
     public const int Stream = 8 * 1024;
 
+    /// <summary>The buffers of an idle HTTP connection. They are metered, and admission plans for them.</summary>
+    public const int IdleBuffers = 8 * 1024;
+
     /// <summary>A forwarded request, relayed connection or UDP session, with its upstream socket.</summary>
     public const int Request = 16 * 1024;
 

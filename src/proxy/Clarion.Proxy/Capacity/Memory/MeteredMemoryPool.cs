@@ -75,14 +75,14 @@ internal sealed class MeteredMemoryPool(ClientConnection connection) : MemoryPoo
         public void ChargeTo(ClientConnection connection)
         {
             owner = connection;
-            connection.Charge(BlockLength);
+            connection.ChargeBuffer(BlockLength);
         }
 
         public void Dispose()
         {
             if (Interlocked.Exchange(ref owner, null) is not { } connection)
                 return;
-            connection.Charge(-BlockLength);
+            connection.ChargeBuffer(-BlockLength);
             var cached = threadBlocks ??= new Stack<Block>(MaxThreadBlocks);
             if (cached.Count < MaxThreadBlocks)
                 cached.Push(this);
@@ -100,7 +100,7 @@ internal sealed class MeteredMemoryPool(ClientConnection connection) : MemoryPoo
         {
             this.owner = owner;
             buffer = ArrayPool<byte>.Shared.Rent(minLength);
-            owner.Charge(buffer.Length);
+            owner.ChargeBuffer(buffer.Length);
         }
 
         public Memory<byte> Memory => buffer;
@@ -109,7 +109,7 @@ internal sealed class MeteredMemoryPool(ClientConnection connection) : MemoryPoo
         {
             if (Interlocked.Exchange(ref buffer, null) is not { } returned)
                 return;
-            owner.Charge(-returned.Length);
+            owner.ChargeBuffer(-returned.Length);
             ArrayPool<byte>.Shared.Return(returned);
         }
     }

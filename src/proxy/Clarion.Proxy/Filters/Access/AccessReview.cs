@@ -140,10 +140,8 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
 
     private void ReviewRequest(Exchange exchange)
     {
-        if (IsAllowed(exchange))
-            return;
-        exchange.Reason = LocalReplyReason.AccessRevoked;
-        exchange.Context.Abort();
+        if (!IsAllowed(exchange))
+            exchange.Abort(LocalReplyReason.AccessRevoked);
     }
 
     /// <summary>

@@ -1,5 +1,4 @@
 using Clarion.Proxy.Exchanges;
-using Clarion.Proxy.Forwarding;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
@@ -7,7 +6,7 @@ using Microsoft.AspNetCore.Http;
 namespace Clarion.Proxy.Filters.Access;
 
 /// <summary>
-/// Rejects a request whose <c>Content-Length</c> exceeds the limit with 413. <see cref="RequestBody"/> enforces the
+/// Rejects a request whose <c>Content-Length</c> exceeds the limit with 413. <see cref="ClientBody"/> enforces the
 /// same limit for a body of unknown length.
 /// </summary>
 internal sealed class BodyLimitFilter(long maxBytes) : IFilter

@@ -72,6 +72,7 @@ internal sealed class CompressingBody(
         var hasNothingToSend = state != State.Compressing && pendingBytes == 0;
         if (hasNothingToSend || exchange.Context.RequestAborted.IsCancellationRequested)
             return;
+        exchange.Transfer.OnBlocked();
         await SendAsync(isFinal: true, CancellationToken.None);
     }
 

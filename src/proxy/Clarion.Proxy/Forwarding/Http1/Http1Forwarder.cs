@@ -90,7 +90,7 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
                 return await RelayUpgradeAsync(attempt.Upgrade!, connection);
             attempt.Exchange.HasResponseBody = framing.Length != 0;
             if (!attempt.Exchange.HasErrorPage)
-                await ResponseBody.CopyAsync(context, connection, framing);
+                await ResponseBody.CopyAsync(attempt.Exchange, connection, framing);
             else if (!ResponseBody.TrySkip(connection, framing))
                 return AttemptResult.Completed;
             var areBothMessagesComplete = bodyUpload.IsCompletedSuccessfully && connection.Unread.Length == 0;

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.IO.Pipelines;
 using System.Text;
 using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
 using Microsoft.AspNetCore.Http;
@@ -20,13 +21,13 @@ internal static class ResponseBody
 
     /// <exception cref="IOException">The endpoint closed the connection, or sent an invalid chunk.</exception>
     /// <exception cref="OperationCanceledException">The client disconnected.</exception>
-    public static ValueTask CopyAsync(HttpContext context, Http1Connection connection, ResponseFraming framing)
+    public static ValueTask CopyAsync(Exchange exchange, Http1Connection connection, ResponseFraming framing)
     {
         if (framing.Length == 0)
             return ValueTask.CompletedTask;
         return framing.IsChunked
-            ? CopyChunksAsync(context, connection, context.Response.BodyWriter)
-            : CopyAsync(connection, context.Response.BodyWriter, framing.Length);
+            ? CopyChunksAsync(exchange, connection)
+            : CopyAsync(exchange, connection, framing.Length);
     }
 
     /// <summary>Skips a body that has arrived in full. Otherwise the connection cannot be reused.</summary>
@@ -41,18 +42,22 @@ internal static class ResponseBody
     /// <param name="length">
     /// The number of bytes to copy, or null to copy until the endpoint closes the connection.
     /// </param>
-    private static async ValueTask CopyAsync(Http1Connection connection, PipeWriter output, long? length)
+    private static async ValueTask CopyAsync(Exchange exchange, Http1Connection connection, long? length)
     {
+        var output = exchange.Context.Response.BodyWriter;
         var remaining = length ?? long.MaxValue;
         var buffered = (int)Math.Min(connection.Unread.Length, remaining);
         Write(output, connection.Unread[..buffered]);
         connection.Advance(buffered);
+        var received = buffered;
         for (remaining -= buffered; remaining > 0;)
         {
             // Send the received data to the client before waiting for more.
-            await FlushAsync(output);
-            var memory = output.GetMemory((int)Math.Min(MaxReceiveLength, remaining));
-            var received = await connection.ReceiveAsync(memory[..(int)Math.Min(memory.Length, remaining)]);
+            await exchange.Transfer.FlushAsync(output);
+            // A stream of small events must not hold a large buffer while it waits.
+            var size = received < MaxSizeHint / 2 ? MaxSizeHint : MaxReceiveLength;
+            var memory = output.GetMemory((int)Math.Min(size, remaining));
+            received = await connection.ReceiveAsync(memory[..(int)Math.Min(memory.Length, remaining)]);
             if (received == 0 && length is null)
                 return;
             if (received == 0)
@@ -61,7 +66,7 @@ internal static class ResponseBody
             remaining -= received;
             // After a response has started, Kestrel does not flush its last part automatically.
             if (remaining == 0)
-                await FlushAsync(output);
+                await exchange.Transfer.FlushAsync(output);
         }
     }
 
@@ -81,11 +86,12 @@ internal static class ResponseBody
     }
 
     /// <summary>Decodes a chunked body and its trailers (RFC 9112, section 7.1).</summary>
-    private static async ValueTask CopyChunksAsync(HttpContext context, Http1Connection connection, PipeWriter output)
+    private static async ValueTask CopyChunksAsync(Exchange exchange, Http1Connection connection)
     {
+        var context = exchange.Context;
         while (true)
         {
-            var line = await ReadLineAsync(connection, output);
+            var line = await ReadLineAsync(exchange, connection);
             var end = line.IndexOf(';', StringComparison.Ordinal);
             if (!long.TryParse(
                 (end < 0 ? line : line[..end]).TrimEnd(), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture,
@@ -93,13 +99,13 @@ internal static class ResponseBody
                 throw new IOException("The endpoint sent an invalid chunk size.");
             if (length == 0)
                 break;
-            await CopyAsync(connection, output, length);
-            if ((await ReadLineAsync(connection, output)).Length > 0)
+            await CopyAsync(exchange, connection, length);
+            if ((await ReadLineAsync(exchange, connection)).Length > 0)
                 throw new IOException("The endpoint sent a chunk that is longer than its declared size.");
         }
 
         var count = 0;
-        for (var remaining = MaxTrailerBytes; await ReadLineAsync(connection, output) is { Length: > 0 } trailer;)
+        for (var remaining = MaxTrailerBytes; await ReadLineAsync(exchange, connection) is { Length: > 0 } trailer;)
         {
             remaining -= trailer.Length;
             if (remaining < 0)
@@ -113,11 +119,11 @@ internal static class ResponseBody
         }
     }
 
-    private static async ValueTask<string> ReadLineAsync(Http1Connection connection, PipeWriter output)
+    private static async ValueTask<string> ReadLineAsync(Exchange exchange, Http1Connection connection)
     {
         while (connection.Unread.IndexOf((byte)'\n') < 0)
         {
-            await FlushAsync(output);
+            await exchange.Transfer.FlushAsync(exchange.Context.Response.BodyWriter);
             connection.CommitReceived(await connection.ReceiveAsync());
         }
 
@@ -130,11 +136,5 @@ internal static class ResponseBody
         var line = Encoding.Latin1.GetString(connection.Unread[..end]).TrimEnd('\r');
         connection.Advance(end + 1);
         return line;
-    }
-
-    private static async ValueTask FlushAsync(PipeWriter output)
-    {
-        if ((await output.FlushAsync()).IsCompleted)
-            throw new OperationCanceledException("The client disconnected.");
     }
 }

@@ -55,7 +55,7 @@ public static class NginxAnnotationCatalog
         Support("proxy-read-timeout", "Limits the time between two reads from an endpoint, in seconds."),
         Support(
             "proxy-request-buffering",
-            "With on, a chunked body of up to 1 MiB is sent with its length. The default is on in the class nginx."),
+            "With on, which is the default, the proxy reads the first 1 MiB of a body before it forwards the request."),
         Support("proxy-send-timeout", "Limits the time between two writes to an endpoint, in seconds."),
         Support(
             "allowlist-source-range", "Allows only the listed CIDRs and IP addresses.",

@@ -57,7 +57,7 @@ public sealed record NginxSettings
 
     public NginxBackend Backend { get; init; } = new();
 
-    /// <summary>The value of <c>proxy-request-buffering</c>, or null for the default of the class.</summary>
+    /// <summary>The value of <c>proxy-request-buffering</c>, or null for the default, which is on.</summary>
     public bool? BuffersBody { get; init; }
 
     public NginxAffinity? Affinity { get; init; }

@@ -33,6 +33,7 @@ internal static class PolicyReader
             Jwt = spec.Jwt is { } jwt ? access.Read(jwt) : null,
             ExternalAuth = spec.ExternalAuth is { } externalAuth ? access.Read(externalAuth) : null,
             MaxBodyBytes = context.ReadSize(spec.Limits?.BodySize, "spec.limits.bodySize", 1, MaxBodyBytes),
+            BodyTimeout = context.ReadDuration(spec.Limits?.BodyTimeout, "spec.limits.bodyTimeout", "1s", "720h"),
             RegexRedirect = spec.RegexRedirect is { } redirect ? content.Read(redirect) : null,
             DirectResponse = spec.DirectResponse is { } response ? content.Read(response) : null,
             PreservedHeaders = spec.Headers?.Preserve?.Select(content.ReadPreservedHeader).ToList(),

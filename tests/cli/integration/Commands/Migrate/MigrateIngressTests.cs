@@ -114,6 +114,7 @@ public sealed class MigrateIngressTests
     [InlineData("hsts: 'false', hsts-max-age: 60, enable-brotli: 'true', brotli-level: 6", "compression: {}", "tuning")]
     [InlineData("use-gzip: true, gzip-types: text/css", "compression: {contentTypes: [text/html, text/css]}", "")]
     [InlineData("enable-underscores-in-headers: true", "headers: {allowUnderscores: true}", "")]
+    [InlineData("client-body-timeout: 300", "limits: {bodyTimeout: 300s}", "")]
     [InlineData("ssl-protocols: TLSv1.3", "tls: {minVersion: '1.3'}", "")]
     [InlineData("ssl-ciphers: 'ECDHE-RSA-AES128-GCM-SHA256:DHE-RSA-AES128-SHA'",
         "tls: {cipherSuites: [TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256]}", "setting")]

@@ -4,7 +4,6 @@ using Clarion.Proxy.Backends;
 using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Forwarding;
-using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
@@ -23,9 +22,6 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
     private const int MaxAttempts = 3;
 
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(10);
-
-    /// <summary>The timeout for reading a request body that must be forwarded to the authorization server.</summary>
-    private static readonly TimeSpan RequestBodyTimeout = TimeSpan.FromMinutes(1);
 
     private static readonly HttpAuth HttpProtocol = new();
 
@@ -86,12 +82,10 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
         if (server.Name is null)
             return Reject(exchange, StatusCodes.Status500InternalServerError, LocalReplyReason.NoBackend);
         IAuthProtocol protocol = server.Settings.Protocol == "GRPC" ? GrpcProtocol : HttpProtocol;
-        var hasReadBody = false;
+        if (await ReadBodyAsync(exchange, server.Settings.ForwardBody?.MaxSize ?? 0) is not { } body)
+            return false;
         try
         {
-            if (await ReadBodyAsync(exchange, server.Settings.ForwardBody?.MaxSize ?? 0) is not { } body)
-                return Reject(exchange, StatusCodes.Status413PayloadTooLarge, LocalReplyReason.BodyTooLarge);
-            hasReadBody = true;
             using var timeoutSource = new TimeoutSource(ResponseTimeout, exchange.Time, context.RequestAborted);
             using var response = await SendWithRetriesAsync(
                 exchange, server.Name,
@@ -113,7 +107,7 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
             }
 
             context.Response.Clear();
-            var failure = DescribeFailure(exception, hasReadBody);
+            var failure = DescribeFailure(exception);
             exchange.Failure = failure with { Detail = $"Authorization server {server.Name}: {failure.Detail}" };
             var status = server.Subrequest is null
                 ? StatusCodes.Status503ServiceUnavailable
@@ -122,14 +116,9 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
         }
     }
 
-    private static Failure DescribeFailure(Exception exception, bool hasReadBody)
-    {
-        if (!hasReadBody)
-            return new Failure(FailureCause.IncompleteRequestBody, "The client did not send the whole request body.");
-        return exception is OperationCanceledException
-            ? new Failure(FailureCause.AuthTimeout, $"No response arrived within {ResponseTimeout.TotalSeconds}s.")
-            : Failure.FromException(exception);
-    }
+    private static Failure DescribeFailure(Exception exception) => exception is OperationCanceledException
+        ? new Failure(FailureCause.AuthTimeout, $"No response arrived within {ResponseTimeout.TotalSeconds}s.")
+        : Failure.FromException(exception);
 
     private static bool Reject(Exchange exchange, int status, string reason)
     {
@@ -177,22 +166,30 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
     }
 
     /// <summary>Copies the request body without consuming it.</summary>
-    /// <returns>The body, or null if it exceeds the maximum length.</returns>
+    /// <returns>The body, or null if the request has been rejected.</returns>
     private static async Task<byte[]?> ReadBodyAsync(Exchange exchange, int maxLength)
     {
         if (maxLength <= 0 || !exchange.Framing.HasBody)
             return [];
-        var context = exchange.Context;
-        var reader = context.Request.BodyReader;
-        using var timeoutSource = new TimeoutSource(RequestBodyTimeout, exchange.Time, context.RequestAborted);
-        while (true)
+        var body = exchange.Body;
+        try
         {
-            var readResult = await reader.ReadMoreAsync(timeoutSource.Token);
-            var isTooLong = readResult.Buffer.Length > maxLength;
-            var body = readResult.IsCompleted && !isTooLong ? readResult.Buffer.ToArray() : null;
-            reader.AdvanceTo(readResult.Buffer.Start, readResult.Buffer.End);
-            if (isTooLong || body is not null)
-                return body;
+            while (body.Length <= maxLength)
+            {
+                var data = await body.ReadAsync();
+                var copy = body.IsComplete && body.Length <= maxLength ? data.ToArray() : null;
+                body.Advance(data, 0);
+                if (copy is not null)
+                    return copy;
+            }
+
+            exchange.SetLocalReply(StatusCodes.Status413PayloadTooLarge, LocalReplyReason.BodyTooLarge);
         }
+        catch (Exception exception) when (exception is IOException or OperationCanceledException)
+        {
+            body.Reject(exception);
+        }
+
+        return null;
     }
 }

@@ -1,0 +1,57 @@
+using Clarion.Proxy.Capacity.Cpu;
+
+namespace Clarion.Proxy.Capacity;
+
+/// <summary>Makes room for a newcomer in one budget. It is thread-safe.</summary>
+/// <param name="getHolders">Lists the holders. Evicting one must return its part of the budget immediately.</param>
+/// <param name="choose">A method of <see cref="EvictionPolicy"/>.</param>
+internal sealed class Evictor(
+    Func<IEnumerable<Holder>> getHolders, Func<IReadOnlyList<Holder>, long, List<Holder>> choose)
+{
+    /// <summary>Listing all holders is expensive, so each scan evicts this fraction of them.</summary>
+    private const int BatchDivisor = 32;
+
+    /// <summary>After a scan that found nothing, the evictor pauses for this multiple of the scan's duration.</summary>
+    private const int PauseFactor = 10;
+
+    /// <summary>Bounds the wait for another thread's scan, which can need a connection lock of the caller.</summary>
+    private static readonly TimeSpan LockTimeout = TimeSpan.FromSeconds(1);
+
+    private readonly Lock gate = new();
+    private long pausedUntil;
+
+    /// <summary>Evicts holders until a condition is met, and returns false if that is not possible.</summary>
+    public bool TryMakeRoom(Func<bool> hasRoom)
+    {
+        if (!gate.TryEnter(LockTimeout))
+            return false;
+        try
+        {
+            while (!hasRoom())
+            {
+                if (!TryEvictBatch())
+                    return false;
+            }
+
+            return true;
+        }
+        finally
+        {
+            gate.Exit();
+        }
+    }
+
+    /// <returns>False if no holder can be evicted.</returns>
+    public bool TryEvictBatch()
+    {
+        var start = RealTime.Clock.GetTimestamp();
+        if (start < pausedUntil)
+            return false;
+        var holders = getHolders().ToList();
+        var victims = choose(holders, Math.Max(1, EvictionPolicy.Sum(holders) / BatchDivisor));
+        victims.ForEach(victim => victim.Evict());
+        if (victims.Count == 0)
+            pausedUntil = start + (PauseFactor * (RealTime.Clock.GetTimestamp() - start));
+        return victims.Count > 0;
+    }
+}

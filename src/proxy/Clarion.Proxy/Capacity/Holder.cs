@@ -1,0 +1,25 @@
+using System.Net;
+
+namespace Clarion.Proxy.Capacity;
+
+/// <summary>A connection, a request or a UDP session that occupies a part of a budget, at one moment.</summary>
+/// <param name="Client">The client's key. See <see cref="ClientAddress.Key"/>.</param>
+/// <param name="Owner">The NAMESPACE/NAME of the route or Gateway.</param>
+/// <param name="Size">The occupied amount, in the unit of the budget.</param>
+/// <param name="Delay">How far the transfer has fallen behind. See <see cref="ClientTransfer.Delay"/>.</param>
+/// <param name="Evict">Ends the holder. It can be called after the holder has ended by itself.</param>
+internal sealed record Holder(
+    IPAddress Client, string Owner, HolderState State, long Size, TimeSpan Delay, Action Evict);
+
+/// <summary>The states of a <see cref="Holder"/>, from the least protected to the most protected.</summary>
+internal enum HolderState
+{
+    /// <summary>The client has yet to send a handshake, headers or a body, or to accept response data.</summary>
+    WaitingForClient,
+
+    /// <summary>A server has yet to respond, or a stream has a backlog of data.</summary>
+    Busy,
+
+    /// <summary>A WebSocket, a relayed connection, or a response that the endpoint is still sending.</summary>
+    Established,
+}

@@ -1,0 +1,138 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using System.Runtime.CompilerServices;
+using Clarion.Hosting.Loops;
+using Clarion.Proxy.Telemetry;
+using Microsoft.AspNetCore.Http;
+
+namespace Clarion.Proxy.Exchanges;
+
+/// <summary>
+/// The only reader of a client's request body. It enforces the timeout, the size limit and the declared length, whether
+/// the body is buffered, copied for an authorization server or streamed to an endpoint.
+/// </summary>
+internal sealed class ClientBody(Exchange exchange)
+{
+    /// <summary>The longest pause in an upload, which equals nginx's default <c>client_body_timeout</c>.</summary>
+    public static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(60);
+
+    private readonly PipeReader reader = exchange.Context.Request.BodyReader;
+    private long consumedBytes;
+
+    /// <summary>The number of bytes that have been read so far.</summary>
+    public long Length { get; private set; }
+
+    /// <summary>Whether the end of the body has been read.</summary>
+    public bool IsComplete { get; private set; }
+
+    /// <summary>
+    /// Whether the body is one direction of a stream, in which a pause is normal. A content type alone is not enough,
+    /// because any client can claim to send gRPC.
+    /// </summary>
+    private bool IsStream => exchange.HasEndpointResponse
+        || (exchange is { SelectedBackend.UsesHttp2: true, EndpointAddress: not null, RoutableRequest.IsGrpc: true });
+
+    /// <summary>Returns the local reply for an exception from a read, or null if the client has aborted.</summary>
+    public static (int Status, string Reason)? GetReply(Exception exception) => exception switch
+    {
+        BadHttpRequestException { StatusCode: StatusCodes.Status413PayloadTooLarge and var status } =>
+            (status, LocalReplyReason.BodyTooLarge),
+        BadHttpRequestException { StatusCode: StatusCodes.Status408RequestTimeout and var status } =>
+            (status, LocalReplyReason.BodyTimeout),
+        // Kestrel reports a chunk size of 2 GiB or more as an overflow.
+        BadHttpRequestException or { InnerException: OverflowException } =>
+            (StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest),
+        _ => null,
+    };
+
+    /// <summary>Ends a request whose body has failed before it was forwarded.</summary>
+    public void Reject(Exception exception)
+    {
+        if (GetReply(exception) is var (status, reason))
+            exchange.SetLocalReply(status, reason);
+        else
+            exchange.Context.Abort();
+    }
+
+    /// <summary>
+    /// Waits for new data or for the end, and returns all data that has not been consumed. The caller must then call
+    /// <see cref="Advance"/>.
+    /// </summary>
+    /// <exception cref="IOException">The body has failed. See <see cref="GetReply"/>.</exception>
+    /// <exception cref="OperationCanceledException">The token is canceled, or the request is aborted.</exception>
+    public ValueTask<ReadOnlySequence<byte>> ReadAsync(CancellationToken cancellationToken = default) =>
+        TryRead(out var data) ? ValueTask.FromResult(data) : WaitForDataAsync(cancellationToken);
+
+    /// <summary>Reads like <see cref="ReadAsync"/>, but returns false instead of waiting.</summary>
+    public bool TryRead(out ReadOnlySequence<byte> data)
+    {
+        var hasData = reader.TryRead(out var result);
+        data = hasData ? Accept(result) : default;
+        return hasData;
+    }
+
+    /// <summary>Consumes the first bytes of the last read. The next read returns the other bytes again.</summary>
+    public void Advance(ReadOnlySequence<byte> data, long bytes)
+    {
+        consumedBytes += bytes;
+        reader.AdvanceTo(data.GetPosition(bytes), data.End);
+    }
+
+    /// <summary>
+    /// Cancels a read without throwing. An exception would reach the code that cancels the token, which can be a timer.
+    /// </summary>
+    private static void CancelRead(object? reader)
+    {
+        try
+        {
+            ((PipeReader)reader!).CancelPendingRead();
+        }
+        catch (Exception exception) when (exception is IOException or OperationCanceledException)
+        {
+            // The request has been aborted, so the pending read ends with the same cause.
+        }
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<ReadOnlySequence<byte>> WaitForDataAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            using var timeout =
+                IsStream ? null : new TimeoutSource(exchange.BodyTimeout, exchange.Time, cancellationToken);
+            ReadResult result;
+            // Passing the token to Kestrel's reader would leave the reader permanently in the reading state.
+            using ((timeout?.Token ?? cancellationToken).UnsafeRegister(CancelRead, reader))
+                result = await reader.ReadAsync(CancellationToken.None);
+            if (!result.IsCanceled && !cancellationToken.IsCancellationRequested)
+                return Accept(result);
+
+            reader.AdvanceTo(result.Buffer.Start);
+            cancellationToken.ThrowIfCancellationRequested();
+            if (timeout is { IsCancellationRequested: true } && !IsStream)
+                throw new BadHttpRequestException("The request body timed out.", StatusCodes.Status408RequestTimeout);
+        }
+    }
+
+    private ReadOnlySequence<byte> Accept(ReadResult result)
+    {
+        var length = consumedBytes + result.Buffer.Length;
+        exchange.Transfer.OnTransferred(length - Length);
+        Length = length;
+        IsComplete = result.IsCompleted;
+        if (CheckLength() is not { } error)
+            return result.Buffer;
+        reader.AdvanceTo(result.Buffer.End);
+        throw error;
+    }
+
+    private BadHttpRequestException? CheckLength()
+    {
+        if (Length > exchange.MaxBodyLength)
+            return new BadHttpRequestException("The request body is too large.", StatusCodes.Status413PayloadTooLarge);
+        var declaredLength = exchange.Framing.Length;
+        return Length > declaredLength || (IsComplete && Length < declaredLength)
+            ? new BadHttpRequestException($"The request body does not have the declared {declaredLength} bytes.")
+            : null;
+    }
+}

@@ -1,0 +1,113 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Net.WebSockets;
+using System.Text;
+using Clarion.Proxy.Backends;
+using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Filters.Selection;
+using Clarion.Proxy.Telemetry;
+using Clarion.Routing.Snapshots;
+using Clarion.Testing.Clocks;
+using Clarion.Testing.Waiting;
+using Clarion.Tests.Integration.Proxy.Upstreams;
+using Microsoft.AspNetCore.Http;
+
+namespace Clarion.Tests.Integration.Proxy;
+
+/// <summary>Tests the order in which the holders of a full budget are evicted.</summary>
+public sealed class EvictionPolicyTests
+{
+    [Fact]
+    public void Waiting_holders_are_evicted_before_the_streams_of_the_same_client()
+    {
+        var streams = Create(70, HolderState.Established, "a/www", client: 1);
+        var waiting = Create(30, HolderState.WaitingForClient, "a/www", client: 1);
+
+        AssertVictims(10, waiting, EvictionPolicy.Choose([.. streams, .. waiting], 10));
+    }
+
+    [Fact]
+    public void Newcomer_evicts_neither_streams_nor_the_last_waiting_holders()
+    {
+        var streams = Create(100, HolderState.Established, "a/www");
+        var busy = Create(45, HolderState.Busy, "a/www");
+        var waiting = Create(15, HolderState.WaitingForClient, "b/www");
+
+        AssertVictims(5, waiting, EvictionPolicy.ChooseWaiting([.. streams, .. busy, .. waiting], 50));
+    }
+
+    [Fact]
+    public void Slowest_transfers_of_the_largest_holder_are_evicted_first()
+    {
+        var small = Create(10, HolderState.WaitingForClient, "a/www", delaySeconds: 50);
+        var fast = Create(20, HolderState.WaitingForClient, "b/www", delaySeconds: 1);
+        var slow = Create(20, HolderState.WaitingForClient, "b/www", delaySeconds: 9);
+
+        AssertVictims(10, slow, EvictionPolicy.ChooseWaiting([.. small, .. fast, .. slow], 10));
+    }
+
+    [Fact]
+    public void Heaviest_client_is_evicted_before_a_larger_site_with_many_clients()
+    {
+        var site = Create(60, HolderState.Busy, "quiet/www");
+        var heavy = Create(40, HolderState.Busy, "other/www", client: 999);
+
+        AssertVictims(10, heavy, EvictionPolicy.Choose([.. site, .. heavy], 10));
+    }
+
+    [Theory]
+    [InlineData(45, false)]
+    [InlineData(70, true)]
+    public void Streams_of_a_client_are_evicted_only_if_it_holds_most_of_the_budget(int percent, bool areEvicted)
+    {
+        var streams = Create(percent, HolderState.Established, "a/www", client: 999);
+        var busy = Create(100 - percent, HolderState.Busy, "b/www");
+
+        AssertVictims(10, areEvicted ? streams : busy, EvictionPolicy.Choose([.. streams, .. busy], 10));
+    }
+
+    [Fact]
+    public void Streams_that_have_grown_displace_neither_new_clients_nor_small_streams()
+    {
+        var site = Create(60, HolderState.Established, "quiet/www");
+        var grown = Create(6, HolderState.Established, "noisy/www").ConvertAll(holder => holder with { Size = 5 });
+        var waiting = Create(5, HolderState.WaitingForClient, "a/front");
+        var busy = Create(5, HolderState.Busy, "a/www");
+
+        AssertVictims(2, grown, EvictionPolicy.Choose([.. site, .. grown, .. waiting, .. busy], 10));
+    }
+
+    [Theory]
+    [InlineData(1, 9_990)]
+    [InlineData(2_000, 0)]
+    public void Trickle_after_a_fast_start_counts_as_delay(int bytesPerSecond, int delayMillis)
+    {
+        var time = new ManualTime();
+        var transfer = new ClientTransfer(time, time.GetTimestamp());
+        transfer.OnTransferred(1_000_000);
+
+        for (var second = 0; second < 10; second++)
+        {
+            time.Advance(TimeSpan.FromSeconds(1));
+            transfer.OnTransferred(bytesPerSecond);
+        }
+
+        Assert.Equal(TimeSpan.FromMilliseconds(delayMillis), transfer.Delay);
+    }
+
+    /// <param name="client">The address of all holders, or null to give each a different one.</param>
+    private static List<Holder> Create(
+        int count, HolderState state, string owner, int? client = null, int delaySeconds = 0) =>
+    [
+        .. Enumerable.Range(1, count).Select(i => new Holder(
+            new IPAddress(client ?? i), owner, state, Size: 1, TimeSpan.FromSeconds(delaySeconds),
+            () => Assert.Fail($"Choosing holder {i} must not evict it."))),
+    ];
+
+    private static void AssertVictims(int count, List<Holder> expectedGroup, List<Holder> victims)
+    {
+        Assert.Equal(count, victims.Count);
+        Assert.Empty(victims.Except(expectedGroup));
+    }
+}
