@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Clarion.Api.Core;
+using Clarion.Distribution;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.GatewayController;
@@ -23,7 +24,8 @@ public static class CertificateReader
         (GetEncodedLength(secret, "tls.crt") + GetEncodedLength(secret, "tls.key")) / 4 * 3;
 
     /// <summary>
-    /// Returns the CA certificates in a PEM bundle, or null if it contains none, too many or an invalid one.
+    /// Returns the CA certificates in a PEM bundle, or null if it contains none, too many, or one that is invalid or
+    /// has an expensive key.
     /// </summary>
     public static string? ReadCaCertificates(string text)
     {
@@ -33,7 +35,7 @@ public static class CertificateReader
         try
         {
             certificates.ImportFromPem(text);
-            return certificates.Count == 0
+            return certificates.Count == 0 || certificates.Any(ChainPolicies.HasExpensiveKey)
                 ? null
                 : string.Join('\n', certificates.Select(entry => entry.ExportCertificatePem()));
         }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
+using Clarion.Distribution;
 using Clarion.Proxy.Backends.Dns;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Configuration;
@@ -69,6 +70,7 @@ internal sealed class ProxyServer : IAsyncDisposable
         ILogger logger, RequestStatistics statistics, TimeProvider time, bool isAccessLogEnabled = false,
         ProxyLimits? limits = null, AccessOptions? accessOptions = null)
     {
+        PeerChainLimits.Enable();
         this.statistics = statistics;
         this.time = time;
         this.logger = logger;

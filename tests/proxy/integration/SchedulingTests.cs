@@ -52,9 +52,47 @@ public sealed class SchedulingTests : IDisposable
         scheduler.Enqueue("quiet/site", IPAddress.Loopback, () => order.Add("neighbor"));
 
         for (var i = 0; i < 102; i++)
-            scheduler.Dequeue().Invoke();
+            scheduler.Dequeue(out _).Invoke();
 
         Assert.Equal(["attacker", "neighbor", "visitor", .. Enumerable.Repeat("attacker", 99)], order);
+    }
+
+    [Fact]
+    public async Task One_client_can_use_every_core_but_not_every_thread()
+    {
+        var timeout = TimeSpan.FromSeconds(20);
+        var cancellation = Cancellation;
+        var release = new TaskCompletionSource();
+        using var started = new SemaphoreSlim(0);
+        using var visited = new SemaphoreSlim(0);
+        var cores = Environment.ProcessorCount;
+        for (var i = 0; i < 3 * cores; i++)
+            FairScheduler.Shared.Enqueue($"namespace-{i}/site", IPAddress.Broadcast, Block);
+        try
+        {
+            await WaitForStartsAsync(cores);
+            FairScheduler.Shared.Enqueue($"namespace-{cores}/site", IPAddress.Loopback, () => visited.Release());
+
+            Assert.True(await visited.WaitAsync(timeout, cancellation));
+            Assert.Equal(0, started.CurrentCount);
+        }
+        finally
+        {
+            release.SetResult();
+            await WaitForStartsAsync(2 * cores);
+        }
+
+        void Block()
+        {
+            started.Release();
+            ((IAsyncResult)release.Task).AsyncWaitHandle.WaitOne();
+        }
+
+        async Task WaitForStartsAsync(int count)
+        {
+            for (var i = 0; i < count; i++)
+                Assert.True(await started.WaitAsync(timeout, cancellation));
+        }
     }
 
     [Fact]

@@ -33,6 +33,7 @@ public sealed class SnapshotServer(
     /// <exception cref="SocketException">The port cannot be bound.</exception>
     public async Task RunAsync(ServerCredentials credentials, CancellationToken cancellationToken)
     {
+        PeerChainLimits.Enable();
         await credentials.Loaded.WaitAsync(cancellationToken);
         using var socket = new Socket(AddressFamily.InterNetworkV6, SocketType.Stream, ProtocolType.Tcp);
         socket.DualMode = true;

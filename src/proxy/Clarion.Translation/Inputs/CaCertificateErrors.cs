@@ -24,11 +24,12 @@ internal static class CaCertificateErrors
         {
             return RoutingReason.InvalidCACertificateRef.ToDiagnostic(
                 $"ClusterTrustBundle {key} does not exist or has no valid CA certificates.",
-                "Store at most 500 PEM certificates in its spec.trustBundle or correct caCertificateRefs.");
+                "Store at most 500 PEM certificates with standard keys in its spec.trustBundle "
+                    + "or correct caCertificateRefs.");
         }
 
         return RoutingReason.InvalidCACertificateRef.ToDiagnostic(
             $"ConfigMap {key} does not exist or has no valid CA certificates.",
-            "Store at most 500 PEM certificates in its ca.crt key or correct caCertificateRefs.");
+            "Store at most 500 PEM certificates with standard keys in its ca.crt key or correct caCertificateRefs.");
     }
 }

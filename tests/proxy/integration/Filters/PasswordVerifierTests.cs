@@ -30,7 +30,7 @@ public sealed class PasswordVerifierTests : IDisposable
     public async Task Password_flood_blocks_neither_logged_in_users_nor_other_sites()
     {
         var login = VerifyAsync(Site, 1, "password");
-        scheduler.Dequeue().Invoke();
+        scheduler.Dequeue(out _).Invoke();
         Assert.Equal(PasswordOutcome.Valid, (await login).Outcome);
 
         var flood = Enumerable.Range(100, 1_000).Select(client => VerifyAsync(Site, client, "guess")).ToList();
@@ -40,8 +40,8 @@ public sealed class PasswordVerifierTests : IDisposable
         Assert.Equal(PasswordOutcome.Valid, GetOutcome(VerifyAsync(Site, 2, "password")));
 
         var otherSite = VerifyAsync("b/site", 3, "password");
-        scheduler.Dequeue().Invoke();
-        scheduler.Dequeue().Invoke();
+        scheduler.Dequeue(out _).Invoke();
+        scheduler.Dequeue(out _).Invoke();
         Assert.Equal(PasswordOutcome.Valid, GetOutcome(otherSite));
     }
 
@@ -51,8 +51,8 @@ public sealed class PasswordVerifierTests : IDisposable
         var flood = Enumerable.Range(0, 100).Select(i => VerifyAsync(Site, 1, $"guess {i}")).ToList();
         Assert.Equal(PasswordVerifier.MaxPendingPerNetwork, flood.Count(result => !result.IsCompleted));
         var login = VerifyAsync(Site, 2, "password");
-        scheduler.Dequeue().Invoke();
-        scheduler.Dequeue().Invoke();
+        scheduler.Dequeue(out _).Invoke();
+        scheduler.Dequeue(out _).Invoke();
         Assert.Equal(PasswordOutcome.Valid, GetOutcome(login));
     }
 
@@ -60,7 +60,7 @@ public sealed class PasswordVerifierTests : IDisposable
     public void Parallel_requests_of_a_browser_share_one_verification()
     {
         var requests = Enumerable.Range(0, 100).Select(_ => VerifyAsync(Site, 1, "password")).ToList();
-        scheduler.Dequeue().Invoke();
+        scheduler.Dequeue(out _).Invoke();
         Assert.All(requests, request => Assert.Equal(PasswordOutcome.Valid, GetOutcome(request)));
         Assert.Equal(0, state.PendingPasswords.Used);
     }
@@ -81,7 +81,7 @@ public sealed class PasswordVerifierTests : IDisposable
     {
         var unknown = VerifyAsync(Site, 1, "password", user: "eve");
         Assert.Null(GetOutcome(unknown));
-        scheduler.Dequeue().Invoke();
+        scheduler.Dequeue(out _).Invoke();
         Assert.Equal(PasswordOutcome.Invalid, GetOutcome(unknown));
 
         var rule = new BasicAuthRule("Site", new Dictionary<string, string> { ["ann"] = "fast", ["bob"] = "slow" });

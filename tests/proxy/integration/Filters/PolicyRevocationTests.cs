@@ -139,7 +139,7 @@ public sealed class PolicyRevocationTests : AccessFilterTest
         {
             await ServeAsync(CreateBasicAuth(("ann", "a"), ("bob", "a")));
             var response = GetStatusAsync(First, Basic("ann", "a"));
-            var verify = await Task.Run(scheduler.Dequeue, Cancellation);
+            var verify = await Task.Run(() => scheduler.Dequeue(out _), Cancellation);
             await ServeAsync(CreateBasicAuth((remainingUser, "a")));
             verify();
             Assert.Equal(status, await response);

@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Text;
+using Clarion.Distribution;
 using Clarion.Hosting.Loops;
 using Clarion.Proxy.Capacity.Cpu;
 using Clarion.Proxy.Telemetry;
@@ -80,6 +81,7 @@ internal sealed class Upstream
         try
         {
             var options = BackendTlsOptions.Create(tls, clientCertificate, protocol, cause => failure = cause);
+            PeerChainLimits.OnRejected.Value = error => failure = new Failure(FailureCause.TlsError, error);
             socket.Pacer.IsInTlsHandshake = true;
             var encrypted = await EndpointConnector.StartTlsAsync(stream, options, timeoutSource.Token);
             socket.Pacer.IsInTlsHandshake = false;

@@ -18,7 +18,8 @@ namespace Clarion.Proxy.Capacity.Cpu;
 /// A turn lasts until the code awaits an incomplete operation. Each socket or request waits for at most one turn, so
 /// the limits on connections and streams bound the queues.
 /// </remarks>
-internal sealed class FairScheduler
+/// <param name="maxThreadsPerClient">The limit on the concurrent turns of one client in all namespaces.</param>
+internal sealed class FairScheduler(int maxThreadsPerClient = int.MaxValue)
 {
     /// <summary>The length of the thread pool's queue above which the next turn waits for the pool.</summary>
     private const int MaxThreadPoolBacklog = 16;
@@ -26,8 +27,14 @@ internal sealed class FairScheduler
     private readonly object gate = new();
     private readonly RoundRobinQueue<string, RoundRobinQueue<IPAddress, Queue<Action>>> namespaces = new();
 
-    /// <summary>The scheduler of the process. It has one thread per core.</summary>
-    public static FairScheduler Shared { get; } = Start(Environment.ProcessorCount);
+    /// <summary>The number of turns that are running, by client.</summary>
+    private readonly Dictionary<IPAddress, int> running = [];
+
+    /// <summary>
+    /// The scheduler of the process. One client, which can be a CDN or a tunnel, can use one thread per core. One more
+    /// thread remains for the other clients.
+    /// </summary>
+    public static FairScheduler Shared { get; } = Start(Environment.ProcessorCount + 1, Environment.ProcessorCount);
 
     /// <summary>Returns an awaitable that continues on one of the scheduler's threads.</summary>
     /// <param name="connection">The connection that causes the work, or null if it belongs to no connection.</param>
@@ -51,27 +58,59 @@ internal sealed class FairScheduler
     }
 
     /// <summary>Removes and returns the work whose turn is next. Blocks while there is none.</summary>
-    public Action Dequeue()
+    /// <param name="client">The client whose turn begins.</param>
+    public Action Dequeue(out IPAddress client)
     {
         lock (gate)
         {
-            while (namespaces.IsEmpty)
+            while (!TryMoveToEligibleClient())
                 Monitor.Wait(gate);
             var clients = namespaces.Current;
+            client = clients.CurrentKey;
+            running[client] = running.GetValueOrDefault(client) + 1;
             var work = clients.Current.Dequeue();
             clients.MoveNext(keepCurrent: clients.Current.Count > 0);
-            namespaces.MoveNext(keepCurrent: !clients.IsEmpty);
+            namespaces.MoveNext(keepCurrent: clients.Count > 0);
             return work;
         }
     }
 
     /// <summary>Creates a scheduler whose threads run until the process ends.</summary>
-    public static FairScheduler Start(int threadCount)
+    public static FairScheduler Start(int threadCount, int maxThreadsPerClient = int.MaxValue)
     {
-        var scheduler = new FairScheduler();
+        var scheduler = new FairScheduler(maxThreadsPerClient);
         for (var i = 0; i < threadCount; i++)
             new Thread(scheduler.Run) { IsBackground = true, Name = "Fair scheduler" }.UnsafeStart();
         return scheduler;
+    }
+
+    /// <summary>Skips the clients that have reached their limit. Returns false if no other client has work.</summary>
+    private bool TryMoveToEligibleClient()
+    {
+        for (var i = 0; i < namespaces.Count; i++)
+        {
+            var clients = namespaces.Current;
+            for (var j = 0; j < clients.Count; j++)
+            {
+                if (running.GetValueOrDefault(clients.CurrentKey) < maxThreadsPerClient)
+                    return true;
+                clients.MoveNext(keepCurrent: true);
+            }
+
+            namespaces.MoveNext(keepCurrent: true);
+        }
+
+        return false;
+    }
+
+    /// <summary>Wakes no other thread, because the calling thread dequeues next.</summary>
+    private void EndTurn(IPAddress client)
+    {
+        lock (gate)
+        {
+            if (--running[client] == 0)
+                running.Remove(client);
+        }
     }
 
     private void Run()
@@ -79,7 +118,7 @@ internal sealed class FairScheduler
         using var threadPoolReached = new SemaphoreSlim(0);
         while (true)
         {
-            Dequeue().Invoke();
+            Dequeue(out var client).Invoke();
             // Kestrel passes HTTP/2 input on to the thread pool. Wait until the pool has started everything that is in
             // its queue, so that the backlog stays in this scheduler, where it does not delay other clients.
             if (ThreadPool.PendingWorkItemCount > MaxThreadPoolBacklog)
@@ -87,6 +126,8 @@ internal sealed class FairScheduler
                 ThreadPool.UnsafeQueueUserWorkItem(signal => signal.Release(), threadPoolReached, preferLocal: false);
                 threadPoolReached.Wait();
             }
+
+            EndTurn(client);
         }
     }
 
@@ -112,9 +153,11 @@ internal sealed class FairScheduler
         private readonly Dictionary<TKey, TValue> values = [];
         private readonly Queue<TKey> order = new();
 
-        public bool IsEmpty => order.Count == 0;
+        public int Count => order.Count;
 
-        public TValue Current => values[order.Peek()];
+        public TKey CurrentKey => order.Peek();
+
+        public TValue Current => values[CurrentKey];
 
         public TValue GetOrAdd(TKey key)
         {

@@ -113,7 +113,8 @@ internal sealed class AnnotationSecrets
         if (objects.Ingress.ParseCaBundle(text) is { } bundle)
             return bundle;
         secret.Context.RejectReference(
-            $"Key {CaKey} of Secret {secret.Key} has no valid CA certificates.", "Store PEM certificates in that key.");
+            $"Key {CaKey} of Secret {secret.Key} has no valid CA certificates.",
+            "Store at most 500 PEM certificates with standard keys in that key.");
         return "";
     }
 

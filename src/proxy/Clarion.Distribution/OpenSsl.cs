@@ -1,0 +1,50 @@
+using System.Runtime.InteropServices;
+
+namespace Clarion.Distribution;
+
+/// <summary>
+/// Declares the OpenSSL functions that .NET does not expose. The constants have the same names as in the C headers.
+/// </summary>
+internal static unsafe partial class OpenSsl
+{
+    public const int CRYPTO_EX_INDEX_SSL_CTX = 1;
+    public const int SSL_CTRL_SET_MAX_CERT_LIST = 51;
+    public const int SSL_VERIFY_PEER = 1;
+    public const int X509_V_ERR_CERT_REJECTED = 28;
+
+    /// <summary>The library that .NET loads. The functions of libcrypto are found through it.</summary>
+    private const string Library = "libssl.so.3";
+
+    [LibraryImport(Library, EntryPoint = "CRYPTO_get_ex_new_index")]
+    public static partial int RegisterCallbacks(
+        int objectClass, nint number, nint argument,
+        delegate* unmanaged<nint, nint, nint, int, nint, nint, void> onCreated, nint onCopied, nint onFreed);
+
+    [LibraryImport(Library, EntryPoint = "SSL_CTX_ctrl")]
+    public static partial nint ControlContext(nint context, int command, nint number, nint argument);
+
+    [LibraryImport(Library, EntryPoint = "SSL_CTX_set_cert_verify_callback")]
+    public static partial void SetChainVerifier(
+        nint context, delegate* unmanaged<nint, nint, int> verify, nint argument);
+
+    [LibraryImport(Library, EntryPoint = "SSL_set_verify")]
+    public static partial void SetVerifyMode(nint connection, int mode, nint callback);
+
+    [LibraryImport(Library, EntryPoint = "SSL_get_ex_data_X509_STORE_CTX_idx")]
+    public static partial int GetConnectionIndex();
+
+    [LibraryImport(Library, EntryPoint = "X509_STORE_CTX_get_ex_data")]
+    public static partial nint GetStoreData(nint store, int index);
+
+    [LibraryImport(Library, EntryPoint = "X509_STORE_CTX_get0_untrusted")]
+    public static partial nint GetPeerCertificates(nint store);
+
+    [LibraryImport(Library, EntryPoint = "X509_STORE_CTX_set_error")]
+    public static partial void SetStoreError(nint store, int error);
+
+    [LibraryImport(Library, EntryPoint = "OPENSSL_sk_num")]
+    public static partial int GetCount(nint stack);
+
+    [LibraryImport(Library, EntryPoint = "OPENSSL_sk_value")]
+    public static partial nint GetItem(nint stack, int index);
+}

@@ -1,0 +1,96 @@
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+
+namespace Clarion.Distribution;
+
+/// <summary>Limits the certificate chain of every TLS peer before any of its signatures is verified.</summary>
+/// <remarks>
+/// <c>SslStream</c> lets OpenSSL verify a chain, ignores the result, and verifies the chain again before it calls a
+/// validation callback. These limits replace the first verification. The second one decides whether a peer is trusted.
+/// </remarks>
+public static unsafe class PeerChainLimits
+{
+    private const int MaxCertificates = 10;
+
+    private const int MaxChainBytes = 32 * 1024;
+
+    /// <summary>
+    /// The limit on the bytes of all names times the bytes of all name constraints, because the verification compares
+    /// each name with each constraint. It allows 2 KiB of names under 8 KiB of constraints.
+    /// </summary>
+    private const int MaxConstraintCost = 16 * 1024 * 1024;
+
+    private const string AlternativeNamesOid = "2.5.29.17";
+    private const string NameConstraintsOid = "2.5.29.30";
+
+    private static readonly Lazy<int> Registration = new(
+        () => OpenSsl.RegisterCallbacks(OpenSsl.CRYPTO_EX_INDEX_SSL_CTX, 0, 0, &OnContextCreated, 0, 0));
+
+    /// <summary>Receives the reason if a handshake of the current asynchronous method exceeds a limit.</summary>
+    public static AsyncLocal<Action<string>?> OnRejected { get; } = new();
+
+    /// <summary>Applies the limits to each OpenSSL context that the process creates from now on.</summary>
+    public static void Enable()
+    {
+        if (Registration.Value < 0)
+            throw new CryptographicException("OpenSSL did not register the limits on certificate chains.");
+    }
+
+    [UnmanagedCallersOnly]
+    private static void OnContextCreated(nint context, nint value, nint data, int index, nint number, nint argument)
+    {
+        OpenSsl.ControlContext(context, OpenSsl.SSL_CTRL_SET_MAX_CERT_LIST, MaxChainBytes, 0);
+        OpenSsl.SetChainVerifier(context, &CheckChain, 0);
+    }
+
+    /// <returns>1 to continue the handshake, or 0 to fail it.</returns>
+    [UnmanagedCallersOnly]
+    private static int CheckChain(nint store, nint argument)
+    {
+        if (FindError(OpenSsl.GetPeerCertificates(store)) is not { } error)
+            return 1;
+        OnRejected.Value?.Invoke(error);
+        OpenSsl.SetStoreError(store, OpenSsl.X509_V_ERR_CERT_REJECTED);
+        // Without this mode, a TLS client ignores the result.
+        OpenSsl.SetVerifyMode(OpenSsl.GetStoreData(store, OpenSsl.GetConnectionIndex()), OpenSsl.SSL_VERIFY_PEER, 0);
+        return 0;
+    }
+
+    private static int GetSize(X509Certificate2 certificate, string extensionOid) => certificate.Extensions
+        .Where(extension => extension.Oid?.Value == extensionOid).Sum(extension => extension.RawData.Length);
+
+    private static string? FindError(nint certificates)
+    {
+        var count = OpenSsl.GetCount(certificates);
+        if (count > MaxCertificates)
+            return $"The peer's chain has {count} certificates. Send at most {MaxCertificates}.";
+        try
+        {
+            long nameBytes = 0;
+            long constraintBytes = 0;
+            for (var i = 0; i < count; i++)
+            {
+                using var certificate = new X509Certificate2(OpenSsl.GetItem(certificates, i));
+                if (ChainPolicies.HasExpensiveKey(certificate))
+                {
+                    return $"The key of certificate {i + 1} in the peer's chain is too expensive to verify. "
+                        + "Use a named curve, or RSA with the exponent 65537.";
+                }
+
+                nameBytes += certificate.SubjectName.RawData.Length + GetSize(certificate, AlternativeNamesOid);
+                constraintBytes += GetSize(certificate, NameConstraintsOid);
+            }
+
+            return nameBytes * constraintBytes > MaxConstraintCost
+                ? $"The peer's chain has {nameBytes} bytes of names and {constraintBytes} bytes of name constraints. "
+                    + "Use a certificate with fewer names."
+                : null;
+        }
+        catch (Exception exception)
+        {
+            // An exception that reached OpenSSL would end the process.
+            return $"The peer's chain has an invalid certificate: {exception.Message}";
+        }
+    }
+}
