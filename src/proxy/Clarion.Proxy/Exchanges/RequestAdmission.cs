@@ -44,6 +44,11 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
         return TryAdmit(exchange, rule.Route, backend.Name, bytes);
     }
 
+    /// <summary>Creates the meter for the responses of a request's authorization servers.</summary>
+    public ResponseMeter CreateMeter(Exchange exchange, string? backend) => new ResponseMeter(
+        capacity.Requests, exchange.Rule?.Route ?? exchange.Port.Gateway, backend, exchange.Client.Key,
+        exchange.Downstream.Connection);
+
     /// <summary>Releases everything that a request holds.</summary>
     public static void End(Exchange exchange)
     {

@@ -63,7 +63,9 @@ internal sealed class RequestMirrors(ProxyCapacity capacity, FailureLog failures
             replay is null ? null : new ReadOnlyMemoryContent(replay.Bytes),
             name => !ProtocolUpgrade.IsHttp1Header(name));
         LoopDetection.AddHop(pool, exchange, message);
-        if (capacity.Mirrors.TryAcquire(exchange.Rule!.Route, mirror.Name, exchange.Client.Key, bytes, out var permit))
+        message.Meter = new ResponseMeter(
+            capacity.Mirrors, exchange.Rule!.Route, mirror.Name, exchange.Client.Key, connection: null);
+        if (capacity.Mirrors.TryAcquire(exchange.Rule.Route, mirror.Name, exchange.Client.Key, bytes, out var permit))
             _ = SendAsync(exchange.Rule, mirror, pool, upstream, message, permit);
         else
             message.Dispose();
@@ -96,6 +98,7 @@ internal sealed class RequestMirrors(ProxyCapacity capacity, FailureLog failures
         finally
         {
             message.Dispose();
+            message.Meter!.Dispose();
             permit.Dispose();
         }
     }

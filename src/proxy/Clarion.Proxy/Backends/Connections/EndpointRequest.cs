@@ -1,4 +1,6 @@
 using System.Net;
+using System.Text;
+using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Protocols.Http;
 
 namespace Clarion.Proxy.Backends.Connections;
@@ -10,6 +12,14 @@ namespace Clarion.Proxy.Backends.Connections;
 internal sealed class EndpointRequest(HttpMethod method, Upstream upstream, BackendEndpoint endpoint, string target)
     : HttpRequestMessage(method, CreateUri(upstream.Scheme, endpoint, target))
 {
+    /// <summary>The limit on response headers and trailers. The HTTP client limits only their total length.</summary>
+    private const int MaxHeaderCount = 1_000;
+
+    private int headerCount;
+
+    /// <summary>The meter for the headers and trailers of the response, or null.</summary>
+    public ResponseMeter? Meter { get; set; }
+
     public BackendEndpoint Endpoint { get; private set; } = endpoint;
 
     /// <summary>The timeout of a policy for the TCP handshake, or null.</summary>
@@ -25,6 +35,15 @@ internal sealed class EndpointRequest(HttpMethod method, Upstream upstream, Back
     public long CreatedAt { get; } = endpoint.Time.GetTimestamp();
 
     public static Version GetHttpVersion(bool useHttp2) => useHttp2 ? HttpVersion.Version20 : HttpVersion.Version11;
+
+    /// <summary>Accounts for a response header, and returns the encoding of its value.</summary>
+    /// <exception cref="IOException">There are too many headers, or there is no capacity for them.</exception>
+    public Encoding OnResponseHeader(string name)
+    {
+        if (++headerCount > MaxHeaderCount)
+            throw new IOException($"The endpoint's response has more than {MaxHeaderCount} headers.");
+        return Meter?.ChargeHeader(name) ?? Encoding.Latin1;
+    }
 
     /// <summary>Replaces the endpoint before the request is sent.</summary>
     public void SetEndpoint(BackendEndpoint replacement)

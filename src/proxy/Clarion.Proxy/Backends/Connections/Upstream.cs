@@ -122,7 +122,7 @@ internal sealed class Upstream
         ConnectCallback = ConnectForRequestAsync,
         // Latin-1 passes header bytes above 127 through unchanged.
         RequestHeaderEncodingSelector = (_, _) => Encoding.Latin1,
-        ResponseHeaderEncodingSelector = (_, _) => Encoding.Latin1,
+        ResponseHeaderEncodingSelector = (name, request) => ((EndpointRequest)request).OnResponseHeader(name),
     };
 
     private async ValueTask<Stream> ConnectForRequestAsync(

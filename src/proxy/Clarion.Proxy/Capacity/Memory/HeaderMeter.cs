@@ -53,7 +53,7 @@ internal sealed class HeaderMeter
     {
         this.gate = gate;
         this.connection = connection;
-        Encoding = new MeteredEncoding(this);
+        Encoding = new MeteredEncoding(OnHeaderDecoded);
     }
 
     public MeteredEncoding Encoding { get; }

@@ -3,14 +3,14 @@ using System.Text;
 namespace Clarion.Proxy.Capacity.Memory;
 
 /// <summary>
-/// Decodes request headers as Latin-1 and reports their sizes to a <see cref="HeaderMeter"/>. The encoding is the only
-/// place where Kestrel shows a header before the whole header block has been decompressed and accepted.
+/// Decodes headers as Latin-1 and reports their lengths. The encoding is the only place where Kestrel and the .NET
+/// HTTP client show a header before the whole header block has been decompressed and accepted.
 /// </summary>
 /// <remarks>
 /// Kestrel decodes with the pointer overloads, whose base implementations would copy each value three times. It does
 /// not decode a well-known header whose value repeats from the previous request.
 /// </remarks>
-internal sealed class MeteredEncoding(HeaderMeter meter) : Encoding
+internal sealed class MeteredEncoding(Action<int> onDecoded) : Encoding
 {
     private int nameLength;
 
@@ -43,7 +43,7 @@ internal sealed class MeteredEncoding(HeaderMeter meter) : Encoding
     /// <summary>Reports a value to the meter, and returns its length in characters.</summary>
     private int Meter(int byteCount)
     {
-        meter.OnHeaderDecoded(nameLength + byteCount);
+        onDecoded(nameLength + byteCount);
         return byteCount;
     }
 }

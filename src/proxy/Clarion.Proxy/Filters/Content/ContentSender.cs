@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text;
@@ -102,9 +101,8 @@ internal sealed class ContentSender(Quota pages)
         }
     }
 
-    /// <returns>The number of bytes to reserve for the body.</returns>
     /// <exception cref="IOException">The response is not a usable page.</exception>
-    private static int ValidateResponse(HttpResponseMessage response, int expectedStatus)
+    private static void ValidateResponse(HttpResponseMessage response, int expectedStatus)
     {
         // Backends that are written for ingress-nginx respond with the status from X-Code.
         var status = (int)response.StatusCode;
@@ -112,19 +110,6 @@ internal sealed class ContentSender(Quota pages)
             throw new IOException($"The endpoint responded with status {status} instead of 200 or {expectedStatus}.");
         if (response.Content.Headers.NonValidated.Contains("Content-Encoding"))
             throw new IOException("The endpoint sent a Content-Encoding that was not requested.");
-        return (int)Math.Min(response.Content.Headers.ContentLength ?? MaxFetchedBytes, MaxFetchedBytes);
-    }
-
-    /// <returns>The length of the body.</returns>
-    /// <exception cref="IOException">The body is truncated or does not fit into the buffer.</exception>
-    private static async Task<int> ReadBodyAsync(
-        HttpResponseMessage response, Memory<byte> buffer, CancellationToken cancellationToken)
-    {
-        await using var body = await response.Content.ReadAsStreamAsync(cancellationToken);
-        var length = await body.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, cancellationToken);
-        if (await body.ReadAsync(new byte[1], cancellationToken) > 0)
-            throw new IOException($"The endpoint's response is larger than {buffer.Length} bytes.");
-        return length;
     }
 
     private static void RecordFailure(Exchange exchange, string backend, BackendEndpoint? endpoint, Failure failure) =>
@@ -149,6 +134,7 @@ internal sealed class ContentSender(Quota pages)
             return;
         using var reservation = permit.ChargeTo(exchange.Downstream.Connection, requestBytes);
         using var timeoutSource = new TimeoutSource(FetchTimeout, exchange.Time, context.RequestAborted);
+        using var meter = new ResponseMeter(pages, owner, backend, exchange.Client.Key, exchange.Downstream.Connection);
         BackendEndpoint? endpoint = null;
         try
         {
@@ -161,21 +147,18 @@ internal sealed class ContentSender(Quota pages)
             }
 
             using var message = CreateRequest(exchange, upstream, endpoint, content);
+            message.Meter = meter;
             LoopDetection.AddHop(pool, exchange, message);
             using var response = await upstream.Http.SendAsync(message, timeoutSource.Token);
-            var maxLength = ValidateResponse(response, context.Response.StatusCode);
-            if (!pages.TryAcquire(owner, backend, exchange.Client.Key, maxLength, out var bodyPermit))
-                return;
-            using var bodyReservation = bodyPermit.ChargeTo(exchange.Downstream.Connection, maxLength);
-            using var buffer = MemoryPool<byte>.Shared.Rent(maxLength);
-            var length = await ReadBodyAsync(response, buffer.Memory[..maxLength], timeoutSource.Token);
+            ValidateResponse(response, context.Response.StatusCode);
+            var body = await meter.ReadBodyAsync(response, MaxFetchedBytes, timeoutSource.Token);
             context.Response.ContentType = response.Content.Headers.ContentType?.ToString();
-            await WriteAsync(context, buffer.Memory[..length]);
+            await WriteAsync(context, body);
         }
         catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException or IOException
             or InvalidOperationException)
         {
-            if (context.RequestAborted.IsCancellationRequested)
+            if (context.RequestAborted.IsCancellationRequested || meter.IsExhausted)
                 return;
             var failure = exception is OperationCanceledException ? TimeoutFailure : Failure.FromException(exception);
             RecordFailure(exchange, backend, endpoint, failure);

@@ -14,9 +14,18 @@ internal sealed class CheckResponse
 {
     private const int Forbidden = 403;
 
+    /// <summary>The same limit as for the headers of an HTTP authorization server.</summary>
+    private const int MaxHeaderBytes = 64 * 1024;
+
+    /// <summary>The size that each header has in addition to its text. It limits the number of headers.</summary>
+    private const int HeaderOverheadBytes = 128;
+
     private readonly List<HeaderOption> headers = [];
     private readonly List<HeaderOption> responseHeaders = [];
     private readonly List<string> removedHeaders = [];
+
+    /// <summary>The size of all headers to add or remove.</summary>
+    public int HeaderBytes { get; private set; }
 
     public bool IsAllowed { get; private set; } = true;
 
@@ -75,7 +84,7 @@ internal sealed class CheckResponse
             if (field.Number == 2)
                 headers.Add(ReadHeader(field.Bytes));
             else if (field.Number == 5)
-                removedHeaders.Add(DecodeText(field.Bytes));
+                removedHeaders.Add(ReadRemovedHeader(field.Bytes));
             else if (field.Number == 6)
                 responseHeaders.Add(ReadHeader(field.Bytes));
             else if (field.Number is 7 or 8)
@@ -84,8 +93,22 @@ internal sealed class CheckResponse
         }
     }
 
-    private static HeaderOption ReadHeader(ReadOnlySpan<byte> message)
+    private void CountHeader(int length)
     {
+        HeaderBytes += HeaderOverheadBytes + length;
+        if (HeaderBytes > MaxHeaderBytes)
+            throw new IOException($"The authorization server returned more than {MaxHeaderBytes} bytes of headers.");
+    }
+
+    private string ReadRemovedHeader(ReadOnlySpan<byte> name)
+    {
+        CountHeader(name.Length);
+        return DecodeText(name);
+    }
+
+    private HeaderOption ReadHeader(ReadOnlySpan<byte> message)
+    {
+        CountHeader(message.Length);
         var name = "";
         var value = "";
         var isAppended = false;

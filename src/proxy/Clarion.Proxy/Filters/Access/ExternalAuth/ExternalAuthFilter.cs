@@ -2,6 +2,7 @@ using System.Buffers;
 using Clarion.Hosting.Loops;
 using Clarion.Proxy.Backends;
 using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Forwarding;
 using Clarion.Proxy.Protocols.Http;
@@ -21,6 +22,9 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
 {
     /// <summary>The maximum number of attempts to send one authorization request.</summary>
     private const int MaxAttempts = 3;
+
+    /// <summary>The input that the HTTP client buffers unmetered: an HTTP/2 window, or a partial header.</summary>
+    private const int UnparsedInputBytes = 64 * 1024;
 
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(10);
 
@@ -56,6 +60,9 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
         if (exchange.SelectedBackend is null && !admission.TryAdmit(exchange, ownServers))
             return false;
         AuthServer[] servers = [.. ownServers, .. exchange.SelectedBackend?.AuthServers ?? []];
+        // The request keeps the headers that the servers return, so they stay charged until it ends.
+        var meter = admission.CreateMeter(exchange, servers.FirstOrDefault()?.Name);
+        exchange.Context.Response.RegisterForDispose(meter);
         var headers = exchange.Context.Request.Headers;
         exchange.TrustedHeaders ??= new HashSet<string>(CanonicalHeaderName.Comparer);
         foreach (var server in servers.Where(server => server.Settings.Protocol == "HTTP"))
@@ -63,7 +70,7 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
         var originalHeaders = headers.ToDictionary(CanonicalHeaderName.Comparer);
         foreach (var server in servers)
         {
-            if (!await QueryAsync(exchange, server))
+            if (!await QueryAsync(exchange, server, meter))
                 return false;
         }
 
@@ -76,7 +83,7 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
     }
 
     /// <returns>True if the request is allowed. Otherwise the response has been set.</returns>
-    private static async Task<bool> QueryAsync(Exchange exchange, AuthServer server)
+    private static async Task<bool> QueryAsync(Exchange exchange, AuthServer server, ResponseMeter meter)
     {
         var context = exchange.Context;
         // The server looks for a listed header under the listed name, whichever spelling the client has used.
@@ -93,11 +100,12 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
                 return Reject(exchange, StatusCodes.Status413PayloadTooLarge, LocalReplyReason.BodyTooLarge);
             hasReadBody = true;
             using var timeoutSource = new TimeoutSource(ResponseTimeout, exchange.Time, context.RequestAborted);
+            using var unparsedInput = meter.Acquire(UnparsedInputBytes);
             using var response = await SendWithRetriesAsync(
-                exchange, server.Name,
+                exchange, server.Name, meter,
                 (upstream, endpoint) => protocol.CreateRequest(exchange, server, upstream, endpoint, body),
                 timeoutSource.Token);
-            if (await protocol.ApplyDecisionAsync(exchange, server, response, timeoutSource.Token))
+            if (await protocol.ApplyDecisionAsync(exchange, server, response, meter, timeoutSource.Token))
                 return true;
             exchange.Reason = LocalReplyReason.Denied;
             return false;
@@ -113,6 +121,8 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
             }
 
             context.Response.Clear();
+            if (meter.IsExhausted)
+                return Reject(exchange, StatusCodes.Status503ServiceUnavailable, LocalReplyReason.Overloaded);
             var failure = DescribeFailure(exception, hasReadBody);
             exchange.Failure = failure with { Detail = $"Authorization server {server.Name}: {failure.Detail}" };
             var status = server.Subrequest is null
@@ -140,6 +150,7 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
     private static async Task<HttpResponseMessage> SendWithRetriesAsync(
         Exchange exchange,
         string backend,
+        ResponseMeter meter,
         Func<Upstream, BackendEndpoint, EndpointRequest> createRequest,
         CancellationToken cancellationToken)
     {
@@ -156,6 +167,7 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
         {
             login?.Endpoint = endpoint;
             using var message = createRequest(upstream, endpoint);
+            message.Meter = meter;
             LoopDetection.AddHop(endpoints, exchange, message);
             message.IsLastResort = attemptsLeft == 1 || endpoints.IsLastResort(endpoint);
             try

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Net;
 using Clarion.Proxy.Backends;
 using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Routing.Snapshots;
@@ -17,8 +18,6 @@ internal sealed class GrpcAuth : IAuthProtocol
 {
     /// <summary>The length of the gRPC message prefix: a compression flag and the message length.</summary>
     private const int PrefixLength = 5;
-
-    private const int MaxResponseBytes = 1024 * 1024;
 
     public EndpointRequest CreateRequest(
         Exchange exchange, AuthServer server, Upstream upstream, BackendEndpoint endpoint, byte[] body)
@@ -37,17 +36,19 @@ internal sealed class GrpcAuth : IAuthProtocol
     }
 
     public async Task<bool> ApplyDecisionAsync(
-        Exchange exchange, AuthServer server, HttpResponseMessage response, CancellationToken cancellationToken)
+        Exchange exchange, AuthServer server, HttpResponseMessage response, ResponseMeter meter,
+        CancellationToken cancellationToken)
     {
         var context = exchange.Context;
-        await response.Content.LoadIntoBufferAsync(MaxResponseBytes, cancellationToken);
-        var content = await response.Content.ReadAsByteArrayAsync(cancellationToken);
+        var body = await meter.ReadBodyAsync(response, IAuthProtocol.MaxBodyBytes, cancellationToken);
+        var content = body.Span;
         if (response.StatusCode != HttpStatusCode.OK
             || !response.TrailingHeaders.TryGetValues("grpc-status", out var status) || status.First() != "0"
             || content.Length < PrefixLength || content[0] != 0
-            || BinaryPrimitives.ReadInt32BigEndian(content.AsSpan(1)) != content.Length - PrefixLength)
+            || BinaryPrimitives.ReadInt32BigEndian(content[1..]) != content.Length - PrefixLength)
             throw new IOException("The authorization server returned an error or an invalid gRPC response.");
-        var verdict = CheckResponse.Parse(content.AsSpan(PrefixLength));
+        var verdict = CheckResponse.Parse(content[PrefixLength..]);
+        meter.Charge((verdict.HeaderBytes * sizeof(char)) + verdict.Body.Length);
         if (!verdict.IsAllowed)
         {
             var cookies = verdict.Headers

@@ -2,6 +2,7 @@ using System.Net;
 using Clarion.Api.Gateways;
 using Clarion.Proxy.Backends;
 using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Forwarding;
 using Clarion.Proxy.Protocols.Http;
@@ -75,7 +76,8 @@ internal sealed class HttpAuth : IAuthProtocol
     }
 
     public async Task<bool> ApplyDecisionAsync(
-        Exchange exchange, AuthServer server, HttpResponseMessage response, CancellationToken cancellationToken)
+        Exchange exchange, AuthServer server, HttpResponseMessage response, ResponseMeter meter,
+        CancellationToken cancellationToken)
     {
         var context = exchange.Context;
         var status = (int)response.StatusCode;
@@ -92,6 +94,7 @@ internal sealed class HttpAuth : IAuthProtocol
         if (server.Subrequest is null)
         {
             // The client receives the server's response, so that sign-in pages and redirects work.
+            await BufferBodyAsync(response, meter, cancellationToken);
             await HttpClientForwarder.CopyResponseAsync(exchange, response, context.RequestAborted);
             return false;
         }
@@ -101,6 +104,17 @@ internal sealed class HttpAuth : IAuthProtocol
         context.Response.StatusCode = status;
         context.Response.Headers.WWWAuthenticate = GetValues(response, "WWW-Authenticate");
         return false;
+    }
+
+    /// <summary>Reads the whole body first, so that the server's deadline does not apply to a slow client.</summary>
+    private static async Task BufferBodyAsync(
+        HttpResponseMessage response, ResponseMeter meter, CancellationToken cancellationToken)
+    {
+        using var original = response.Content;
+        var body = await meter.ReadBodyAsync(response, IAuthProtocol.MaxBodyBytes, cancellationToken);
+        response.Content = new ReadOnlyMemoryContent(body);
+        foreach (var (name, values) in original.Headers.NonValidated)
+            response.Content.Headers.TryAddWithoutValidation(name, values);
     }
 
     private static bool IsGatewayFilter(AuthServer server) => server is { HasFixedPath: false, Subrequest: null };

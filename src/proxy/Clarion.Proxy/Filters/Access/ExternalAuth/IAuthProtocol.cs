@@ -1,5 +1,6 @@
 using Clarion.Proxy.Backends;
 using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Exchanges;
 using Clarion.Routing.Snapshots;
 
@@ -8,6 +9,9 @@ namespace Clarion.Proxy.Filters.Access.ExternalAuth;
 /// <summary>A protocol for querying an external authorization server.</summary>
 internal interface IAuthProtocol
 {
+    /// <summary>The size limit of a gRPC response, and of the body of an HTTP denial.</summary>
+    const int MaxBodyBytes = 1024 * 1024;
+
     /// <summary>Creates the authorization request for a client request.</summary>
     /// <param name="body">The client's request body, or an empty array if there is none or it is not forwarded.</param>
     EndpointRequest CreateRequest(
@@ -23,5 +27,6 @@ internal interface IAuthProtocol
         Exchange exchange,
         AuthServer server,
         HttpResponseMessage response,
+        ResponseMeter meter,
         CancellationToken cancellationToken);
 }
