@@ -74,17 +74,13 @@ internal sealed class ServedSnapshot
     /// Returns the certificate, versions and cipher suites for a client's handshake with a listener, or null if the
     /// listener has no usable certificate or unusable TLS settings. The listener must then reject the handshake.
     /// </summary>
-    /// <param name="hello">The client's ClientHello, or null if it was not parsed because there is no choice.</param>
     public SslServerAuthenticationOptions? CreateTlsOptions(
-        GatewayPort port, GatewayListener listener, ClientHello? hello, DateTimeOffset now)
+        GatewayPort port, GatewayListener listener, ClientHello hello, DateTimeOffset now)
     {
         var requirements = TlsRequirements.Get(listener.Tls);
-        if (hello is { SupportsTls13: false })
+        if (!hello.SupportsTls13)
             hello = hello with { KeyTypes = hello.KeyTypes & requirements.Tls12KeyTypes };
-        var usable = GetUsableCertificates(port, listener);
-        var selected = hello is null
-            ? usable.FirstOrDefault()
-            : ServedCertificate.Select(usable, hello, now);
+        var selected = ServedCertificate.Select(GetUsableCertificates(port, listener), hello, now);
         return selected is null ? null : requirements.CreateOptions(selected.Context);
     }
 

@@ -24,7 +24,7 @@ internal sealed record DownstreamConnection(int ProxyPort, string Gateway, Clien
     /// <summary>The CPU time that the client uses on this Gateway, across all its connections.</summary>
     public CpuAccount CpuAccount { get; init; }
 
-    /// <summary>The TLS ClientHello, or null if the dispatcher did not need to parse it.</summary>
+    /// <summary>The TLS ClientHello, or null for a cleartext connection.</summary>
     public ClientHello? Hello { get; init; }
 
     /// <summary>

@@ -95,16 +95,20 @@ internal sealed class ConnectionDispatcher(
         };
         if (proxyHeader.Client is not null)
             connection.Client = new ClientAddress(proxyHeader.Client);
-        // If the port has only HTTP listeners with at most one certificate each, the HTTP server reads the SNI itself.
         ClientHello? hello = null;
-        if (gateway is { Protocol: PortProtocol.Tls, Hosts: not null }
-            || gateway.Listeners.Any(listener => listener.Streams is not null || listener.Certificates?.Count > 1))
+        var isTls = gateway.Protocol == PortProtocol.Tls;
+        if (isTls || gateway.Listeners.Any(listener => listener.Streams is not null))
         {
-            if (gateway.Protocol == PortProtocol.Tls)
+            if (isTls)
                 hello = await FirstBytes.PeekAsync<ClientHello?>(client, ClientHello.TryRead, timeoutSource.Token);
-            var serverName = gateway.Protocol == PortProtocol.Tls ? hello?.ServerName : "";
+            var serverName = isTls ? hello?.ServerName : "";
             if (serverName is null || TlsListeners.Find(gateway, table, serverName) is not { } listener)
+            {
+                if (isTls)
+                    onClosed("tls_handshake_failed");
                 return false;
+            }
+
             if (listener.Streams is not null)
             {
                 if (table.FindStream(serverName) is { } rule

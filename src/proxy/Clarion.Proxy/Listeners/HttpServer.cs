@@ -252,7 +252,8 @@ internal sealed class HttpServer : IDisposable
     private ValueTask<SslServerAuthenticationOptions> GetTlsOptions(TlsHandshakeCallbackContext handshake)
     {
         var downstream = handshake.Connection.Features.Get<DownstreamConnection>()!;
-        var host = handshake.ClientHelloInfo.ServerName;
+        // The server name that SslStream reports is not usable, because it decodes xn-- labels to Unicode.
+        var host = downstream.Hello!.ServerName;
         var snapshot = getSnapshot();
         if (snapshot.FindPort(downstream.ProxyPort) is not var (port, table)
             || TlsListeners.Find(port, table, host) is not { } listener
