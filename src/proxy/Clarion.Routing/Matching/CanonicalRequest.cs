@@ -74,8 +74,10 @@ public class CanonicalRequest
     /// <summary>Whether the listener reads paths as nginx does, and the path climbs above the root.</summary>
     public bool LeavesNginxRoot { get; private set; }
 
-    /// <summary>Whether the request is a gRPC call.</summary>
+    /// <summary>Whether the request is a gRPC or gRPC-Web call.</summary>
     public virtual bool IsGrpc { get; init; }
+
+    public virtual bool IsGrpcWeb => false;
 
     internal ReadOnlySpan<char> ClientPath => clientTarget.AsSpan(0, clientTarget.Length - queryLength);
 

@@ -14,8 +14,11 @@ internal readonly record struct MatchContext(
     /// <summary>The rules to pass over, or null.</summary>
     public HashSet<HttpRule>? SkippedRules { get; init; }
 
+    private bool SkipsGrpcRules { get; init; }
+
     /// <summary>Returns whether a rule takes part in the search. No other rule may use steps of the meter.</summary>
-    public bool Includes(HttpRule rule) => Tenants.Admits(rule.Route) && SkippedRules?.Contains(rule) != true;
+    public bool Includes(HttpRule rule) =>
+        Tenants.Admits(rule.Route) && SkippedRules?.Contains(rule) != true && !(SkipsGrpcRules && rule.IsGrpc);
 
     /// <summary>Searches the tables from the most specific hostname to the least specific.</summary>
     /// <param name="path">The canonical path, or an interpretation of the client's path.</param>
@@ -26,8 +29,14 @@ internal readonly record struct MatchContext(
         while (Hosts.FindNext(Request.Host, ref position, Meter) is { } table)
         {
             canBeNearMiss |= table.NearMisses is not null;
-            if (table.FindMatch(this, path) is { } match)
-                return new PathSearchResult(match, table, canBeNearMiss);
+            if (table.FindMatch(this, path) is not { } match)
+                continue;
+
+            // The proxy does not translate gRPC-Web, and only some gRPC servers accept it, so an HTTPRoute comes first.
+            if (match.Rule.IsGrpc && Request.IsGrpcWeb
+                && table.FindMatch(this with { SkipsGrpcRules = true }, path) is { } httpMatch)
+                return new PathSearchResult(httpMatch, table, canBeNearMiss, match.Rule);
+            return new PathSearchResult(match, table, canBeNearMiss);
         }
 
         return new PathSearchResult(null, null, canBeNearMiss);
@@ -36,4 +45,6 @@ internal readonly record struct MatchContext(
 
 /// <summary>The match for a path and its table. Both are null if no rule matches.</summary>
 /// <param name="CanBeNearMiss">Whether one of the searched tables has <see cref="NearMisses"/>.</param>
-internal readonly record struct PathSearchResult(CompiledMatch? Match, PathTable? Table, bool CanBeNearMiss);
+/// <param name="SkippedGrpcRule">The rule that a gRPC-Web call would have selected as gRPC, or null.</param>
+internal readonly record struct PathSearchResult(
+    CompiledMatch? Match, PathTable? Table, bool CanBeNearMiss, HttpRule? SkippedGrpcRule = null);

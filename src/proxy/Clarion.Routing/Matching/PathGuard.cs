@@ -188,6 +188,10 @@ internal readonly struct PathGuard(
     /// <summary>Returns whether a path is one of the <see cref="NearMisses"/> of a better protected rule.</summary>
     private bool IsNearMiss(ReadOnlySpan<char> path, PathSearchResult result)
     {
+        // One server can offer the same methods through both routes.
+        if (result.SkippedGrpcRule is { } grpcRule && AvoidsProtection(grpcRule))
+            return true;
+
         // Backends such as PHP and Rails read the last value of a repeated parameter.
         if (result.Match?.IsContradicted(context.Request, context.Meter) == true)
         {

@@ -11,6 +11,9 @@ internal sealed class RoutableRequest(HttpRequest request, string target)
     public override bool IsGrpc =>
         request.ContentType?.StartsWith("application/grpc", StringComparison.OrdinalIgnoreCase) == true;
 
+    public override bool IsGrpcWeb =>
+        request.ContentType?.StartsWith("application/grpc-web", StringComparison.OrdinalIgnoreCase) == true;
+
     public override string? GetHeader(string name)
     {
         if (!request.Headers.TryGetValue(name, out var values))
