@@ -208,7 +208,8 @@ internal sealed class BackendResolver
         string name, Service service, ServicePort port, bool isEnabled, string field)
     {
         var key = service.Metadata.Key;
-        var endpoint = new ExternalEndpoint(ExternalNames.Normalize(service.Spec.ExternalName ?? ""), port.Port);
+        var number = port.TargetPort is > 0 ? port.TargetPort.Value : port.Port;
+        var endpoint = new ExternalEndpoint(ExternalNames.Normalize(service.Spec.ExternalName ?? ""), number);
         var subject = $"Service {key} has spec.externalName";
         if (ExternalNames.Validate(endpoint, isEnabled, ControlPlane, subject, field) is { } error)
             return new BackendResolution(null, error);

@@ -1,4 +1,6 @@
 using System.Net;
+using System.Text.Json;
+using Clarion.Api;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Routing.Addresses;
@@ -30,6 +32,24 @@ public sealed class ExternalNameTests
 
         Assert.Equal(new ExternalEndpoint(host, 80), ExternalEndpoint.Find(snapshot.Endpoints["a/web:80"]));
         Assert.Equal(["192.0.2.1"], snapshot.Ports[0].Addresses);
+    }
+
+    [Theory]
+    [InlineData("""{"port": 80, "targetPort": 5000}""", 5000)]
+    [InlineData("""{"port": 80, "targetPort": "http"}""", 80)]
+    [InlineData("""{"port": 80, "targetPort": 0}""", 80)]
+    [InlineData("""{"port": 80}""", 80)]
+    [InlineData("""{"port": 81, "targetPort": 5000}""", 80)]
+    [InlineData("""{"port": 80, "targetPort": 10250}""", null)]
+    public void Numeric_targetPort_replaces_the_referenced_port(string json, int? expected)
+    {
+        AddService("web", "www.example.com");
+        var port = JsonSerializer.Deserialize(json, ApiJson.Default.ServicePort)!;
+        cluster.ModifyService("web", spec => spec with { Ports = [port] });
+
+        var endpoints = cluster.Translate().Snapshot.Endpoints.GetValueOrDefault("a/web:80") ?? [];
+
+        Assert.Equal(expected, ExternalEndpoint.Find(endpoints)?.Port);
     }
 
     [Fact]
