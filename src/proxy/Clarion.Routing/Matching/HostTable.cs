@@ -1,5 +1,6 @@
 using Clarion.Routing.Collections;
 using Clarion.Routing.Patterns;
+using Clarion.Routing.Snapshots;
 
 namespace Clarion.Routing.Matching;
 
@@ -10,9 +11,6 @@ namespace Clarion.Routing.Matching;
 internal sealed class HostTable<T>
     where T : class
 {
-    /// <summary>The maximum length of a hostname (RFC 1035, section 2.3.4).</summary>
-    private const int MaxHostnameLength = 253;
-
     private static readonly TrieDictionary<T> NoEntries = new(StringComparison.OrdinalIgnoreCase);
 
     private readonly TrieDictionary<T> exact;
@@ -71,7 +69,7 @@ internal sealed class HostTable<T>
         if (position < 0)
         {
             // Longer suffixes cannot match. Hashing them all would take quadratic time for a host with many dots.
-            position = Math.Max(host.Length - MaxHostnameLength, 0);
+            position = Math.Max(host.Length - Tenancy.MaxHostnameLength, 0);
             meter?.TryExamine(host.Length);
             if (exact.Find(host) is { } exactValue)
                 return exactValue;

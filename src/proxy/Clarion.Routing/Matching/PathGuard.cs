@@ -31,7 +31,7 @@ internal readonly struct PathGuard(
             return SafeSpelling.Client;
         if (IsNearMiss(context.Request.Path, result))
             return SafeSpelling.None;
-        if (context.Request.IsPlain || protections.Get(listener, selected.Rule).AdmitsNobody)
+        if (context.Request.IsPlain || protections.Get(listener, selected.Rule).IsClosed)
             return SafeSpelling.Client;
         return ChooseSpelling();
     }

@@ -21,17 +21,17 @@ public sealed class Protection : IEquatable<Protection>
 
     private Protection(IEnumerable<(string Kind, string Digest)> identities, AddressSet deniedClients)
     {
-        AdmitsNobody = deniedClients.Contains(AddressSet.All);
-        this.identities = AdmitsNobody ? [] : [.. identities];
+        IsClosed = deniedClients.Contains(AddressSet.All);
+        this.identities = IsClosed ? [] : [.. identities];
         this.deniedClients = deniedClients;
     }
 
     public static Protection Open { get; } = new([], AddressSet.Empty);
 
-    public static Protection Nobody { get; } = new([], AddressSet.All);
+    public static Protection Closed { get; } = new([], AddressSet.All);
 
     /// <summary>Whether no request reaches a backend, as when a rule fails closed or has a direct response.</summary>
-    public bool AdmitsNobody { get; }
+    public bool IsClosed { get; }
 
     /// <summary>Whether a client needs a password, a token, a certificate or the approval of a server.</summary>
     public bool RequiresIdentity => identities.Count > 0;
@@ -52,7 +52,7 @@ public sealed class Protection : IEquatable<Protection>
         var redirects = rule.Filters.Any(filter => filter.RequestRedirect is not null)
             || (rule.Policies ?? []).Any(name => policies.GetValueOrDefault(name)?.RegexRedirect is not null);
         if (rule.Backends.Count == 0 && !redirects)
-            return Nobody;
+            return Closed;
         return EffectivePolicy.Create(policies, port, listener, rule.Policies).Protection
             .And(Create(listener.ClientValidation))
             .And(CreateForServers(listener.AuthServers))
@@ -67,7 +67,7 @@ public sealed class Protection : IEquatable<Protection>
         ArgumentNullException.ThrowIfNull(rule);
         var effective = EffectivePolicy.Create(policies, port, listener, rule.Policies);
         return effective.DeniesAll || rule.Backends.Count == 0
-            ? Nobody
+            ? Closed
             : Combine(effective.Policies.Select(entry => GetOrCreate(entry.Policy.SourceRanges, CreateForRanges)));
     }
 
@@ -112,7 +112,7 @@ public sealed class Protection : IEquatable<Protection>
     public bool Covers(Protection other)
     {
         ArgumentNullException.ThrowIfNull(other);
-        return AdmitsNobody
+        return IsClosed
             || (other.identities.IsSubsetOf(identities) && deniedClients.Contains(other.deniedClients));
     }
 
@@ -125,7 +125,7 @@ public sealed class Protection : IEquatable<Protection>
     /// <summary>Names the kinds of requirements, without any of their settings.</summary>
     public override string ToString()
     {
-        if (AdmitsNobody)
+        if (IsClosed)
             return "admits no client";
         var kinds = identities.Select(entry => entry.Kind).Distinct().Order(StringComparer.OrdinalIgnoreCase).ToList();
         if (deniedClients.IntervalCount > 0)
@@ -139,7 +139,7 @@ public sealed class Protection : IEquatable<Protection>
     private static Protection CreateForPolicy(ProxyPolicy policy)
     {
         if (policy.DeniesAll || policy.DirectResponse is not null)
-            return Nobody;
+            return Closed;
         return GetOrCreate(policy.SourceRanges, CreateForRanges)
             .And(GetOrCreate(policy.BasicAuth, CreateForUsers))
             .And(GetOrCreate(policy.Jwt, CreateForTokens))
@@ -171,7 +171,7 @@ public sealed class Protection : IEquatable<Protection>
     private static Protection CreateForServer(AuthServer server)
     {
         if (server.Name is null)
-            return Nobody;
+            return Closed;
         var settings = server.Settings;
         return CreateIdentity(
             "external authorization", server.Name, settings.Protocol, settings.Http?.Path, $"{server.HasFixedPath}",

@@ -12,7 +12,7 @@ namespace Clarion.Routing.Snapshots;
 public sealed record Tenancy(IReadOnlyDictionary<string, IReadOnlyList<string>>? Domains)
 {
     /// <summary>The maximum length of a hostname (RFC 1035, section 2.3.4).</summary>
-    private const int MaxHostnameLength = 253;
+    internal const int MaxHostnameLength = 253;
 
     /// <summary>The assignments without their asterisks, so that a lookup for a request does not allocate.</summary>
     private readonly Dictionary<string, IReadOnlyList<string>> index =

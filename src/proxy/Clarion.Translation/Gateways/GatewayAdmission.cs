@@ -117,7 +117,7 @@ public sealed class GatewayAdmission
     {
         var ns = set.Metadata.Key.Namespace;
         var protectedSections = Policies.Find("ListenerSet", set.Metadata.Key)
-            .Where(entry => PolicyField.GetFallbackProtection(entry.Policy).AdmitsNobody)
+            .Where(entry => PolicyField.GetFallbackProtection(entry.Policy).IsClosed)
             .Select(entry => entry.Target.Section).ToList();
 
         // As in PolicyBinding, a policy for a missing listener protects the whole ListenerSet.

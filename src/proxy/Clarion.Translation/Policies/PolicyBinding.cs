@@ -33,7 +33,7 @@ internal sealed class PolicyBinding
             Fields = [.. policy.Fields.Where(IsValidServiceField)];
         if (Errors.Count > 0)
         {
-            DeniesAll = policy.FallbackProtection.AdmitsNobody;
+            DeniesAll = policy.FallbackProtection.IsClosed;
             Part = DeniesAll ? policy.CreateDenyAllPart() : null;
             return;
         }

@@ -91,7 +91,7 @@ internal sealed record PolicyField(string Name, TargetFeatures Needs, Func<Traff
         var failsClosed = policy.Metadata.Unreadable is not null
             || policy.Spec is { ClientIP: not null } or { DirectResponse: not null }
             || All.Any(entry => entry.IsAccessControl && entry.GetValue(policy.Spec) is not null);
-        return failsClosed ? Protection.Nobody : Protection.Open;
+        return failsClosed ? Protection.Closed : Protection.Open;
     }
 
     private static HeadersPolicy? FindHeaderChanges(TrafficPolicySpec spec) =>

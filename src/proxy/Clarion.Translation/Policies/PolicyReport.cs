@@ -16,5 +16,5 @@ public sealed record PolicyReport(PolicyStatus Status, IReadOnlyList<Diagnostic>
     /// <summary>Returns the object or section that fails closed if the policy is not accepted for a target.</summary>
     /// <returns>The scope, or null if the target does not exist or the policy has no access control.</returns>
     public PolicyTarget? FindProtectedScope(PolicyTarget target) => Bindings
-        .FirstOrDefault(binding => binding.Target == target && binding.Policy.FallbackProtection.AdmitsNobody)?.Scope;
+        .FirstOrDefault(binding => binding.Target == target && binding.Policy.FallbackProtection.IsClosed)?.Scope;
 }

@@ -99,7 +99,7 @@ public sealed class ProtectionClassificationTests
         var cluster = new RoutingTestCluster().AddService("web", "10.0.0.1").AddGateway("front", "80")
             .AddRoute("www", "front", [], RoutingTestCluster.CreateBackendRule("web"));
         var result = cluster.AddTrafficPolicy("p", $"'{name}': {value}", "HTTPRoute/www/typo").Translate();
-        return Protection.Create(result.Snapshot.Policies.Values).AdmitsNobody;
+        return Protection.Create(result.Snapshot.Policies.Values).IsClosed;
     }
 
     private static bool Protects(PropertyInfo property)

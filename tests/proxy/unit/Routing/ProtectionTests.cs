@@ -46,7 +46,7 @@ public sealed class ProtectionTests
     {
         Assert.True(Create(CreateRanges("0.0.0.0/0 ::/0")).IsOpen);
         Assert.False(Create(CreateRanges("0.0.0.0/0")).IsOpen);
-        Assert.True(Create(CreateRanges("10.0.0.0/8"), CreateRanges("11.0.0.0/8")).AdmitsNobody);
+        Assert.True(Create(CreateRanges("10.0.0.0/8"), CreateRanges("11.0.0.0/8")).IsClosed);
     }
 
     [Fact]
@@ -99,11 +99,11 @@ public sealed class ProtectionTests
         var login = Create(policies["login"]);
         var twoLogins = login.And(Create(Server));
         var all = twoLogins.And(Create(policies["office"]));
-        Protection[] ascending = [Protection.Open, login, twoLogins, all, all.And(Protection.Nobody)];
+        Protection[] ascending = [Protection.Open, login, twoLogins, all, all.And(Protection.Closed)];
 
         Assert.Equal([1, 2, 3, 4, 5], ascending.Select(value => ascending.Count(value.Covers)));
         Assert.Equal("Basic authentication, external authorization, source ranges", all.ToString());
-        Assert.Equal(Protection.Nobody.GetHashCode(), ascending[^1].GetHashCode());
+        Assert.Equal(Protection.Closed.GetHashCode(), ascending[^1].GetHashCode());
     }
 
     [Theory]
@@ -138,9 +138,9 @@ public sealed class ProtectionTests
         var guard = Rule with { Backends = [] };
         var redirect = new HttpRouteFilter("RequestRedirect", RequestRedirect: new HttpRequestRedirect());
 
-        Assert.True(Create(guard).AdmitsNobody);
-        Assert.True(Create(Rule with { Policies = ["missing"] }).AdmitsNobody);
-        Assert.True(Create(Rule with { AuthServers = [Server with { Name = null }] }).AdmitsNobody);
+        Assert.True(Create(guard).IsClosed);
+        Assert.True(Create(Rule with { Policies = ["missing"] }).IsClosed);
+        Assert.True(Create(Rule with { AuthServers = [Server with { Name = null }] }).IsClosed);
         Assert.True(Create(guard with { Filters = [redirect] }).IsOpen);
         Assert.True(Create(guard with { Policies = ["redirect"] }).IsOpen);
         Assert.True(Create(Rule with { Backends = [Backend with { Name = null }] }).IsOpen);

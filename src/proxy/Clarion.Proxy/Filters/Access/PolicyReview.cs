@@ -30,7 +30,7 @@ internal sealed class PolicyReview
     {
         if (upgrade is null)
             return true;
-        var closesRule = current.Protection.AdmitsNobody && !original.Protection.AdmitsNobody;
+        var closesRule = current.Protection.IsClosed && !original.Protection.IsClosed;
         return !closesRule && !upgrade.IsRevoked(
             original.Find(policy => policy.Upstream?.AllowedUpgrades),
             current.Find(policy => policy.Upstream?.AllowedUpgrades));

@@ -144,10 +144,10 @@ internal sealed class IngressState
     public bool NamesSecrets => !IsCanary && AnnotationSecrets.Count(Settings) > 0;
 
     /// <summary>The clients that the annotations and the TrafficPolicies of the Ingress admit.</summary>
-    public Protection OwnProtection { get; private set; } = Protection.Nobody;
+    public Protection OwnProtection { get; private set; } = Protection.Closed;
 
     /// <summary>The clients that the Ingress and its class admit.</summary>
-    public Protection Protection { get; private set; } = Protection.Nobody;
+    public Protection Protection { get; private set; } = Protection.Closed;
 
     /// <summary>Whether another Ingress of the class could admit a client that this one rejects.</summary>
     public bool IsProtected => !Class.MinimumProtection.Covers(Protection);

@@ -76,7 +76,7 @@ internal static class HostPassthrough
         if (host.FindStricterIngress(ingress) is { } sibling)
             return $"an access control of Ingress {sibling.Key}";
         var needsHttp = ingress.TrafficPolicies.ForObject.Concat(ingress.Class.Policies.ForObject).Where(binding =>
-            binding.Protection is { RequiresIdentity: true } or { AdmitsNobody: true });
+            binding.Protection is { RequiresIdentity: true } or { IsClosed: true });
         return needsHttp.Select(binding => $"TrafficPolicy {binding.Policy.Key}").FirstOrDefault();
     }
 }

@@ -72,7 +72,7 @@ internal sealed class AuthServerFinder(IngressState ingress, WorkMeter meter)
     private static bool OnlyForwards(Location location)
     {
         var (kind, server, path, _) = location;
-        var hasLogin = server.OwnProtection is { RequiresIdentity: true } or { AdmitsNobody: true };
+        var hasLogin = server.OwnProtection is { RequiresIdentity: true } or { IsClosed: true };
         if (kind != LocationKind.Backend || hasLogin || server.Settings.RedirectsAll)
             return false;
         return server.FindBackend(path)?.Name is not null
