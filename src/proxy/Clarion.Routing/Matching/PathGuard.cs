@@ -31,7 +31,7 @@ internal readonly struct PathGuard(
             return SafeSpelling.Client;
         if (IsNearMiss(context.Request.Path, result))
             return SafeSpelling.None;
-        if (context.Request.IsPlain || protections.Get(listener, selected.Rule).AdmitsNobody)
+        if (context.Request.IsPlain || protections.Get(listener, selected.Rule).IsClosed)
             return SafeSpelling.Client;
         return ChooseSpelling();
     }
@@ -188,6 +188,10 @@ internal readonly struct PathGuard(
     /// <summary>Returns whether a path is one of the <see cref="NearMisses"/> of a better protected rule.</summary>
     private bool IsNearMiss(ReadOnlySpan<char> path, PathSearchResult result)
     {
+        // One server can offer the same methods through both routes.
+        if (result.SkippedGrpcRule is { } grpcRule && AvoidsProtection(grpcRule))
+            return true;
+
         // Backends such as PHP and Rails read the last value of a repeated parameter.
         if (result.Match?.IsContradicted(context.Request, context.Meter) == true)
         {

@@ -2,6 +2,7 @@ using System.Buffers;
 using Clarion.Hosting.Loops;
 using Clarion.Proxy.Backends;
 using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Forwarding;
 using Clarion.Proxy.Telemetry;
@@ -20,6 +21,9 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
 {
     /// <summary>The maximum number of attempts to send one authorization request.</summary>
     private const int MaxAttempts = 3;
+
+    /// <summary>The input that the HTTP client buffers unmetered: an HTTP/2 window, or a partial header.</summary>
+    private const int UnparsedInputBytes = 64 * 1024;
 
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(10);
 
@@ -52,6 +56,9 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
         if (exchange.SelectedBackend is null && !admission.TryAdmit(exchange, ownServers))
             return false;
         AuthServer[] servers = [.. ownServers, .. exchange.SelectedBackend?.AuthServers ?? []];
+        // The request keeps the headers that the servers return, so they stay charged until it ends.
+        var meter = admission.CreateMeter(exchange, servers.FirstOrDefault()?.Name);
+        exchange.Context.Response.RegisterForDispose(meter);
         var headers = exchange.Context.Request.Headers;
         exchange.TrustedHeaders ??= new HashSet<string>(CanonicalHeaderName.Comparer);
         foreach (var server in servers.Where(server => server.Settings.Protocol == "HTTP"))
@@ -59,7 +66,7 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
         var originalHeaders = headers.ToDictionary(CanonicalHeaderName.Comparer);
         foreach (var server in servers)
         {
-            if (!await QueryAsync(exchange, server))
+            if (!await QueryAsync(exchange, server, meter))
                 return false;
         }
 
@@ -72,7 +79,7 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
     }
 
     /// <returns>True if the request is allowed. Otherwise the response has been set.</returns>
-    private static async Task<bool> QueryAsync(Exchange exchange, AuthServer server)
+    private static async Task<bool> QueryAsync(Exchange exchange, AuthServer server, ResponseMeter meter)
     {
         var context = exchange.Context;
         // The server looks for a listed header under the listed name, whichever spelling the client has used.
@@ -87,11 +94,12 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
         try
         {
             using var timeoutSource = new TimeoutSource(ResponseTimeout, exchange.Time, context.RequestAborted);
+            using var unparsedInput = meter.Acquire(UnparsedInputBytes);
             using var response = await SendWithRetriesAsync(
-                exchange, server.Name,
+                exchange, server.Name, meter,
                 (upstream, endpoint) => protocol.CreateRequest(exchange, server, upstream, endpoint, body),
                 timeoutSource.Token);
-            if (await protocol.ApplyDecisionAsync(exchange, server, response, timeoutSource.Token))
+            if (await protocol.ApplyDecisionAsync(exchange, server, response, meter, timeoutSource.Token))
                 return true;
             exchange.Reason = LocalReplyReason.Denied;
             return false;
@@ -107,6 +115,8 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
             }
 
             context.Response.Clear();
+            if (meter.IsExhausted)
+                return Reject(exchange, StatusCodes.Status503ServiceUnavailable, LocalReplyReason.Overloaded);
             var failure = DescribeFailure(exception);
             exchange.Failure = failure with { Detail = $"Authorization server {server.Name}: {failure.Detail}" };
             var status = server.Subrequest is null
@@ -129,6 +139,7 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
     private static async Task<HttpResponseMessage> SendWithRetriesAsync(
         Exchange exchange,
         string backend,
+        ResponseMeter meter,
         Func<Upstream, BackendEndpoint, EndpointRequest> createRequest,
         CancellationToken cancellationToken)
     {
@@ -145,6 +156,7 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
         {
             login?.Endpoint = endpoint;
             using var message = createRequest(upstream, endpoint);
+            message.Meter = meter;
             LoopDetection.AddHop(endpoints, exchange, message);
             message.IsLastResort = attemptsLeft == 1 || endpoints.IsLastResort(endpoint);
             try
