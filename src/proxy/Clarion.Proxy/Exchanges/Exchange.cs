@@ -167,6 +167,9 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// </summary>
     public string? Reason { get; set; }
 
+    /// <summary>Whether the response is a <see cref="LocalError"/>.</summary>
+    public bool IsLocalError { get; private set; }
+
     /// <summary>The cause of a failed or aborted response, or null if there is none.</summary>
     public Failure? Failure { get; set; }
 
@@ -193,6 +196,9 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     {
         Context.Response.StatusCode = status;
         Reason = reason;
+        IsLocalError = status >= StatusCodes.Status400BadRequest && reason != LocalReplyReason.DirectResponse;
+        if (IsLocalError)
+            LocalError.SetProxyStatus(this);
     }
 
     /// <summary>Calls <see cref="SetLocalReply"/> and returns a completed task, which ends a filter chain.</summary>
@@ -205,7 +211,7 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// <summary>Sets a local reply with its specific cause.</summary>
     public void SetFailure(int status, string reason, Failure failure)
     {
-        SetLocalReply(status, reason);
         Failure = failure;
+        SetLocalReply(status, reason);
     }
 }

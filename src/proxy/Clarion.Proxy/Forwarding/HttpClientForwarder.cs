@@ -154,15 +154,20 @@ internal static class HttpClientForwarder
         if (exchange.HasErrorPage)
             return;
 
-        // A 204 response has no body, and Kestrel rejects it if it has a Content-Length (RFC 9110, section 8.6).
-        if (response.StatusCode == HttpStatusCode.NoContent)
-            context.Response.ContentLength = null;
-        await using var content = await response.Content.ReadAsStreamAsync(deadlineToken);
-        var body = TimedStream.Wrap(content, timer);
         // A 2xx response to an extended CONNECT would tell the client that the WebSocket is established.
         if (response.IsSuccessStatusCode && ProtocolUpgrade.IsExtendedConnect(context))
             throw new IOException($"The endpoint responded to an upgrade with status {(int)response.StatusCode}.");
 
+        // Kestrel rejects a length for these statuses (RFC 9110, sections 8.6 and 15.3.6).
+        if (response.StatusCode is HttpStatusCode.NoContent or HttpStatusCode.ResetContent)
+            context.Response.ContentLength = null;
+        if (!ContentRules.AllowsBody((int)response.StatusCode) || HttpMethods.IsHead(context.Request.Method))
+            return;
+
+        await using var content = await response.Content.ReadAsStreamAsync(deadlineToken);
+        var body = TimedStream.Wrap(content, timer);
+        // The .NET client does not check the length of an HTTP/2 response.
+        var remainingBytes = context.Response.ContentLength;
         var output = context.Response.BodyWriter;
         // Flush the headers if the body is not available yet, because streaming clients wait for them.
         var firstRead = body.ReadAsync(Memory<byte>.Empty, deadlineToken);
@@ -171,11 +176,16 @@ internal static class HttpClientForwarder
         await firstRead;
         while (await body.ReadAsync(output.GetMemory(BufferLength), deadlineToken) is var bytesRead and > 0)
         {
+            remainingBytes -= bytesRead;
+            if (remainingBytes < 0)
+                break;
             output.Advance(bytesRead);
             exchange.HasResponseBody = true;
             await output.FlushAsync(deadlineToken);
         }
 
+        if (remainingBytes is not (null or 0))
+            throw new IOException("The endpoint's body does not match its Content-Length.");
         foreach (var (name, values) in response.TrailingHeaders.NonValidated)
         {
             if (context.Response.SupportsTrailers() && HeaderRules.IsEndToEnd(name, connectionOptions))

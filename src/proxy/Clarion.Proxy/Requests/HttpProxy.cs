@@ -35,6 +35,7 @@ namespace Clarion.Proxy.Requests;
 /// <item>Find the rule.</item>
 /// <item>Run the rule's filters, the last of which forwards the request (<see cref="FilterPipeline"/>).</item>
 /// </list>
+/// Every request then passes through <see cref="ResponseEnd"/>, and <see cref="DisposeContext"/> records it.
 /// A request uses one snapshot from start to finish. Rules are matched against the canonical request, and
 /// <see cref="RouteTable.Select"/> ensures that the endpoint cannot read it as a better protected request.
 /// </remarks>
@@ -93,20 +94,29 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
             _ => null,
         };
         if (exception is not null)
-        {
-            exchange.Reason ??= LocalReplyReason.Failure;
-            exchange.Failure ??= new Failure(exchange.Reason, $"{exception.GetType().Name}: {exception.Message}");
-        }
-
+            ResponseEnd.RecordException(exchange, exception);
         recorder.Record(exchange);
         RequestSpans.End(exchange);
         RequestAdmission.End(exchange);
         channel.Request.Headers = exchange.ReceivedHeaders;
     }
 
-    public Task ProcessRequestAsync(RequestChannel channel)
+    public async Task ProcessRequestAsync(RequestChannel channel)
     {
-        var exchange = channel.Exchange!;
+        try
+        {
+            await ValidateAndServeAsync(channel.Exchange!);
+        }
+        catch (Exception exception)
+        {
+            ResponseEnd.Fail(channel.Exchange!, exception);
+        }
+
+        await ResponseEnd.CompleteAsync(channel.Exchange!);
+    }
+
+    private Task ValidateAndServeAsync(Exchange exchange)
+    {
         var context = exchange.Context;
         RequestSpans.Begin(exchange);
         if (IsDraining && context.Request.Protocol != "HTTP/2")

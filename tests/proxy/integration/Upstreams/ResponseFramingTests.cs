@@ -8,6 +8,9 @@ public sealed class ResponseFramingTests
     [InlineData("HEAD", 200, "content-type: text/plain")]
     [InlineData("GET", 304, "content-length: 5")]
     [InlineData("GET", 304, "transfer-encoding: chunked")]
+    [InlineData("GET", 205, "content-length: 5")]
+    [InlineData("GET", 205, "transfer-encoding: chunked")]
+    [InlineData("GET", 205, "content-type: text/plain")]
     [InlineData("GET", 204, "content-length: 5")]
     [InlineData("GET", 204, "transfer-encoding: chunked")]
     public async Task Connection_is_not_reused_while_a_declared_body_can_follow(

@@ -71,6 +71,8 @@ internal sealed class UpstreamRig : IAsyncDisposable
     /// <summary>The endpoints of the backends other than <c>pod</c>.</summary>
     public Dictionary<string, IReadOnlyList<string>> OtherBackends { get; } = [];
 
+    public Dictionary<string, ProxyPolicy> Policies { get; } = [];
+
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     /// <summary>Runs a scenario that mostly waits, for all protocols at the same time.</summary>
@@ -132,6 +134,7 @@ internal sealed class UpstreamRig : IAsyncDisposable
         return proxy.ApplySnapshotAsync(new RoutingSnapshot([gatewayPort], endpoints)
         {
             BackendTls = endpoints.Keys.Where(_ => Tls is not null).ToDictionary(name => name, _ => Tls!),
+            Policies = Policies.ToDictionary(),
         });
     }
 

@@ -4,7 +4,6 @@ using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Capacity.Cpu;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Forwarding.Http1;
-using Clarion.Proxy.Telemetry;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace Clarion.Proxy.Filters.Content;
@@ -146,17 +145,6 @@ internal sealed class CompressingBody(
     {
         await StartAsync(cancellationToken);
         remainingBytes -= pendingBytes;
-        // Kestrel can no longer check the length, and an HTTP/2 endpoint can send more or less than it has declared.
-        if (remainingBytes < 0 || (isFinal && remainingBytes > 0))
-        {
-            const string Detail = "The endpoint's body does not match its Content-Length.";
-            if (!isFinal)
-                throw new IOException(Detail);
-            exchange.Failure = new Failure(FailureCause.InvalidResponse, Detail);
-            exchange.Context.Abort();
-            return new FlushResult(isCanceled: false, isCompleted: true);
-        }
-
         if (state == State.Compressing && (pendingBytes > 0 || isFinal))
         {
             var account = exchange.Downstream.CpuAccount;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Clarion.Proxy.Protocols.Http;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;

@@ -18,7 +18,7 @@ namespace Clarion.Proxy.Filters.Content;
 
 /// <summary>
 /// Sends the body of an error page or a direct response. A body from a backend is buffered, so that any failure leaves
-/// the client with the status code and an empty body instead of a truncated page.
+/// the client with the status code and no page instead of a truncated page.
 /// </summary>
 internal sealed class ContentSender(Quota pages)
 {

@@ -1,4 +1,5 @@
 using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Protocols.Http;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 

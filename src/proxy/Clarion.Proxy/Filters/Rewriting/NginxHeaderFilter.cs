@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Clarion.Api.Policies;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Protocols.Http;
@@ -13,13 +12,10 @@ namespace Clarion.Proxy.Filters.Rewriting;
 /// </summary>
 internal sealed class NginxHeaderFilter : IFilter
 {
-    private const int RequestIdLength = 32;
-
     private static readonly HeaderName Scheme = HeaderName.Get("X-Scheme");
     private static readonly HeaderName ForwardedScheme = HeaderName.Get("X-Forwarded-Scheme");
     private static readonly HeaderName OriginalFor = HeaderName.Get("X-Original-Forwarded-For");
     private static readonly HeaderName OriginalHost = HeaderName.Get("X-Original-Forwarded-Host");
-    private static readonly HeaderName RequestId = HeaderName.Get("X-Request-ID");
 
     public static NginxHeaderFilter? Create(HttpRule? rule) =>
         rule is { UsesNginxHeaders: true } ? new NginxHeaderFilter() : null;
@@ -33,8 +29,8 @@ internal sealed class NginxHeaderFilter : IFilter
         headers[OriginalHost] = exchange.ReceivedHeaders[ForwardedHeaders.Host.Text];
         headers[Scheme] = headers[ForwardedHeaders.Proto];
         headers[ForwardedScheme] = headers[ForwardedHeaders.Proto];
-        if (headers[RequestId] is [] or [""])
-            headers[RequestId] = RandomNumberGenerator.GetHexString(RequestIdLength, lowercase: true);
+        if (headers[RequestId.Header] is [] or [""])
+            headers[RequestId.Header] = RequestId.Generate();
         var response = exchange.Context.Response;
         response.OnStarting(static state => HideHeadersAsync((HttpResponse)state), response);
         return next.RunAsync(exchange);

@@ -88,8 +88,9 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
             attempt.Exchange.HasEndpointResponse = true;
             if (statusLine.Status == StatusCodes.Status101SwitchingProtocols)
                 return await RelayUpgradeAsync(attempt.Upgrade!, connection);
-            attempt.Exchange.HasResponseBody = framing.Length != 0;
-            if (!attempt.Exchange.HasErrorPage)
+            var forwardsBody = !attempt.Exchange.HasErrorPage;
+            attempt.Exchange.HasResponseBody = forwardsBody && framing.Length != 0;
+            if (forwardsBody)
                 await ResponseBody.CopyAsync(context, connection, framing);
             else if (!ResponseBody.TrySkip(connection, framing))
                 return AttemptResult.Completed;

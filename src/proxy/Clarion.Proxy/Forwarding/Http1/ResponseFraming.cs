@@ -60,7 +60,7 @@ internal readonly record struct ResponseFraming(long? Length, bool IsChunked, bo
                 headers.Append(header.Name, header.Value);
         }
 
-        if (!isChunked && response.Status is not (101 or 204))
+        if (!isChunked && response.Status is not (101 or 204 or 205))
             headers.ContentLength = length;
         // ConnectionReuse keeps other clients off the connection of a HEAD request.
         if (context.Request.Method == "HEAD")
@@ -68,6 +68,10 @@ internal readonly record struct ResponseFraming(long? Length, bool IsChunked, bo
         // These responses have no body. If they declare one, it may follow and look like the next response.
         if (response.Status is StatusCodes.Status204NoContent or StatusCodes.Status304NotModified)
             return new ResponseFraming(0, false, isReusable && !isChunked && (length ?? 0) == 0);
+        // A 205 response has the usual framing, but its body must not be sent (RFC 9110, section 15.3.6).
+        if (response.Status == StatusCodes.Status205ResetContent)
+            return new ResponseFraming(0, false, isReusable && !isChunked && length == 0);
+
         // Reuse the connection only if exactly one of Content-Length and Transfer-Encoding is present. With both, the
         // end of the body is ambiguous.
         var hasSingleFraming = isChunked ? length is null : length is not null;

@@ -26,11 +26,13 @@ internal sealed class FramingCoverage
             request.Upgrade is not null && request.Reply == ReplyKind.Early && isAnswered);
         Count("Accepted upgrades", response.Status == 101);
         Count("Accepted extended CONNECT requests", request.IsExtendedConnect && response.Status == 200);
-        Count("Denied requests", response.Status == 403);
+        Count("Denied requests", response is { Status: 403, Target: null });
         Count("Methods in lowercase", request.Method.Any(char.IsAsciiLetterLower));
         Count("Responses before the end of the body", request.Fault == ClientFault.Stall && isAnswered);
         Count("Responses to HEAD", request.Method == "HEAD" && isAnswered);
         Count("Responses with status 204", response.Status == 204);
+        Count("Responses with status 205", response.Status == 205);
+        Count("Valid exchanges", FramingOracle.IsValidExchange(request) && isAnswered);
         Count("Responses with status 304", response.Status == 304);
         foreach (var fault in Enum.GetValues<ClientFault>())
             Count($"{version}: fault {fault}", request.Fault == fault);

@@ -23,7 +23,11 @@ internal sealed class FramingOracle
 
     /// <summary>Returns whether a response has a body (RFC 9112, section 6.3).</summary>
     public static bool HasResponseBody(FuzzRequest request, FuzzResponse response) =>
-        request.Method != "HEAD" && response.Status is not (204 or 304);
+        request.Method != "HEAD" && response.Status is not (204 or 205 or 304);
+
+    /// <summary>Returns whether neither the client nor the server gives the proxy a reason to fail.</summary>
+    public static bool IsValidExchange(FuzzRequest request) =>
+        request is { IsOrdinary: true, Reply: not (ReplyKind.Dropped or ReplyKind.Truncated) };
 
     /// <summary>Registers a request that a client has sent, and checks its response.</summary>
     public void CheckResponse(FuzzRequest request, FuzzResponse response)
@@ -71,6 +75,8 @@ internal sealed class FramingOracle
     {
         if (response.Target is null)
         {
+            if (response.Status == 502 && IsValidExchange(request))
+                return "A valid exchange failed with status 502.";
             var isError = response.Status is 0 or >= 400
                 && !response.Body.Contains("x-target", StringComparison.Ordinal);
             return isError ? null : "A client received a response that no server sent.";

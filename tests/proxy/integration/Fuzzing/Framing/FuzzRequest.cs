@@ -43,9 +43,6 @@ internal enum ReplyKind
     /// <summary>The server sends the response headers, and then reads the request body.</summary>
     Duplex,
     EarlyHints,
-    NoContent,
-    NotModified,
-    Unavailable,
 
     /// <summary>The server closes the connection or the stream instead of responding.</summary>
     Dropped,
@@ -91,6 +88,9 @@ internal sealed record FuzzRequest(int Seed, int Client, int Number, ClientProto
 
     public required string Method { get; init; }
 
+    /// <summary>The status that the request asks for. nginx supports only a few, and otherwise uses 200.</summary>
+    public required int Status { get; init; }
+
     public ClientFault Fault { get; init; }
 
     /// <summary>The protocol that the request offers with <c>Upgrade</c> or extended CONNECT, or null.</summary>
@@ -107,7 +107,7 @@ internal sealed record FuzzRequest(int Seed, int Client, int Number, ClientProto
 
     public (string Name, string Value)? Trailer { get; init; }
 
-    public string Target => $"/{Server}/{Route}/{Reply}/{Seed}-{Number}";
+    public string Target => $"/{Server}/{Route}/{Reply}/{Status}/{Seed}-{Number}";
 
     public bool IsExtendedConnect => Upgrade is not null && Protocol != ClientProtocol.Http1;
 

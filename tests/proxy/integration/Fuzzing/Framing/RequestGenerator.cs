@@ -13,6 +13,9 @@ internal sealed class RequestGenerator(int seed, int client, ServerKind server, 
     private static readonly string[] Upgrades = ["websocket", "websocket", "websocket", "h2c", "SPDY/3.1"];
     private static readonly int[] MaxBodyLengths = [3, 100, 100, 600, 600, 600, 5_000, 100_000];
 
+    /// <summary>The statuses that accept an extended CONNECT, forbid a body or cause a retry.</summary>
+    private static readonly int[] SpecialStatuses = [200, 204, 205, 304, 404, 503];
+
     /// <summary>Valid headers that some parsers treat as a part of the framing.</summary>
     private static readonly (string, string)[] ConfusingHeaders =
     [
@@ -64,6 +67,7 @@ internal sealed class RequestGenerator(int seed, int client, ServerKind server, 
         {
             Route = IsChosen(25) ? RouteKind.Plain : Pick(Enum.GetValues<RouteKind>()),
             Reply = Pick(Enum.GetValues<ReplyKind>()),
+            Status = IsChosen(50) ? Pick(SpecialStatuses) : random.Next(200, 600),
             Method = Pick(IsChosen(8) ? RareMethods : Methods),
             ExpectsContinue = IsChosen(15),
             Header = IsChosen(20) ? Pick(ConfusingHeaders) : null,

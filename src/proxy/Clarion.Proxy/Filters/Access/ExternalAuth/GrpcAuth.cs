@@ -58,7 +58,7 @@ internal sealed class GrpcAuth : IAuthProtocol
             context.Response.StatusCode = verdict.Status;
             foreach (var header in verdict.Headers.Where(header => HeaderRules.IsAccessibleToAuthServer(header.Name)))
                 context.Response.Headers.Append(header.Name, header.Value);
-            if (exchange.HasErrorPage)
+            if (exchange.HasErrorPage || !ContentRules.AllowsBody(verdict.Status))
                 return false;
             exchange.HasResponseBody = true;
             await context.Response.BodyWriter.WriteAsync(verdict.Body, cancellationToken);

@@ -5,6 +5,7 @@ using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Forwarding;
 using Clarion.Proxy.Protocols.Http;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
@@ -98,7 +99,7 @@ internal sealed class HttpAuth : IAuthProtocol
 
         if (status is not (StatusCodes.Status401Unauthorized or StatusCodes.Status403Forbidden))
             throw new IOException($"The authorization server responded with {status} instead of 2xx, 401 or 403.");
-        context.Response.StatusCode = status;
+        exchange.SetLocalReply(status, LocalReplyReason.Denied);
         context.Response.Headers.WWWAuthenticate = GetValues(response, "WWW-Authenticate");
         return false;
     }

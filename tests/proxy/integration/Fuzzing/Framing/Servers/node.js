@@ -4,7 +4,7 @@ const http = require('node:http');
 const http2 = require('node:http2');
 
 const [protocol, port] = process.argv.slice(2);
-const statuses = { Early: 404, Duplex: 409, NoContent: 204, NotModified: 304, Unavailable: 503 };
+const statuses = { Early: 404, Duplex: 409, Switched: 200 };
 
 const getReply = target => target.split('/')[3];
 const createBody = target => `HTTP/1.1 200 OK\r\nx-target: /forged${target}\r\ncontent-length: 0\r\n\r\n`;
@@ -18,7 +18,7 @@ function serve(request, response) {
   const connection = request.socket.remotePort;
   const line = `${request.method} ${request.url}`;
   const reply = getReply(request.url);
-  response.statusCode = statuses[reply] ?? 200;
+  response.statusCode = statuses[reply] ?? Number(request.url.split('/')[4] ?? 200);
   response.setHeader('x-target', request.url);
   if (reply === 'Early' || request.method === 'CONNECT') {
     report(connection, line);
@@ -43,10 +43,11 @@ function serve(request, response) {
 
 function respond(request, response, reply) {
   const body = createBody(request.url);
+  const hasNoBody = request.method === 'HEAD' || [204, 205, 304].includes(response.statusCode);
   const abort = () => response.destroy(new Error('The request asked for this failure.'));
   if (reply === 'Dropped') {
     abort();
-  } else if (request.method === 'HEAD' || (reply !== 'Chunked' && reply !== 'Truncated')) {
+  } else if (hasNoBody || (reply !== 'Chunked' && reply !== 'Truncated')) {
     response.end(body);
   } else {
     response.write(body.slice(0, 20));

@@ -6,13 +6,17 @@ import sys
 import threading
 import time
 
-STATUSES = {"Early": 404, "NoContent": 204, "NotModified": 304, "Unavailable": 503}
 OUTPUT_LOCK = threading.Lock()
 
 
 def get_reply(target):
     parts = target.split("/")
     return parts[3] if len(parts) > 3 else "Sized"
+
+
+def get_status(target):
+    parts = target.split("/")
+    return int(parts[4]) if len(parts) > 5 and parts[3] != "Early" else 404
 
 
 def create_body(target):
@@ -46,9 +50,10 @@ def application(environ, start_response):
 
     body = create_body(target)
     headers = [("x-target", target)]
-    if reply != "Chunked":
+    # gunicorn does not chunk these statuses, and no proxy can detect a body that is not declared.
+    if reply != "Chunked" or get_status(target) in (204, 304):
         headers.append(("content-length", str(len(body))))
-    start_response(f"{STATUSES.get(reply, 200)} Status", headers)
+    start_response(f"{get_status(target)} Status", headers)
     # An empty part sends the headers, so the body arrives separately.
     yield b""
     time.sleep(0.005)
@@ -66,7 +71,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
     def respond(self, received=b"", is_complete=False):
         report(self.client_address[1], self.requestline, received, is_complete)
         body = create_body(self.path)
-        self.send_response_only(STATUSES.get(get_reply(self.path), 200))
+        self.send_response_only(get_status(self.path))
         self.send_header("x-target", self.path)
         self.send_header("content-length", str(len(body)))
         if self.close_connection:

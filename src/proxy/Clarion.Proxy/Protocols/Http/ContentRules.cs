@@ -1,6 +1,6 @@
-namespace Clarion.Proxy.Filters.Content;
+namespace Clarion.Proxy.Protocols.Http;
 
-/// <summary>The rules that all filters follow when they create or change a response body.</summary>
+/// <summary>The rules for creating, changing or forwarding a response body.</summary>
 internal static class ContentRules
 {
     /// <summary>Returns whether a response with a status code can have a body (RFC 9110, section 15).</summary>

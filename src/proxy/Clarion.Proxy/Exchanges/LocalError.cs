@@ -1,0 +1,65 @@
+using System.Text;
+using Clarion.Proxy.Protocols.Http;
+using Clarion.Proxy.Telemetry;
+using Microsoft.AspNetCore.WebUtilities;
+
+namespace Clarion.Proxy.Exchanges;
+
+/// <summary>
+/// Describes an error of the proxy to the client. The client can be anonymous, so the description consists only of
+/// constants and the request ID.
+/// </summary>
+internal static class LocalError
+{
+    /// <summary>Sets the <c>Proxy-Status</c> header (RFC 9209), and gives the request an ID if it has none.</summary>
+    public static void SetProxyStatus(Exchange exchange)
+    {
+        var id = RequestId.Find(exchange.Headers) ?? RequestId.Generate();
+        exchange.Headers[RequestId.Header] = id;
+        exchange.Context.Response.Headers["Proxy-Status"] =
+            $"clarion; error={GetErrorType(exchange)}; details=\"{exchange.Reason}\"; request-id=\"{id}\"";
+    }
+
+    /// <summary>Sends the one-line body. Kestrel omits it from a response to HEAD.</summary>
+    public static async Task SendBodyAsync(Exchange exchange)
+    {
+        // A gRPC client derives its status from the HTTP status, and could mistake a text for a message.
+        if (ContentRules.IsGrpc(exchange.Context.Request.ContentType))
+            return;
+        var response = exchange.Context.Response;
+        var status = $"{response.StatusCode} {ReasonPhrases.GetReasonPhrase(response.StatusCode)}".TrimEnd();
+        var line = $"{status}: {exchange.Reason} (request ID {RequestId.Find(exchange.Headers)})\n";
+        response.ContentType = "text/plain; charset=utf-8";
+        response.ContentLength = line.Length;
+        await response.BodyWriter.WriteAsync(Encoding.ASCII.GetBytes(line));
+    }
+
+    /// <summary>Returns the closest proxy error type (RFC 9209, section 2.3).</summary>
+    private static string GetErrorType(Exchange exchange) => exchange.Reason switch
+    {
+        LocalReplyReason.NoRoute => "destination_not_found",
+        LocalReplyReason.NoReadyPod => "destination_unavailable",
+        LocalReplyReason.NoBackend or LocalReplyReason.InvalidPolicy => "proxy_configuration_error",
+        LocalReplyReason.LoopDetected => "proxy_loop_detected",
+        LocalReplyReason.Failure => "proxy_internal_error",
+        LocalReplyReason.PodFailed or LocalReplyReason.TimedOut => GetEndpointErrorType(exchange.Failure?.Cause),
+        _ => exchange.Context.Response.StatusCode switch
+        {
+            401 or 403 => "http_request_denied",
+            < 500 => "http_request_error",
+            _ => "proxy_internal_response",
+        },
+    };
+
+    private static string GetEndpointErrorType(string? cause) => cause switch
+    {
+        FailureCause.ConnectionRefused => "connection_refused",
+        FailureCause.ConnectTimeout => "connection_timeout",
+        FailureCause.ConnectionClosed or FailureCause.ConnectionReset => "connection_terminated",
+        FailureCause.InvalidResponse => "http_protocol_error",
+        FailureCause.RouteTimeout => "http_response_timeout",
+        FailureCause.ReadTimeout => "connection_read_timeout",
+        FailureCause.SendTimeout => "connection_write_timeout",
+        _ => "destination_unavailable",
+    };
+}
