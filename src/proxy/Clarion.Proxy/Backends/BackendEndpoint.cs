@@ -5,7 +5,7 @@ namespace Clarion.Proxy.Backends;
 
 /// <summary>
 /// A backend endpoint with its load and its outlier ejection state, which persist across snapshots. An endpoint is
-/// ejected after a connect failure or five consecutive failed requests.
+/// ejected after a connect failure, or after five consecutive failed requests while most other endpoints work.
 /// </summary>
 /// <param name="address">The IP address and port, such as <c>10.0.0.1:80</c> or <c>[fd00::1]:80</c>.</param>
 /// <param name="pool">The pool of the backend that the endpoint belongs to.</param>
@@ -38,7 +38,7 @@ internal sealed class BackendEndpoint(string address, EndpointPool pool, TimePro
     private int activeCount;
     private int http2WebSocketCount;
     private long unreachableAt = Never;
-    private long ejectedAt = Never;
+    private long failedAt = Never;
 
     public string Address => address;
 
@@ -59,11 +59,12 @@ internal sealed class BackendEndpoint(string address, EndpointPool pool, TimePro
         && count >= ActiveCount;
 
     /// <summary>Whether load balancing avoids the endpoint.</summary>
-    public bool IsEjected => IsUnreachable || IsWithinEjectionDuration(Volatile.Read(ref ejectedAt));
+    public bool IsEjected => IsUnreachable
+        || (HasFailedRecently && consecutiveFailures >= MaxConsecutiveFailures && !pool.HasCommonFailures);
 
     /// <summary>
     /// Whether a connection attempt failed recently. A persistent session moves only if its endpoint is unreachable.
-    /// Ejection is not enough, because any client can cause one by sending requests that make the endpoint fail.
+    /// Ejection is not enough, because the endpoint may fail only the requests of other clients.
     /// </summary>
     public bool IsUnreachable => IsWithinEjectionDuration(Volatile.Read(ref unreachableAt));
 
@@ -76,15 +77,20 @@ internal sealed class BackendEndpoint(string address, EndpointPool pool, TimePro
     /// <summary>The last failed attempt to open a connection, or null if there was none.</summary>
     public ConnectFailure? LastConnectFailure { get; private set; }
 
+    private bool HasFailedRecently => IsWithinEjectionDuration(Volatile.Read(ref failedAt));
+
     public void BeginRequest() => Interlocked.Increment(ref activeCount);
 
-    public void EndRequest(bool hasFailed = false)
+    public void EndRequest() => Interlocked.Decrement(ref activeCount);
+
+    public void RecordResponse() => Volatile.Write(ref consecutiveFailures, 0);
+
+    public void RecordFailure()
     {
-        Interlocked.Decrement(ref activeCount);
-        if (!hasFailed)
-            Volatile.Write(ref consecutiveFailures, 0);
-        else if (Interlocked.Increment(ref consecutiveFailures) >= MaxConsecutiveFailures)
-            Volatile.Write(ref ejectedAt, time.GetTimestamp());
+        Interlocked.Increment(ref consecutiveFailures);
+        Volatile.Write(ref failedAt, time.GetTimestamp());
+        var endpoints = pool.Endpoints;
+        pool.HasCommonFailures = 2 * endpoints.Count(endpoint => endpoint.HasFailedRecently) > endpoints.Length;
     }
 
     public void BeginHttp2WebSocket() => Interlocked.Increment(ref http2WebSocketCount);

@@ -28,6 +28,12 @@ internal sealed class EndpointPool : IEndpointSelector
     /// <summary>The endpoints. A change replaces the array.</summary>
     public BackendEndpoint[] Endpoints => readyEndpoints;
 
+    /// <summary>
+    /// Whether most endpoints had recent failures when the last request failed. The cause is then likely to be in the
+    /// requests, and ejection would only overload the remaining endpoints.
+    /// </summary>
+    public bool HasCommonFailures { get; set; }
+
     /// <summary>Returns the reason why the pool is empty.</summary>
     public Failure DescribeEmpty(string backend) => Dns?.Failure ?? Failure.CreateNoEndpoints(backend);
 

@@ -188,6 +188,18 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// <summary>Whether an error page replaces the body that belongs to the response's status and headers.</summary>
     public bool HasErrorPage => ErrorPageMatcher?.Invoke(Context.Response) == true;
 
+    /// <summary>Returns whether a failure of this request is no evidence against its route or endpoint.</summary>
+    public bool CanBeCausedByClient(Failure failure) => failure.Cause switch
+    {
+        FailureCause.IncompleteRequestBody => true,
+        // The timeout includes the time that the client takes to send the request and to receive the response.
+        FailureCause.RouteTimeout => Framing.HasBody || HasEndpointResponse,
+        // A working endpoint can end the connection because of a slow or large body, or an unexpected upgrade.
+        FailureCause.ConnectionClosed or FailureCause.ConnectionReset or FailureCause.InvalidResponse =>
+            Framing.HasBody || Upgrade is not null,
+        _ => false,
+    };
+
     public void AddRetriedFailure(string endpoint, Failure failure) =>
         (RetriedFailures ??= []).Add((endpoint, failure));
 

@@ -104,8 +104,6 @@ internal sealed class Attempt(Exchange exchange)
     {
         // The client's body also fails when the client disconnects, which can happen before the token is canceled.
         var isClientGone = ClientDisconnected.IsCancellationRequested || body?.IsAbandoned == true;
-        if (failure == Failure.Silent && !isClientGone && body?.Fault is null)
-            Endpoint.MarkSilent();
         if (exchange.IsResponseCommitted || isClientGone)
         {
             Failure = isClientGone || body?.Fault is not null ? null : failure;

@@ -78,7 +78,7 @@ internal sealed class RetryingForwarder : IDisposable
         {
             attempt.IsLastResort = failoversLeft == 0 || endpoints.IsLastResort(attempt.Endpoint);
             attempt.RetriableStatusCodes = retriesLeft > 0 ? rule.Retry!.Codes : null;
-            var result = AttemptResult.Completed;
+            AttemptResult result;
             attempt.Endpoint.BeginRequest();
             try
             {
@@ -90,10 +90,10 @@ internal sealed class RetryingForwarder : IDisposable
             }
             finally
             {
-                attempt.Endpoint.EndRequest(
-                    hasFailed: result is AttemptResult.Failed or AttemptResult.FailedWithoutReplay);
+                attempt.Endpoint.EndRequest();
             }
 
+            RecordResult(attempt, result);
             var isFailover = result is AttemptResult.ConnectFailed or AttemptResult.Silent
                 && failoversLeft > 0 && endpoints.HasAlternativeTo(attempt.Endpoint);
             if (result == AttemptResult.Completed || !(isFailover || retriesLeft > 0) || !CanRetry(attempt, result))
@@ -209,6 +209,23 @@ internal sealed class RetryingForwarder : IDisposable
         if (upgrade.IsWebSocket && await ExtendedConnectForwarder.TryForwardAsync(attempt, upgrade) is { } result)
             return result;
         return await http1.ForwardAsync(attempt);
+    }
+
+    /// <summary>Updates the ejection state. A result that the client can bring about leaves it unchanged.</summary>
+    private static void RecordResult(Attempt attempt, AttemptResult result)
+    {
+        var exchange = attempt.Exchange;
+        if (result is AttemptResult.Failed or AttemptResult.FailedWithoutReplay)
+        {
+            // A client that chooses the endpoint could make it look worse than the others.
+            var isChosenByClient = attempt.Login is not null || attempt.Endpoint == exchange.SessionEndpoint;
+            if (!isChosenByClient && !exchange.CanBeCausedByClient(attempt.Failure!))
+                attempt.Endpoint.RecordFailure();
+        }
+        else if (exchange.HasEndpointResponse || result == AttemptResult.RetriableStatus)
+        {
+            attempt.Endpoint.RecordResponse();
+        }
     }
 
     private bool CanRetry(Attempt attempt, AttemptResult result)

@@ -28,7 +28,10 @@ internal sealed class ScriptedHttp2Connection(Socket socket, Stream stream) : Sc
     {
         if (!hasReadPreface)
         {
-            await Stream.ReadExactlyAsync(new byte[PrefaceLength]);
+            var preface = new byte[PrefaceLength];
+            await Stream.ReadExactlyAsync(preface);
+            if (!preface.AsSpan().StartsWith("PRI "u8))
+                throw new IOException("The proxy did not use HTTP/2.");
             hasReadPreface = true;
             // Open both flow control windows to 1 GiB, so that only TCP limits an upload. The second setting enables
             // extended CONNECT (RFC 8441).

@@ -31,12 +31,15 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
     public async ValueTask<AttemptResult> ForwardOnNewConnectionAsync(Attempt attempt)
     {
         attempt.Failure = null;
+        // An upgrade can bring HTTP/1.1 to an HTTP/2 endpoint. A failed ALPN negotiation would eject that endpoint.
+        SslApplicationProtocol? protocol =
+            attempt.Exchange.SelectedBackend!.UsesHttp2 ? null : SslApplicationProtocol.Http11;
         Http1Connection connection;
         try
         {
             using var deadlineSource = attempt.CreateDeadlineSource();
             var (socket, stream) = await attempt.Upstream.ConnectAsync(
-                attempt.Endpoint, SslApplicationProtocol.Http11, attempt.IsLastResort, deadlineSource.Token,
+                attempt.Endpoint, protocol, attempt.IsLastResort, deadlineSource.Token,
                 attempt.Settings?.ConnectTimeout);
             connection = new Http1Connection(socket, stream as SslStream, attempt.Upstream);
         }
