@@ -3098,8 +3098,12 @@ spec:
                     - rule: "self.matches('^(([0-9]+[.]?[0-9]*|[.][0-9]+)(ns|us|µs|ms|s|m|h))+$|^0$')"
                       message: "must be a duration such as 30s"
                   reuseConnections:
-                    type: boolean
-                    description: "Whether a connection can serve more than one request. Defaults to true."
+                    type: string
+                    description: "When a connection can serve another request. Safe, the default, closes an HTTP/1.1 connection after HEAD and after GET with a body. Always requires a backend that reads every request body and sends no body in response to HEAD."
+                    enum:
+                    - Never
+                    - Safe
+                    - Always
                   sendTimeout:
                     type: string
                     description: "The maximum time between two writes to an endpoint, from 10ms to 720h."

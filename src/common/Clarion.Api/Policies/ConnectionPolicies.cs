@@ -55,7 +55,10 @@ public sealed record TlsPolicy(
 /// <param name="AllowedUpgrades">
 /// The allowed protocols of the Upgrade header, such as websocket. An empty list allows no upgrades.
 /// </param>
-/// <param name="ReuseConnections">Whether a connection can serve more than one request. Defaults to true.</param>
+/// <param name="ReuseConnections">
+/// When a connection can serve another request. Safe, the default, closes an HTTP/1.1 connection after HEAD and after
+/// GET with a body. Always requires a backend that reads every request body and sends no body in response to HEAD.
+/// </param>
 /// <param name="HealthCheck">An active health check, which each proxy sends to each endpoint.</param>
 /// <param name="HashBy">The parts of a request that select the endpoint by consistent hashing.</param>
 public sealed record UpstreamPolicy(
@@ -63,7 +66,7 @@ public sealed record UpstreamPolicy(
     [property: Length(1, 32), Rule(1, PolicyRules.Duration, PolicyRules.DurationMessage)] string? ReadTimeout = null,
     [property: Length(1, 32), Rule(1, PolicyRules.Duration, PolicyRules.DurationMessage)] string? SendTimeout = null,
     [property: Items(0, 16, MaxItemLength = 64)] IReadOnlyList<string>? AllowedUpgrades = null,
-    bool? ReuseConnections = null,
+    [property: OneOf("Never", "Safe", "Always")] string? ReuseConnections = null,
     HealthCheckPolicy? HealthCheck = null,
     [property: Items(1, 8)] IReadOnlyList<HashByPolicy>? HashBy = null);
 

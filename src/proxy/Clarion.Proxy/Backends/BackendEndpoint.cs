@@ -48,6 +48,12 @@ internal sealed class BackendEndpoint(string address, EndpointPool pool, TimePro
     /// <summary>The idle connections for HTTP/1.1 requests.</summary>
     public Http1Pool ConnectionPool { get; } = new();
 
+    /// <summary>
+    /// The idle connections of routes with <c>reuseConnections: Always</c>. They are separate, so that a stray body on
+    /// one of them cannot reach a route that has not accepted this risk.
+    /// </summary>
+    public Http1Pool AlwaysReusedPool => LazyInitializer.EnsureInitialized(ref field, () => new Http1Pool());
+
     /// <summary>The number of requests and connections in progress.</summary>
     public int ActiveCount => Volatile.Read(ref activeCount);
 

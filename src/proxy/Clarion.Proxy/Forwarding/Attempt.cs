@@ -32,14 +32,15 @@ internal sealed class Attempt(Exchange exchange)
     /// <inheritdoc cref="Exchange.UpstreamSettings"/>
     public UpstreamRule? Settings => exchange.UpstreamSettings;
 
-    /// <summary>Whether the connection can serve other requests. A login cannot work without that.</summary>
-    public bool ReusesConnections => Settings?.ReusesConnections != false || Login is not null;
+    /// <summary>When the connection can serve other requests. A login cannot work without reuse.</summary>
+    public ReuseMode Reuse => Login is null && Settings?.ReuseConnections is { } mode ? mode : ReuseMode.Safe;
 
     /// <summary>Whether the policy has a read timeout or a send timeout.</summary>
     public bool HasTransferTimeouts => Settings is { ReadTimeout: not null } or { SendTimeout: not null };
 
     /// <summary>The idle HTTP/1.1 connections that the request may use.</summary>
-    public Http1Pool ConnectionPool => Login?.ConnectionPool ?? Endpoint.ConnectionPool;
+    public Http1Pool ConnectionPool =>
+        Login?.ConnectionPool ?? (Reuse == ReuseMode.Always ? Endpoint.AlwaysReusedPool : Endpoint.ConnectionPool);
 
     /// <summary>Whether no other endpoint will be tried if this one does not accept a connection.</summary>
     public bool IsLastResort { get; set; }

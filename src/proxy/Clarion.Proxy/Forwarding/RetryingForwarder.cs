@@ -82,7 +82,7 @@ internal sealed class RetryingForwarder : IDisposable
             attempt.Endpoint.BeginRequest();
             try
             {
-                result = attempt.ReusesConnections
+                result = attempt.Reuse != ReuseMode.Never
                     ? await RunAttemptAsync(attempt, backend)
                     : await RunOnPrivateConnectionAsync(attempt, backend);
                 if (result == AttemptResult.StaleConnection && attempt.Replay is not { IsDiscarded: true })

@@ -13,14 +13,14 @@ namespace Clarion.Routing.Snapshots;
 /// <param name="AllowedUpgrades">
 /// The allowed protocols of the <c>Upgrade</c> header, such as <c>websocket</c>. Empty allows none.
 /// </param>
-/// <param name="ReusesConnections">Whether a connection to an endpoint can serve more than one request.</param>
+/// <param name="ReuseConnections">When a connection to an endpoint can serve another request.</param>
 /// <param name="HashBy">The parts of the key for consistent hashing, which are concatenated.</param>
 public sealed record UpstreamRule(
     TimeSpan? ConnectTimeout,
     TimeSpan? ReadTimeout,
     TimeSpan? SendTimeout,
     IReadOnlyList<string>? AllowedUpgrades,
-    bool? ReusesConnections,
+    ReuseMode? ReuseConnections,
     HealthCheckRule? HealthCheck,
     IReadOnlyList<HashInput>? HashBy)
 {
@@ -42,10 +42,20 @@ public sealed record UpstreamRule(
             ReadTimeout: policies.Find(policy => policy.Upstream?.ReadTimeout),
             SendTimeout: policies.Find(policy => policy.Upstream?.SendTimeout),
             AllowedUpgrades: policies.Find(policy => policy.Upstream?.AllowedUpgrades),
-            ReusesConnections: policies.Find(policy => policy.Upstream?.ReusesConnections),
+            ReuseConnections: policies.Find(policy => policy.Upstream?.ReuseConnections),
             HealthCheck: policies.Find(policy => policy.Upstream?.HealthCheck),
             HashBy: policies.Find(policy => policy.Upstream?.HashBy));
     }
+}
+
+/// <summary>The requests after which a connection to an endpoint stays open.</summary>
+public enum ReuseMode
+{
+    /// <summary>All requests except those after which common HTTP/1.1 servers lose the framing.</summary>
+    Safe,
+
+    Never,
+    Always,
 }
 
 /// <summary>An active health check, which each proxy sends to each endpoint.</summary>

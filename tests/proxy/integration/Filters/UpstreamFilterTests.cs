@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net.WebSockets;
 using Clarion.Routing.Snapshots;
+using Clarion.Tests.Integration.Proxy.Upstreams;
 
 namespace Clarion.Tests.Integration.Proxy.Filters;
 
@@ -38,10 +39,10 @@ public sealed class UpstreamFilterTests : ProxyTest
     }
 
     [Theory]
-    [InlineData(false, false, 3)]
-    [InlineData(true, false, 3)]
-    [InlineData(true, true, 1)]
-    public async Task Connection_reuse_can_be_disabled(bool usesHttp2, bool reuses, int expectedConnections)
+    [InlineData(false, ReuseMode.Never, 3)]
+    [InlineData(true, ReuseMode.Never, 3)]
+    [InlineData(true, ReuseMode.Safe, 1)]
+    public async Task Connection_reuse_can_be_disabled(bool usesHttp2, ReuseMode mode, int expectedConnections)
     {
         var connections = new ConcurrentDictionary<string, bool>();
         await using var backend = await TestBackend.StartAsync(context =>
@@ -50,7 +51,7 @@ public sealed class UpstreamFilterTests : ProxyTest
             return Task.CompletedTask;
         });
         // The rule's policy sets another member, which must not hide the Gateway's setting.
-        Policies["a/gateway"] = new ProxyPolicy { Upstream = new UpstreamRule { ReusesConnections = reuses } };
+        Policies["a/gateway"] = new ProxyPolicy { Upstream = new UpstreamRule { ReuseConnections = mode } };
         Policies["a/rule"] = new ProxyPolicy { Upstream = new UpstreamRule { ReadTimeout = TimeSpan.FromHours(1) } };
         var rule = CreateRule() with { Backends = [new WeightedBackend("b", 1, [], usesHttp2)], Policies = ["a/rule"] };
         var endpoints = new Dictionary<string, IReadOnlyList<string>>
@@ -67,5 +68,40 @@ public sealed class UpstreamFilterTests : ProxyTest
         }
 
         Assert.Equal(expectedConnections, connections.Count);
+    }
+
+    [Theory]
+    [InlineData("HEAD", "", ReuseMode.Safe, 3)]
+    [InlineData("HEAD", "", ReuseMode.Always, 1)]
+    [InlineData("GET", "{}", ReuseMode.Safe, 3)]
+    [InlineData("GET", "{}", ReuseMode.Always, 1)]
+    public async Task Only_a_route_that_opts_in_reuses_a_connection_after_HEAD_or_an_unusual_body(
+        string method, string body, ReuseMode mode, int expectedConnections)
+    {
+        await using var rig = new UpstreamRig(UpstreamProtocol.Http1);
+        var connections = new ConcurrentDictionary<string, bool>();
+        rig.Policies["a/policy"] = new ProxyPolicy { Upstream = new UpstreamRule { ReuseConnections = mode } };
+        rig.Rule = rig.Rule with { Policies = ["a/policy"] };
+        var endpoint = await rig.ServeAsync(async connection =>
+        {
+            connections.TryAdd(connection.Id, true);
+            await connection.ReadBodyAsync();
+            // A response that overtakes the end of the proxy's upload task also closes the connection.
+            await Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System, Cancellation);
+            await connection.SendHeadersAsync(200);
+        });
+
+        for (var i = 0; i < 3; i++)
+        {
+            using var request = new HttpRequestMessage(new HttpMethod(method), "/");
+            request.Content = new StringContent(body);
+            using var response = await rig.Client.SendAsync(request, Cancellation);
+        }
+
+        Assert.Equal(expectedConnections, connections.Count);
+        rig.Rule = rig.Rule with { Policies = null };
+        await rig.SetEndpointsAsync(endpoint.Address);
+        await rig.GetStringAsync();
+        Assert.Equal(expectedConnections + 1, connections.Count);
     }
 }

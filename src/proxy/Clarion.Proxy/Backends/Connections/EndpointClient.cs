@@ -23,6 +23,7 @@ internal sealed class EndpointClient(Func<SocketsHttpHandler> createHandler, boo
         if (request.Version.Major > 1 || !ConnectionReuse.IsLastRequest(request.Method.Method, hasBody, isShared))
             return base.SendAsync(request, cancellationToken);
         request.Headers.ConnectionClose = true;
+        ((EndpointRequest)request).IsLastOnConnection = true;
         return unpooled.Value.SendAsync(request, cancellationToken);
     }
 

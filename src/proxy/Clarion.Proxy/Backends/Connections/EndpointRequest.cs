@@ -21,6 +21,9 @@ internal sealed class EndpointRequest(HttpMethod method, Upstream upstream, Back
     /// <summary>Whether the sender has no other endpoint to try.</summary>
     public bool IsLastResort { get; set; } = true;
 
+    /// <summary>Whether the request has a dedicated connection, which closes after the response.</summary>
+    public bool IsLastOnConnection { get; set; }
+
     /// <summary>The creation time, in <see cref="TimeProvider"/> timestamp ticks.</summary>
     public long CreatedAt { get; } = endpoint.Time.GetTimestamp();
 

@@ -124,6 +124,9 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
     /// <summary>Applies the silence thresholds for streams. See <see cref="UpstreamSocket.IsStream"/>.</summary>
     public void MarkAsStream() => socket.IsStream = true;
 
+    /// <inheritdoc cref="UpstreamSocket.ResetOnClose"/>
+    public void ResetOnClose() => socket.ResetOnClose();
+
     /// <summary>Makes the reaper close the idle connection in its next scan.</summary>
     public void Expire()
     {

@@ -135,9 +135,12 @@ internal sealed class Upstream
             throw UpstreamException.CreateConnectFailure(last.Failure);
         var protocol = isHttp2 ? SslApplicationProtocol.Http2 : SslApplicationProtocol.Http11;
         request.Timer?.Pause();
-        var (_, stream) = await ConnectAsync(
+        var (socket, stream) = await ConnectAsync(
             request.Endpoint, protocol, request.IsLastResort, cancellationToken, request.ConnectTimeout);
         request.Timer?.Resume();
+        socket.SkipTimeWait();
+        if (request.IsLastOnConnection)
+            socket.ResetOnClose();
         return stream;
     }
 }

@@ -27,6 +27,9 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint) : Socket(SocketTy
     /// </summary>
     private const int KeepAliveProbeCount = 127;
 
+    /// <summary>The <c>TCP_LINGER2</c> socket option (linux/tcp.h).</summary>
+    private const int TcpLinger2 = 8;
+
     /// <summary>The <c>TCP_INFO</c> socket option (linux/tcp.h).</summary>
     private const int TcpInfo = 11;
 
@@ -70,6 +73,18 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint) : Socket(SocketTy
             return info[StateOffset] == SynSent;
         }
     }
+
+    /// <summary>
+    /// Releases the local port as soon as the endpoint has acknowledged all data and the FIN. TIME_WAIT would hold the
+    /// port for a minute, so a few hundred short connections per second would use up all ports for the endpoint.
+    /// </summary>
+    public void SkipTimeWait() => SetRawSocketOption((int)SocketOptionLevel.Tcp, TcpLinger2, BitConverter.GetBytes(-1));
+
+    /// <summary>
+    /// Ends the connection with a reset. After <c>Connection: close</c>, both sides close at the same time, which leads
+    /// to TIME_WAIT despite <see cref="SkipTimeWait"/>.
+    /// </summary>
+    public void ResetOnClose() => LingerState = new LingerOption(enable: true, seconds: 0);
 
     /// <summary>Starts the detection. The socket must be connected.</summary>
     public void StartMonitoring()

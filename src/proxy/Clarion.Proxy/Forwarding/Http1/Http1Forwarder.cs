@@ -5,6 +5,7 @@ using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
+using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Forwarding.Http1;
@@ -41,6 +42,7 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
             var (socket, stream) = await attempt.Upstream.ConnectAsync(
                 attempt.Endpoint, protocol, attempt.IsLastResort, deadlineSource.Token,
                 attempt.Settings?.ConnectTimeout);
+            socket.SkipTimeWait();
             connection = new Http1Connection(socket, stream as SslStream, attempt.Upstream);
         }
         catch (Exception exception) when (exception is UpstreamException or OperationCanceledException)
@@ -68,11 +70,15 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
         var isReusable = false;
         var bodyUpload = Task.CompletedTask;
         var isLastRequest = IsLastRequest(attempt);
-        if (isLastRequest && attempt.Upgrade is null)
-            context.Request.Headers.Connection = "close";
         connection.BeginRequest(attempt.Deadline, attempt.ClientDisconnected);
         try
         {
+            if (isLastRequest && attempt.Upgrade is null)
+            {
+                context.Request.Headers.Connection = "close";
+                connection.ResetOnClose();
+            }
+
             var length = RequestHeaderWriter.Write(connection, attempt);
             await connection.SendAsync(connection.Buffer.AsMemory(0, length));
             if (body is not null)
@@ -121,8 +127,13 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
         }
     }
 
-    private static bool IsLastRequest(Attempt attempt) => !attempt.ReusesConnections || ConnectionReuse.IsLastRequest(
-        attempt.Context.Request.Method, attempt.Framing.HasBody, isShared: attempt.Login is null);
+    private static bool IsLastRequest(Attempt attempt) => attempt.Reuse switch
+    {
+        ReuseMode.Never => true,
+        ReuseMode.Always => false,
+        _ => ConnectionReuse.IsLastRequest(
+            attempt.Context.Request.Method, attempt.Framing.HasBody, isShared: attempt.Login is null),
+    };
 
     /// <summary>
     /// Returns whether the endpoint refused an upgrade. Its parser may have left HTTP mode nevertheless, so the

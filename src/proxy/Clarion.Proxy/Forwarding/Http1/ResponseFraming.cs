@@ -62,7 +62,7 @@ internal readonly record struct ResponseFraming(long? Length, bool IsChunked, bo
 
         if (!isChunked && response.Status is not (101 or 204 or 205))
             headers.ContentLength = length;
-        // ConnectionReuse keeps other clients off the connection of a HEAD request.
+        // By default, ConnectionReuse keeps other clients off the connection of a HEAD request.
         if (context.Request.Method == "HEAD")
             return new ResponseFraming(0, false, isReusable);
         // These responses have no body. If they declare one, it may follow and look like the next response.

@@ -70,10 +70,10 @@ public static class NginxDifferences
         Major(
             "connection-proxy-header", use => use.Value.Equals("close", StringComparison.OrdinalIgnoreCase),
             "With the value close, backend connections are still reused.",
-            "Set upstream.reuseConnections to false in a TrafficPolicy."),
+            "Set upstream.reuseConnections to Never in a TrafficPolicy."),
         Major(
             "custom-http-errors", use => use.Settings is { ErrorCodes.Count: > 0, DefaultBackend: null },
-            "Without default-backend, errors get the errorPages of the class or an empty body, instead of a "
+            "Without default-backend, errors get the errorPages of the class or no page, instead of a "
                 + "page from the default backend of ingress-nginx.",
             "Set default-backend to a Service with the error pages."),
         Minor(
@@ -189,7 +189,7 @@ public static class NginxDifferences
         Key(
             "upstream-keepalive-connections", value => value == "0",
             "With the value 0, backend connections are still reused.",
-            "Set upstream.reuseConnections to false in a TrafficPolicy."),
+            "Set upstream.reuseConnections to Never in a TrafficPolicy."),
     ];
 
     private static NginxDifference<AnnotationUse> Major(

@@ -65,7 +65,9 @@ internal static class ConnectionReader
             ReadTimeout: context.ReadDuration(upstream.ReadTimeout, $"{Field}.readTimeout", "10ms", "720h"),
             SendTimeout: context.ReadDuration(upstream.SendTimeout, $"{Field}.sendTimeout", "10ms", "720h"),
             AllowedUpgrades: upstream.AllowedUpgrades,
-            ReusesConnections: upstream.ReuseConnections,
+            ReuseConnections: upstream.ReuseConnections is { } mode
+                ? context.ReadEnum<ReuseMode>(mode, $"{Field}.reuseConnections")
+                : null,
             HealthCheck: upstream.HealthCheck is { } check ? ReadHealthCheck(check, context) : null,
             HashBy: upstream.HashBy?.Select(input => ReadHashInput(input, context)).ToList());
     }
