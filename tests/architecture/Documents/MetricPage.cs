@@ -13,6 +13,7 @@ internal static class MetricPage
         ("clarion_dead_nodes", ["reason"]),
         ("clarion_gateway_capacity_", ["budget"]),
         ("clarion_gateway_connection_errors_total", ["reason"]),
+        ("clarion_gateway_dropped_header_requests_total", ["route"]),
         ("clarion_gateway_failures_total", ["route", "reason", "cause"]),
         ("clarion_gateway_load_shed_total", ["reason"]),
         ("clarion_gateway_proxy_stale", ["proxy", "cause"]),

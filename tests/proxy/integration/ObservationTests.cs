@@ -43,6 +43,36 @@ public sealed class ObservationTests : ProxyTest
         Assert.Contains("clarion_gateway_request_duration_seconds histogram\n", metrics, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("x-amz-meta-build_id: 1", false, true)]
+    [InlineData("x-amz-meta-build_id: 1", true, false)]
+    [InlineData("x_role: a\r\nx-role: a", false, false)]
+    [InlineData("x_forwarded_for: 192.0.2.1", false, false)]
+    public async Task Dropped_header_is_counted_only_if_allowUnderscores_would_forward_it(
+        string headers, bool allowsUnderscores, bool isCounted)
+    {
+        using var metricsText = new MetricsText(Statistics.Meter);
+        await ServeAsync(CreatePort(CreateRule()) with { AllowsUnderscores = allowsUnderscores });
+
+        await SendRawAsync($"GET / HTTP/1.0\r\n{headers}\r\n\r\n");
+
+        const string Series = "clarion_gateway_dropped_header_requests_total{route=\"a/www\"} 1\n";
+        Assert.Equal(isCounted, Scrape(metricsText).Contains(Series, StringComparison.Ordinal));
+        Assert.Empty(Statistics.Failures.Measure());
+    }
+
+    [Fact]
+    public async Task Route_keeps_one_short_name_of_a_dropped_header()
+    {
+        await ServeAsync(CreateRule());
+
+        await SendRawAsync("GET / HTTP/1.0\r\na_a: 1\r\nb_b: 1\r\n\r\n");
+        await SendRawAsync($"GET / HTTP/1.0\r\n{new string('_', 1_000)}: 1\r\n\r\n");
+
+        var dropped = Assert.Single(Statistics.DroppedHeaders.GetRecent(["HTTPRoute/a/www"]).Failures!);
+        Assert.Equal((2, new string('_', 64)), (dropped.Count, dropped.Detail));
+    }
+
     [Fact]
     public void Route_label_cardinality_is_bounded()
     {

@@ -20,6 +20,9 @@ internal sealed record ProxyFailures(
     /// <summary>The result if no query is necessary.</summary>
     public static ProxyFailures None { get; } = new([], 0, []);
 
+    /// <inheritdoc cref="ProxyFailuresView.DroppedHeaders"/>
+    public IReadOnlyList<ProxyFailureView> DroppedHeaders { get; private init; } = [];
+
     /// <summary>The proxies' reports about routes that mostly fail, by KIND/NAMESPACE/NAME.</summary>
     public ILookup<string, (string? Node, FailingRouteView Route)> FailingRoutes { get; private init; } = Index([]);
 
@@ -67,6 +70,7 @@ internal sealed record ProxyFailures(
     private static ProxyFailures Combine(List<ComponentPod> pods, ApiResult<ProxyFailuresView>[] results)
     {
         var failures = new List<ProxyFailureView>();
+        var droppedHeaders = new List<ProxyFailureView>();
         var routes = new List<(string?, FailingRouteView)>();
         var errors = new List<string>();
         foreach (var (pod, result) in pods.Zip(results))
@@ -80,6 +84,7 @@ internal sealed record ProxyFailures(
             }
 
             failures.AddRange(view.Failures ?? []);
+            droppedHeaders.AddRange(view.DroppedHeaders ?? []);
             routes.AddRange((view.FailingRoutes ?? []).Select(route => (pod.Node, route)));
             if (!view.TracksAllRoutes)
                 errors.Add($"The proxy on {pod.Node} does not report the failure rate of every route.");
@@ -90,6 +95,7 @@ internal sealed record ProxyFailures(
         return new ProxyFailures([.. byCause], results.Count(result => result.IsSuccess), errors)
         {
             FailingRoutes = Index(routes),
+            DroppedHeaders = droppedHeaders,
         };
     }
 

@@ -19,6 +19,9 @@ public sealed record ProxyFailuresView(IReadOnlyList<ProxyFailureView>? Failures
     /// <summary>The routes whose latest requests mostly failed, whichever objects the query selects.</summary>
     public IReadOnlyList<FailingRouteView>? FailingRoutes { get; init; }
 
+    /// <summary>The requests that lost a header because of its name. The detail is the latest such name.</summary>
+    public IReadOnlyList<ProxyFailureView>? DroppedHeaders { get; init; }
+
     /// <summary>Whether <see cref="FailingRoutes"/> is complete.</summary>
     public bool TracksAllRoutes { get; init; }
 }

@@ -2,17 +2,22 @@ using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Telemetry;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Clarion.Proxy.Requests;
 
 /// <summary>Records a completed request in the metrics, the failure log and the access log.</summary>
 internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logger, bool isAccessLogEnabled)
 {
+    /// <summary>The length limit for the name of a dropped header, which the client chooses.</summary>
+    private const int MaxHeaderNameLength = 64;
+
     public void Record(Exchange exchange)
     {
         statistics.RecordRequest(exchange.Rule?.Route ?? "", exchange.Context.Response.StatusCode, exchange.Elapsed);
         RecordFailures(exchange);
         RecordResult(exchange);
+        RecordDroppedHeader(exchange);
         if (isAccessLogEnabled)
             AccessLog.Write(logger, exchange);
     }
@@ -56,6 +61,22 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
         reason is LocalReplyReason.NoBackend or LocalReplyReason.NoReadyPod or LocalReplyReason.PodFailed
             or LocalReplyReason.TimedOut or LocalReplyReason.InvalidPolicy or LocalReplyReason.JwksUnavailable
             or LocalReplyReason.AuthFailed or LocalReplyReason.Denied or LocalReplyReason.Failure;
+
+    /// <summary>Counts a request whose backend would get another header with <c>allowUnderscores</c>.</summary>
+    private void RecordDroppedHeader(Exchange exchange)
+    {
+        if (exchange is not { UnderscoreHeaders: { } headers, Rule: { } rule, Port.AllowsUnderscores: false })
+            return;
+        foreach (var (name, _, _) in headers)
+        {
+            if (exchange.Headers[name].Count > 0)
+                continue;
+            var key = new FailureKey(FailureKey.GetKind(rule), rule.Route, Reason: "", Cause: "");
+            var shortName = name.Text[..Math.Min(name.Text.Length, MaxHeaderNameLength)];
+            statistics.DroppedHeaders.Record(NullLogger.Instance, key, endpoint: null, shortName);
+            return;
+        }
+    }
 
     /// <summary>
     /// Updates <see cref="FailingRoutes"/>. Only a response from an endpoint is a success, so a redirect, a rejection

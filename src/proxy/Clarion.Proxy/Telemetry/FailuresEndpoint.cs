@@ -40,8 +40,10 @@ internal sealed class FailuresEndpoint(RequestStatistics statistics, string cred
             return;
         }
 
-        var view = statistics.Failures.GetRecent([.. context.Request.Query[ProxyFailuresView.ObjectParameter]]) with
+        var objects = context.Request.Query[ProxyFailuresView.ObjectParameter].ToArray();
+        var view = statistics.Failures.GetRecent(objects) with
         {
+            DroppedHeaders = statistics.DroppedHeaders.GetRecent(objects).Failures,
             FailingRoutes = statistics.FailingRoutes.Find(),
             TracksAllRoutes = statistics.FailingRoutes.IsComplete,
         };

@@ -28,6 +28,7 @@ internal sealed class RequestStatistics : IDisposable
     public RequestStatistics(TimeProvider time)
     {
         Failures = new FailureLog(time);
+        DroppedHeaders = new FailureLog(time);
         FailingRoutes = new FailingRoutes(time);
         Meter = CreateMeter();
         Capacity = new CapacityMetrics(Meter);
@@ -42,6 +43,12 @@ internal sealed class RequestStatistics : IDisposable
 
     /// <summary>The failed requests and backend connections, by route and cause.</summary>
     public FailureLog Failures { get; }
+
+    /// <summary>
+    /// The requests that lost a header because of its name, with one entry for each route. Any client can send such a
+    /// header, so they are kept apart from <see cref="Failures"/>.
+    /// </summary>
+    public FailureLog DroppedHeaders { get; }
 
     public FailingRoutes FailingRoutes { get; }
 
@@ -102,6 +109,11 @@ internal sealed class RequestStatistics : IDisposable
         meter.CreateObservableCounter(
             "clarion_gateway_failures_total", Failures.Measure, null,
             "Responses with status 502, 503 or 504, aborted responses, and other failures of backend traffic.");
+        meter.CreateObservableCounter(
+            "clarion_gateway_dropped_header_requests_total",
+            () => DroppedHeaders.Measure().Select(series => new Measurement<long>(
+                series.Value, series.Tags.ToArray().Where(tag => tag.Key == "route"))),
+            null, "Requests that lost a header because its name has an underscore or other punctuation than hyphens.");
         meter.CreateObservableGauge(
             "clarion_gateway_unhealthy_endpoints", () => MeasureUnhealthyEndpoints(), null,
             "Endpoints of a backend that fail an active health check of the routes in a namespace.");

@@ -24,6 +24,7 @@ public sealed class FailuresEndpointTests : IDisposable
     {
         await using var rig = new UpstreamRig(UpstreamProtocol.Http1);
         await rig.SetEndpointsAsync();
+        rig.Client.DefaultRequestHeaders.Add("build_id", "1");
         await rig.AssertFailureAsync(rig.GetAsync(), 503, "NoEndpoints");
         var endpoint = new FailuresEndpoint(rig.Statistics, credentials.FullName);
         var port = FreePorts.Take(1)[0];
@@ -50,6 +51,7 @@ public sealed class FailuresEndpointTests : IDisposable
         Assert.DoesNotContain("NoEndpoints", (await QueryAsync(port, token, "other")).Body, StringComparison.Ordinal);
         var view = JsonSerializer.Deserialize((await QueryAsync(port, token)).Body, ViewJson.Default.ProxyFailuresView);
         Assert.Equal("Backend pod has no ready endpoints.", Assert.Single(view!.Failures!).Detail);
+        Assert.Equal("build_id", Assert.Single(view.DroppedHeaders!).Detail);
         await stopSource.CancelAsync();
         await server;
     }

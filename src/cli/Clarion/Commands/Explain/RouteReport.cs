@@ -119,6 +119,19 @@ internal static class RouteReport
     public static IEnumerable<Cell> GetAdvice(
         DryRun dryRun, GatewayView view, Diagnostic[] findings, ProxyFailures failures)
     {
+        var advice = GetProblemAdvice(dryRun, view, findings, failures);
+        if (failures.DroppedHeaders.MinBy(dropped => dropped.AgeSeconds) is not { } latest)
+            return advice;
+        // Any client can send such a header, so this is a note rather than a problem.
+        return advice.Append(
+            $"The proxies dropped headers with underscores or other punctuation, most recently \"{latest.Detail}\" "
+            + $"(affected requests: {failures.DroppedHeaders.Sum(dropped => dropped.Count)}). If the backend needs "
+            + "them, set headers.allowUnderscores in the TrafficPolicy of the Gateway or IngressClass.");
+    }
+
+    private static IEnumerable<Cell> GetProblemAdvice(
+        DryRun dryRun, GatewayView view, Diagnostic[] findings, ProxyFailures failures)
+    {
         if (findings.Length == 0 && failures.Failures.Count == 0 && view.ReadErrors.Count > 0)
             return ["No problems found, but some checks could not be run."];
         if (failures.Failures is not [var newest, ..])

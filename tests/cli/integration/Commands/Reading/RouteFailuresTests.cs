@@ -19,6 +19,24 @@ public sealed class RouteFailuresTests
     }
 
     [Fact]
+    public async Task Dropped_header_is_shown_with_its_fix()
+    {
+        await using var api = await RecordedApiServer.StartAsync("gateways");
+        api.Add("""
+            kind: Pod
+            metadata: {name: n2, namespace: metallb-system, labels: {app: metallb, component: gateway-proxy} }
+            spec: {nodeName: n2}
+            status: {phase: Running}
+            """);
+        api.Add("""
+            {kind: ProxyFailuresView, metadata: {name: n2}, node: n2,
+             droppedHeaders: [{cause: "", count: 3, ageSeconds: 1, detail: build_id}]}
+            """);
+        var output = (await RecordedCli.RunAsync(api, Command)).ToString();
+        Assert.Matches(@"(?s)""build_id""\s+\(affected\s+requests:\s+3\).*headers.allowUnderscores", output);
+    }
+
+    [Fact]
     public async Task Failures_are_summed_and_an_unreachable_proxy_is_reported()
     {
         await using var api = await RecordedApiServer.StartAsync("gateways");

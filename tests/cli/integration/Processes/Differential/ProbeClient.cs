@@ -20,8 +20,9 @@ internal sealed class ProbeClient(int httpPort, int httpsPort, EchoBackends back
 {
     public const string EndpointAspect = "endpoint";
 
-    /// <summary>The headers that depend on the time, on the framing of a message or on a generated body.</summary>
-    private static readonly string[] IgnoredHeaders = ["date", "content-length", "transfer-encoding", "connection"];
+    /// <summary>The headers that depend on the time, on the framing of a message or on a generated error.</summary>
+    private static readonly string[] IgnoredHeaders =
+        ["date", "content-length", "transfer-encoding", "connection", "proxy-status"];
 
     /// <summary>Shorter than the default timeouts of both proxies, so that an ignored annotation is noticed.</summary>
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(20);
