@@ -167,6 +167,9 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// </summary>
     public string? Reason { get; set; }
 
+    /// <summary>Whether <see cref="Abort"/> has been called. Kestrel cancels its token only later.</summary>
+    public bool IsAborted { get; private set; }
+
     /// <summary>Whether the response is a <see cref="LocalError"/>.</summary>
     public bool IsLocalError { get; private set; }
 
@@ -202,6 +205,13 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
 
     public void AddRetriedFailure(string endpoint, Failure failure) =>
         (RetriedFailures ??= []).Add((endpoint, failure));
+
+    /// <summary>Ends the request by resetting its HTTP/2 stream or its HTTP/1.1 connection.</summary>
+    public void Abort()
+    {
+        IsAborted = true;
+        Context.Abort();
+    }
 
     /// <summary>Sets a local reply with the given HTTP status code and <see cref="LocalReplyReason"/>.</summary>
     public void SetLocalReply(int status, string reason)

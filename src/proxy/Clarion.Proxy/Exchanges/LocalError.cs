@@ -20,12 +20,13 @@ internal static class LocalError
             $"clarion; error={GetErrorType(exchange)}; details=\"{exchange.Reason}\"; request-id=\"{id}\"";
     }
 
+    /// <remarks>A gRPC client derives its status from the HTTP status, and could parse a text as a message.</remarks>
+    public static bool HasBody(Exchange exchange) =>
+        exchange.IsLocalError && !ContentRules.IsGrpc(exchange.Context.Request.ContentType);
+
     /// <summary>Sends the one-line body. Kestrel omits it from a response to HEAD.</summary>
     public static async Task SendBodyAsync(Exchange exchange)
     {
-        // A gRPC client derives its status from the HTTP status, and could mistake a text for a message.
-        if (ContentRules.IsGrpc(exchange.Context.Request.ContentType))
-            return;
         var response = exchange.Context.Response;
         var status = $"{response.StatusCode} {ReasonPhrases.GetReasonPhrase(response.StatusCode)}".TrimEnd();
         var line = $"{status}: {exchange.Reason} (request ID {RequestId.Find(exchange.Headers)})\n";

@@ -109,7 +109,7 @@ internal sealed class Attempt(Exchange exchange)
         {
             Failure = isClientGone || body?.Fault is not null ? null : failure;
             // Abort, so that the client cannot mistake a truncated response for a complete one.
-            Context.Abort();
+            exchange.Abort();
             return AttemptResult.Completed;
         }
 

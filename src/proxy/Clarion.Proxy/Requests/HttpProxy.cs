@@ -112,7 +112,7 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
             ResponseEnd.Fail(channel.Exchange!, exception);
         }
 
-        await ResponseEnd.CompleteAsync(channel.Exchange!);
+        await ResponseEnd.SendAsync(channel.Exchange!);
     }
 
     private Task ValidateAndServeAsync(Exchange exchange)

@@ -6,31 +6,32 @@ namespace Clarion.Proxy.Requests;
 
 /// <summary>Ends every request with a complete response or with a reset.</summary>
 /// <remarks>
-/// Kestrel does not handle exceptions while it completes a response on its own. It would skip
-/// <see cref="HttpProxy.DisposeContext"/>, and leave an HTTP/2 stream open forever.
+/// Kestrel does not handle exceptions from sending the headers after the handler has returned. It would skip
+/// <see cref="HttpProxy.DisposeContext"/>, and leave an HTTP/2 stream open forever. The handler therefore never returns
+/// before the response has started or has been aborted. Kestrel does handle all later errors.
 /// </remarks>
 internal static class ResponseEnd
 {
-    /// <summary>Completes or aborts the response. This method does not throw.</summary>
-    public static async Task CompleteAsync(Exchange exchange)
+    /// <summary>Sends the response unless it has started, and aborts it if that fails. It does not throw.</summary>
+    public static async Task SendAsync(Exchange exchange)
     {
-        var context = exchange.Context;
-        if (context.RequestAborted.IsCancellationRequested)
+        if (exchange.IsAborted)
             return;
+        var response = exchange.Context.Response;
         try
         {
-            // If only the completion found invalid headers, Kestrel would append the body to an empty 500 response.
+            // If CompleteAsync found invalid headers, it would append the body to an empty 500 response.
             if (exchange.IsResponseCommitted)
-                await context.Response.StartAsync(CancellationToken.None);
-            else if (exchange.IsLocalError)
+                await response.StartAsync(CancellationToken.None);
+            else if (LocalError.HasBody(exchange))
                 await LocalError.SendBodyAsync(exchange);
-            await context.Response.CompleteAsync();
+            else
+                await response.CompleteAsync();
         }
         catch (Exception exception)
         {
-            if (!context.RequestAborted.IsCancellationRequested)
-                RecordException(exchange, exception);
-            context.Abort();
+            RecordException(exchange, exception);
+            exchange.Abort();
         }
     }
 
@@ -38,12 +39,13 @@ internal static class ResponseEnd
     public static void Fail(Exchange exchange, Exception exception)
     {
         var context = exchange.Context;
-        if (exception is OperationCanceledException or IOException && context.RequestAborted.IsCancellationRequested)
-            return;
-        RecordException(exchange, exception);
-        if (exchange.IsResponseCommitted)
+        var isClientGone =
+            exception is OperationCanceledException or IOException && context.RequestAborted.IsCancellationRequested;
+        if (!isClientGone)
+            RecordException(exchange, exception);
+        if (isClientGone || exchange.IsResponseCommitted)
         {
-            context.Abort();
+            exchange.Abort();
             return;
         }
 

@@ -143,7 +143,7 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
         if (IsAllowed(exchange))
             return;
         exchange.Reason = LocalReplyReason.AccessRevoked;
-        exchange.Context.Abort();
+        exchange.Abort();
     }
 
     /// <summary>

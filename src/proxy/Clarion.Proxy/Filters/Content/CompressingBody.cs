@@ -69,7 +69,7 @@ internal sealed class CompressingBody(
     public async Task FinishAsync()
     {
         var hasNothingToSend = state != State.Compressing && pendingBytes == 0;
-        if (hasNothingToSend || exchange.Context.RequestAborted.IsCancellationRequested)
+        if (hasNothingToSend || exchange.IsAborted)
             return;
         await SendAsync(isFinal: true, CancellationToken.None);
     }

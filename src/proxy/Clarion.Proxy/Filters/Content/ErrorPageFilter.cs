@@ -22,12 +22,10 @@ internal sealed class ErrorPageFilter(IReadOnlyList<ErrorPageRule> pages, string
 
     public async Task InvokeAsync(Exchange exchange, FilterChain next)
     {
-        var context = exchange.Context;
         exchange.ErrorPageMatcher = matcher ??= candidate => FindPage(candidate) is not null;
         await next.RunAsync(exchange);
-        var response = context.Response;
-        if (response.HasStarted || FindPage(response) is not { } page
-            || context.RequestAborted.IsCancellationRequested)
+        var response = exchange.Context.Response;
+        if (response.HasStarted || FindPage(response) is not { } page || exchange.IsAborted)
             return;
         foreach (var name in response.Headers.Keys.Where(DescribesBody).ToList())
             response.Headers.Remove(name);

@@ -60,7 +60,7 @@ internal sealed class BodyBufferFilter(Quota quota) : IFilter
         catch (Exception exception) when (exception is IOException or OperationCanceledException)
         {
             // The client has reset its connection or its stream.
-            exchange.Context.Abort();
+            exchange.Abort();
         }
 
         return false;

@@ -149,7 +149,7 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
         if (exception is OperationCanceledException)
         {
             // The client disconnected while it was receiving the response.
-            attempt.Context.Abort();
+            attempt.Exchange.Abort();
             return AttemptResult.Completed;
         }
 

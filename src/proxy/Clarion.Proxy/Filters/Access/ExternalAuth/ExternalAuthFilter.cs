@@ -108,7 +108,7 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
             if (exchange.IsResponseCommitted || context.RequestAborted.IsCancellationRequested)
             {
                 // Abort, so that the client cannot mistake a truncated response for a complete one.
-                context.Abort();
+                exchange.Abort();
                 return false;
             }
 
