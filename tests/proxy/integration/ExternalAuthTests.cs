@@ -142,8 +142,8 @@ public sealed class ExternalAuthTests : ProxyTest
     [Theory]
     [InlineData(LoginRedirectResponse, 302, "log in")]
     [InlineData("CgIIBw==", 403, "")]
-    [InlineData("CgII", 503, "")]
-    [InlineData(HeaderInjectionResponse, 503, "")]
+    [InlineData("CgII", 503, "503 Service Unavailable: AuthFailed .*")]
+    [InlineData(HeaderInjectionResponse, 503, "503 Service Unavailable: AuthFailed .*")]
     public async Task Ext_authz_server_receives_the_request_and_can_deny_it(
         string encodedResponse, int status, string body)
     {
@@ -151,7 +151,8 @@ public sealed class ExternalAuthTests : ProxyTest
         await ServeAsync(auth.Http2Endpoint, GrpcAuthSettings);
         var response = await SendRawAsync("PUT /x?y HTTP/1.0\r\nHost: a\r\nX-One: 1\r\nContent-Length: 4\r\n\r\nbody");
         Assert.StartsWith($"HTTP/1.1 {status}", response, StringComparison.Ordinal);
-        Assert.EndsWith($"\r\n\r\n{body}", response, StringComparison.Ordinal);
+        Assert.Matches($"\r\n\r\n{body}$", response);
+        Assert.Equal(status == 503, response.Contains("Proxy-Status:", StringComparison.Ordinal));
         Assert.Equal(status == 302, response.Contains("https://login.example/", StringComparison.Ordinal));
         // Each protobuf field starts with one tag byte and one length byte. The fields are method, header, path, host
         // and body.

@@ -92,6 +92,18 @@ public sealed class LocalErrorTests : ProxyTest
         Assert.DoesNotContain(headers, IsProxyStatus);
     }
 
+    [Fact]
+    public async Task Exception_in_a_filter_becomes_an_error_without_its_message()
+    {
+        var content = new ResponseContent("text", ContentType: "invalid\n");
+        await ServeAsync(new ProxyPolicy { DirectResponse = new DirectResponseRule(200, content) });
+
+        var (_, body) = await SendAsync("GET");
+
+        Assert.Equal("500 Internal Server Error: Failure (request ID a-1)\n", body);
+        Assert.Contains(Logs.Lines, line => line.Contains(nameof(InvalidOperationException), StringComparison.Ordinal));
+    }
+
     private static bool IsProxyStatus(string header) => header.StartsWith("Proxy-Status:", StringComparison.Ordinal);
 
     private static HttpRule CreateRuleFor(string? backend) =>

@@ -105,6 +105,8 @@ public sealed class UpgradeTests : ProxyTest
         using var client = await SendUpgradeAsync("GET", offered, "GET / HTTP/1.1\r\nHost: unrouted\r\n\r\n");
         using var reader = new StreamReader(client.GetStream());
         Assert.StartsWith($"HTTP/1.1 {status}", await ReadHeadersAsync(reader), StringComparison.Ordinal);
+        if (status == 502)
+            Assert.StartsWith("502 Bad Gateway", await reader.ReadLineAsync(Cancellation), StringComparison.Ordinal);
         Assert.StartsWith("HTTP/1.1 404", await ReadHeadersAsync(reader), StringComparison.Ordinal);
     }
 

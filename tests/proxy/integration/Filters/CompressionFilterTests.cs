@@ -165,10 +165,12 @@ public sealed class CompressionFilterTests() : ContentFilterTest(MemoryBytes)
     [InlineData(5)]
     public async Task Http2_body_that_contradicts_its_length_is_aborted(int declaredLength)
     {
+        var headersReceived = new TaskCompletionSource();
         using var endpoint = new ScriptedEndpoint(isHttp2: true, certificate: null, async connection =>
         {
             // This is a HEADERS frame for stream 1, with ":status: 200" and a one-digit "content-length".
             await connection.SendRawAsync($"\0\0\u0004\u0001\u0004\0\0\0\u0001\u0088\u005c\u0001{declaredLength}");
+            await headersReceived.Task;
             await connection.SendDataAsync("text");
             await connection.EndBodyAsync();
         });
@@ -182,8 +184,11 @@ public sealed class CompressionFilterTests() : ContentFilterTest(MemoryBytes)
         });
         Client.DefaultRequestHeaders.Add("Accept-Encoding", "gzip");
 
-        await Assert.ThrowsAsync<HttpRequestException>(() => GetAsync("/"));
+        using var response = await Client.GetAsync(
+            new Uri($"http://127.0.0.1:{Port}/"), HttpCompletionOption.ResponseHeadersRead, Cancellation);
+        headersReceived.SetResult();
 
+        await Assert.ThrowsAsync<HttpRequestException>(() => response.Content.ReadAsByteArrayAsync(Cancellation));
         await WaitForLogAsync("does not match its Content-Length");
     }
 

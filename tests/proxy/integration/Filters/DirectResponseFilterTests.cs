@@ -41,7 +41,7 @@ public sealed class DirectResponseFilterTests : ContentFilterTest
 
     [Theory]
     [InlineData("pod", "secret")]
-    [InlineData("dead", "")]
+    [InlineData("dead", "503 Service Unavailable: AuthFailed ")]
     public async Task Direct_response_does_not_bypass_the_external_auth_of_a_route(string server, string expected)
     {
         var policy = new ProxyPolicy { DirectResponse = new DirectResponseRule(200, new ResponseContent("secret")) };
@@ -50,6 +50,6 @@ public sealed class DirectResponseFilterTests : ContentFilterTest
 
         using var response = await GetAsync("/");
 
-        Assert.Equal(expected, await ReadAsync(response));
+        Assert.StartsWith(expected, await ReadAsync(response), StringComparison.Ordinal);
     }
 }
