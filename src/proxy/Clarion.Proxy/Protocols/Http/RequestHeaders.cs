@@ -1,5 +1,4 @@
 using System.Collections;
-using System.Runtime.InteropServices;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 using Microsoft.Net.Http.Headers;
@@ -14,21 +13,21 @@ namespace Clarion.Proxy.Protocols.Http;
 /// <param name="capacity">The expected number of headers.</param>
 internal sealed class RequestHeaders(int capacity) : IHeaderDictionary
 {
-    private readonly List<RequestHeader> entries = new(capacity);
+    private RequestHeader[] entries = new RequestHeader[capacity];
 
     /// <summary>The hash of each entry's name. A vectorized search is cheaper than building a hash table.</summary>
-    private readonly List<int> hashes = new(capacity);
+    private int[] hashes = new int[capacity];
 
     /// <summary>The headers in order. The result is valid until the next change.</summary>
-    public ReadOnlySpan<RequestHeader> Entries => CollectionsMarshal.AsSpan(entries);
+    public ReadOnlySpan<RequestHeader> Entries => entries.AsSpan(0, Count);
 
-    public int Count => entries.Count;
+    public int Count { get; private set; }
 
     public bool IsReadOnly => false;
 
-    public ICollection<string> Keys => entries.ConvertAll(entry => entry.Name.Text);
+    public ICollection<string> Keys => Array.ConvertAll(entries[..Count], entry => entry.Name.Text);
 
-    public ICollection<StringValues> Values => entries.ConvertAll(entry => entry.Values);
+    public ICollection<StringValues> Values => Array.ConvertAll(entries[..Count], entry => entry.Values);
 
     public StringValues Host { get => this[HeaderName.Host]; set => this[HeaderName.Host] = value; }
 
@@ -61,8 +60,15 @@ internal sealed class RequestHeaders(int capacity) : IHeaderDictionary
     /// <summary>Adds a header without a search. The caller must know that no spelling of it is present.</summary>
     public void AddNew(in RequestHeader header)
     {
-        entries.Add(header);
-        hashes.Add(header.Name.Hash);
+        if (Count == entries.Length)
+        {
+            Array.Resize(ref entries, (2 * Count) + 1);
+            Array.Resize(ref hashes, entries.Length);
+        }
+
+        entries[Count] = header;
+        hashes[Count] = header.Name.Hash;
+        Count++;
     }
 
     /// <summary>Gives a header the punctuation of the given name, if the request has that header.</summary>
@@ -98,11 +104,7 @@ internal sealed class RequestHeaders(int capacity) : IHeaderDictionary
 
     public bool Remove(Pair item) => Contains(item) && Remove(item.Key);
 
-    public void Clear()
-    {
-        entries.Clear();
-        hashes.Clear();
-    }
+    public void Clear() => Count = 0;
 
     public void CopyTo(Pair[] array, int arrayIndex)
     {
@@ -111,7 +113,7 @@ internal sealed class RequestHeaders(int capacity) : IHeaderDictionary
     }
 
     public IEnumerator<Pair> GetEnumerator() =>
-        entries.Select(entry => new Pair(entry.Name.Text, entry.Values)).GetEnumerator();
+        entries.Take(Count).Select(entry => new Pair(entry.Name.Text, entry.Values)).GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
@@ -121,18 +123,17 @@ internal sealed class RequestHeaders(int capacity) : IHeaderDictionary
         var index = IndexOf(name);
         if (index < 0)
             return false;
-        entries[index] = entries[^1];
-        hashes[index] = hashes[^1];
-        entries.RemoveAt(entries.Count - 1);
-        hashes.RemoveAt(hashes.Count - 1);
+        Count--;
+        entries[index] = entries[Count];
+        hashes[index] = hashes[Count];
         return true;
     }
 
     private int IndexOf(HeaderName name)
     {
-        var index = CollectionsMarshal.AsSpan(hashes).IndexOf(name.Hash);
+        var index = hashes.AsSpan(0, Count).IndexOf(name.Hash);
         while (index >= 0 && !entries[index].Name.IsSameHeader(name))
-            index = hashes.IndexOf(name.Hash, index + 1);
+            index = Array.IndexOf(hashes, name.Hash, index + 1, Count - index - 1);
         return index;
     }
 }
