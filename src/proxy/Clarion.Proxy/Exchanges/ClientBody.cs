@@ -51,7 +51,7 @@ internal sealed class ClientBody(Exchange exchange)
         if (GetReply(exception) is var (status, reason))
             exchange.SetLocalReply(status, reason);
         else
-            exchange.Context.Abort();
+            exchange.Abort();
     }
 
     /// <summary>

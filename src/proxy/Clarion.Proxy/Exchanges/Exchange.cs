@@ -197,6 +197,12 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// </summary>
     public string? Reason { get; set; }
 
+    /// <summary>Whether <see cref="Abort"/> has been called. Kestrel cancels its token only later.</summary>
+    public bool IsAborted { get; private set; }
+
+    /// <summary>Whether the response is a <see cref="LocalError"/>.</summary>
+    public bool IsLocalError { get; private set; }
+
     /// <summary>The cause of a failed or aborted response, or null if there is none.</summary>
     public Failure? Failure { get; set; }
 
@@ -242,20 +248,37 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
         return Array.Exists(timeouts, timeout => timeout >= duration || timeout == TimeSpan.Zero);
     }
 
-    public void Abort(string reason)
+    /// <summary>Returns whether a failure of this request is no evidence against its route or endpoint.</summary>
+    public bool CanBeCausedByClient(Failure failure) => failure.Cause switch
     {
-        Reason = reason;
-        Context.Abort();
-    }
+        // The timeout includes the time that the client takes to send the request and to receive the response.
+        FailureCause.RouteTimeout => Framing.HasBody || HasEndpointResponse,
+        // A working endpoint can end the connection because of a slow or large body, or an unexpected upgrade.
+        FailureCause.ConnectionClosed or FailureCause.ConnectionReset or FailureCause.InvalidResponse =>
+            Framing.HasBody || Upgrade is not null,
+        _ => false,
+    };
 
     public void AddRetriedFailure(string endpoint, Failure failure) =>
         (RetriedFailures ??= []).Add((endpoint, failure));
+
+    /// <summary>Ends the request by resetting its HTTP/2 stream or its HTTP/1.1 connection.</summary>
+    /// <param name="reason">The <see cref="LocalReplyReason"/>, or null if a peer has caused the abort.</param>
+    public void Abort(string? reason = null)
+    {
+        Reason = reason ?? Reason;
+        IsAborted = true;
+        Context.Abort();
+    }
 
     /// <summary>Sets a local reply with the given HTTP status code and <see cref="LocalReplyReason"/>.</summary>
     public void SetLocalReply(int status, string reason)
     {
         Context.Response.StatusCode = status;
         Reason = reason;
+        IsLocalError = status >= StatusCodes.Status400BadRequest && reason != LocalReplyReason.DirectResponse;
+        if (IsLocalError)
+            LocalError.SetProxyStatus(this);
     }
 
     /// <summary>Calls <see cref="SetLocalReply"/> and returns a completed task, which ends a filter chain.</summary>
@@ -268,7 +291,7 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// <summary>Sets a local reply with its specific cause.</summary>
     public void SetFailure(int status, string reason, Failure failure)
     {
-        SetLocalReply(status, reason);
         Failure = failure;
+        SetLocalReply(status, reason);
     }
 }

@@ -5,6 +5,7 @@ using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
+using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Forwarding.Http1;
@@ -31,13 +32,17 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
     public async ValueTask<AttemptResult> ForwardOnNewConnectionAsync(Attempt attempt)
     {
         attempt.Failure = null;
+        // An upgrade can bring HTTP/1.1 to an HTTP/2 endpoint. A failed ALPN negotiation would eject that endpoint.
+        SslApplicationProtocol? protocol =
+            attempt.Exchange.SelectedBackend!.UsesHttp2 ? null : SslApplicationProtocol.Http11;
         Http1Connection connection;
         try
         {
             using var deadlineSource = attempt.CreateDeadlineSource();
             var (socket, stream) = await attempt.Upstream.ConnectAsync(
-                attempt.Endpoint, SslApplicationProtocol.Http11, attempt.IsLastResort, deadlineSource.Token,
+                attempt.Endpoint, protocol, attempt.IsLastResort, deadlineSource.Token,
                 attempt.Settings?.ConnectTimeout);
+            socket.SkipTimeWait();
             connection = new Http1Connection(socket, stream as SslStream, attempt.Upstream);
         }
         catch (Exception exception) when (exception is UpstreamException or OperationCanceledException)
@@ -65,11 +70,15 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
         var isReusable = false;
         var bodyUpload = Task.CompletedTask;
         var isLastRequest = IsLastRequest(attempt);
-        if (isLastRequest && attempt.Upgrade is null)
-            context.Request.Headers.Connection = "close";
         connection.BeginRequest(attempt.Deadline, attempt.ClientDisconnected);
         try
         {
+            if (isLastRequest && attempt.Upgrade is null)
+            {
+                context.Request.Headers.Connection = "close";
+                connection.ResetOnClose();
+            }
+
             var length = RequestHeaderWriter.Write(connection, attempt);
             await connection.SendAsync(connection.Buffer.AsMemory(0, length));
             if (body is not null)
@@ -88,8 +97,9 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
             attempt.Exchange.HasEndpointResponse = true;
             if (statusLine.Status == StatusCodes.Status101SwitchingProtocols)
                 return await RelayUpgradeAsync(attempt.Upgrade!, connection);
-            attempt.Exchange.HasResponseBody = framing.Length != 0;
-            if (!attempt.Exchange.HasErrorPage)
+            var forwardsBody = !attempt.Exchange.HasErrorPage;
+            attempt.Exchange.HasResponseBody = forwardsBody && framing.Length != 0;
+            if (forwardsBody)
                 await ResponseBody.CopyAsync(attempt.Exchange, connection, framing);
             else if (!ResponseBody.TrySkip(connection, framing))
                 return AttemptResult.Completed;
@@ -117,8 +127,13 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
         }
     }
 
-    private static bool IsLastRequest(Attempt attempt) => !attempt.ReusesConnections || ConnectionReuse.IsLastRequest(
-        attempt.Context.Request.Method, attempt.Framing.HasBody, isShared: attempt.Login is null);
+    private static bool IsLastRequest(Attempt attempt) => attempt.Reuse switch
+    {
+        ReuseMode.Never => true,
+        ReuseMode.Always => false,
+        _ => ConnectionReuse.IsLastRequest(
+            attempt.Context.Request.Method, attempt.Framing.HasBody, isShared: attempt.Login is null),
+    };
 
     /// <summary>
     /// Returns whether the endpoint refused an upgrade. Its parser may have left HTTP mode nevertheless, so the
@@ -134,7 +149,7 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
         if (exception is OperationCanceledException)
         {
             // The client disconnected while it was receiving the response.
-            attempt.Context.Abort();
+            attempt.Exchange.Abort();
             return AttemptResult.Completed;
         }
 

@@ -1,0 +1,62 @@
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Telemetry;
+using Microsoft.AspNetCore.Http;
+
+namespace Clarion.Proxy.Requests;
+
+/// <summary>Ends every request with a complete response or with a reset.</summary>
+/// <remarks>
+/// Kestrel does not handle exceptions from sending the headers after the handler has returned. It would skip
+/// <see cref="HttpProxy.DisposeContext"/>, and leave an HTTP/2 stream open forever. The handler therefore never returns
+/// before the response has started or has been aborted. Kestrel does handle all later errors.
+/// </remarks>
+internal static class ResponseEnd
+{
+    /// <summary>Sends the response unless it has started, and aborts it if that fails. It does not throw.</summary>
+    public static async Task SendAsync(Exchange exchange)
+    {
+        if (exchange.IsAborted)
+            return;
+        var response = exchange.Context.Response;
+        try
+        {
+            // If CompleteAsync found invalid headers, it would append the body to an empty 500 response.
+            if (exchange.IsResponseCommitted)
+                await response.StartAsync(CancellationToken.None);
+            else if (LocalError.HasBody(exchange))
+                await LocalError.SendBodyAsync(exchange);
+            else
+                await response.CompleteAsync();
+        }
+        catch (Exception exception)
+        {
+            RecordException(exchange, exception);
+            exchange.Abort();
+        }
+    }
+
+    /// <summary>Replaces the response after an unexpected exception, or aborts it if it is too late for that.</summary>
+    public static void Fail(Exchange exchange, Exception exception)
+    {
+        var context = exchange.Context;
+        var isClientGone =
+            exception is OperationCanceledException or IOException && context.RequestAborted.IsCancellationRequested;
+        if (!isClientGone)
+            RecordException(exchange, exception);
+        if (isClientGone || exchange.IsResponseCommitted)
+        {
+            exchange.Abort();
+            return;
+        }
+
+        context.Response.Clear();
+        exchange.SetLocalReply(StatusCodes.Status500InternalServerError, LocalReplyReason.Failure);
+    }
+
+    public static void RecordException(Exchange exchange, Exception exception)
+    {
+        var cause = exception.GetBaseException();
+        exchange.Reason ??= LocalReplyReason.Failure;
+        exchange.Failure ??= new Failure(exchange.Reason, $"{cause.GetType().Name}: {cause.Message}");
+    }
+}
