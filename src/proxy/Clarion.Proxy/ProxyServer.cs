@@ -71,6 +71,8 @@ internal sealed class ProxyServer : IAsyncDisposable
         ProxyLimits? limits = null, AccessOptions? accessOptions = null)
     {
         PeerChainLimits.Enable();
+        // Otherwise the window of an HTTP/2 response could grow from MemoryCosts.Http2Response to 16 MiB.
+        AppContext.SetSwitch("System.Net.SocketsHttpHandler.Http2FlowControl.DisableDynamicWindowSizing", true);
         this.statistics = statistics;
         this.time = time;
         this.logger = logger;

@@ -59,6 +59,9 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// <summary>The reader for the body. Use it only if <see cref="Framing"/> has a body.</summary>
     public ClientBody Body => body ?? Interlocked.CompareExchange(ref body, new ClientBody(this), null) ?? body;
 
+    /// <summary>Whether the request has a body whose end the proxy has not read yet.</summary>
+    public bool IsUploading => Framing.HasBody && body is not { IsComplete: true };
+
     /// <summary>The longest pause in the body under the policies that apply so far.</summary>
     public TimeSpan BodyTimeout { get; set; } = ClientBody.DefaultTimeout;
 
@@ -116,8 +119,7 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
                 return HolderState.WaitingForClient;
             if (HasEndpointResponse)
                 return HolderState.Established;
-            var isUploading = Framing.HasBody && body is not { IsComplete: true };
-            return isUploading ? HolderState.WaitingForClient : HolderState.Busy;
+            return IsUploading ? HolderState.WaitingForClient : HolderState.Busy;
         }
     }
 
@@ -248,17 +250,6 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
         return Array.Exists(timeouts, timeout => timeout >= duration || timeout == TimeSpan.Zero);
     }
 
-    /// <summary>Returns whether a failure of this request is no evidence against its route or endpoint.</summary>
-    public bool CanBeCausedByClient(Failure failure) => failure.Cause switch
-    {
-        // The timeout includes the time that the client takes to send the request and to receive the response.
-        FailureCause.RouteTimeout => Framing.HasBody || HasEndpointResponse,
-        // A working endpoint can end the connection because of a slow or large body, or an unexpected upgrade.
-        FailureCause.ConnectionClosed or FailureCause.ConnectionReset or FailureCause.InvalidResponse =>
-            Framing.HasBody || Upgrade is not null,
-        _ => false,
-    };
-
     public void AddRetriedFailure(string endpoint, Failure failure) =>
         (RetriedFailures ??= []).Add((endpoint, failure));
 
@@ -274,6 +265,9 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// <summary>Sets a local reply with the given HTTP status code and <see cref="LocalReplyReason"/>.</summary>
     public void SetLocalReply(int status, string reason)
     {
+        // An abort makes pending operations fail, and their errors must not replace its reason.
+        if (IsAborted)
+            return;
         Context.Response.StatusCode = status;
         Reason = reason;
         IsLocalError = status >= StatusCodes.Status400BadRequest && reason != LocalReplyReason.DirectResponse;

@@ -219,7 +219,8 @@ internal sealed class RetryingForwarder : IDisposable
         {
             // A client that chooses the endpoint could make it look worse than the others.
             var isChosenByClient = attempt.Login is not null || attempt.Endpoint == exchange.SessionEndpoint;
-            if (!isChosenByClient && !exchange.CanBeCausedByClient(attempt.Failure!))
+            // A working endpoint can end the connection because of a slow or large body, or an unexpected upgrade.
+            if (!isChosenByClient && !exchange.IsUploading && exchange.Upgrade is null)
                 attempt.Endpoint.RecordFailure();
         }
         else if (exchange.HasEndpointResponse || result == AttemptResult.RetriableStatus)

@@ -50,7 +50,7 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
         var status = exchange.Context.Response.StatusCode;
         if (status >= StatusCodes.Status500InternalServerError)
             failure = exchange.Failure ?? DescribeStatus(exchange, status);
-        return failure is null || exchange.CanBeCausedByClient(failure) ? null : failure;
+        return failure is null || CanBeCausedByClient(exchange, failure) ? null : failure;
     }
 
     /// <summary>
@@ -61,6 +61,16 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
         reason is LocalReplyReason.NoBackend or LocalReplyReason.NoReadyPod or LocalReplyReason.PodFailed
             or LocalReplyReason.TimedOut or LocalReplyReason.InvalidPolicy or LocalReplyReason.JwksUnavailable
             or LocalReplyReason.AuthFailed or LocalReplyReason.Denied or LocalReplyReason.Failure;
+
+    private static bool CanBeCausedByClient(Exchange exchange, Failure failure) => failure.Cause switch
+    {
+        // The timeout includes the time that the client takes to send the request and to receive the response.
+        FailureCause.RouteTimeout => exchange.Framing.HasBody || exchange.HasEndpointResponse,
+        // A working endpoint can end the connection because of a slow or large body, or an unexpected upgrade.
+        FailureCause.ConnectionClosed or FailureCause.ConnectionReset or FailureCause.InvalidResponse =>
+            exchange.Framing.HasBody || exchange.Upgrade is not null,
+        _ => false,
+    };
 
     /// <summary>Counts a request whose backend would get another header with <c>allowUnderscores</c>.</summary>
     private void RecordDroppedHeader(Exchange exchange)

@@ -17,6 +17,7 @@ internal static class ResponseEnd
     {
         if (exchange.IsAborted)
             return;
+        exchange.Transfer.OnBlocked();
         var response = exchange.Context.Response;
         try
         {

@@ -20,13 +20,9 @@ public sealed class EjectionTests
         string attack, UpstreamProtocol protocol)
     {
         await using var rig = new UpstreamRig(protocol, time: new ManualTime());
-        var victim = rig.CreateEndpoint(async connection =>
-        {
-            if (await connection.ReadBodyAsync() > 0)
-                await connection.CloseAsync();
-            else
-                await connection.RespondAsync("victim");
-        });
+        var rejectsUploads = attack == "upload";
+        var victim = rig.CreateEndpoint(
+            connection => rejectsUploads ? connection.CloseAsync() : connection.RespondAsync("victim"));
         var other = rig.CreateEndpoint(connection => connection.RespondAsync("other"));
         // With the closed port, the victim gets all requests without being the majority of the endpoints.
         await rig.SetEndpointsAsync(victim.Address, $"127.0.0.1:{FreePorts.Closed}");
@@ -34,8 +30,31 @@ public sealed class EjectionTests
         for (var i = 0; i < HostileRequests; i++)
             Assert.Equal(HttpStatusCode.BadGateway, await AttackAsync(rig, attack));
 
+        rejectsUploads = false;
         await rig.SetEndpointsAsync(victim.Address, other.Address);
         Assert.Equal(2, await CountServingEndpointsAsync(rig));
+    }
+
+    [Fact]
+    public async Task Endpoint_that_aborts_complete_uploads_is_ejected()
+    {
+        await using var rig = new UpstreamRig(UpstreamProtocol.Http1, time: new ManualTime());
+        var broken = rig.CreateEndpoint(async connection =>
+        {
+            await connection.ReadBodyAsync();
+            await connection.CloseAsync();
+        });
+        var other = rig.CreateEndpoint(connection => connection.RespondAsync("other"));
+        await rig.SetEndpointsAsync(broken.Address, $"127.0.0.1:{FreePorts.Closed}");
+
+        for (var i = 0; i < HostileRequests; i++)
+        {
+            using var response = await rig.PostAsync(1);
+            Assert.Equal(HttpStatusCode.BadGateway, response.StatusCode);
+        }
+
+        await rig.SetEndpointsAsync(broken.Address, other.Address);
+        Assert.Equal(1, await CountServingEndpointsAsync(rig));
     }
 
     [Fact]
@@ -86,7 +105,7 @@ public sealed class EjectionTests
         client.DefaultRequestHeaders.Add("Connection", "Upgrade");
         client.DefaultRequestHeaders.Add("Upgrade", "SPDY/3.1");
         using var response = attack == "upload"
-            ? await rig.PostAsync(1)
+            ? await rig.PostAsync(8 << 20)
             : await client.GetAsync(new Uri("/", UriKind.Relative), Cancellation);
         return response.StatusCode;
     }

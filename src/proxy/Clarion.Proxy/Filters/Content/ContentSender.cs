@@ -46,11 +46,12 @@ internal sealed class ContentSender(Quota pages)
         if (content.Backend is { } backend)
             return FetchAndSendAsync(exchange, owner, backend, content);
         exchange.Context.Response.ContentType = content.ContentType;
-        return WriteAsync(exchange.Context, InlineBodies.GetValue(content.Body ?? "", Encoding.UTF8.GetBytes));
+        return WriteAsync(exchange, InlineBodies.GetValue(content.Body ?? "", Encoding.UTF8.GetBytes));
     }
 
-    private static async Task WriteAsync(HttpContext context, ReadOnlyMemory<byte> body)
+    private static async Task WriteAsync(Exchange exchange, ReadOnlyMemory<byte> body)
     {
+        var context = exchange.Context;
         context.Response.ContentLength = body.Length;
         await context.Response.StartAsync(CancellationToken.None);
         if (HttpMethods.IsHead(context.Request.Method))
@@ -59,6 +60,7 @@ internal sealed class ContentSender(Quota pages)
         for (var start = 0; start < body.Length; start += SliceBytes)
         {
             ResponseBody.Write(output, body.Span.Slice(start, Math.Min(SliceBytes, body.Length - start)));
+            exchange.Transfer.OnBlocked();
             if ((await output.FlushAsync(CancellationToken.None)).IsCompleted)
                 return;
         }
@@ -153,7 +155,7 @@ internal sealed class ContentSender(Quota pages)
             ValidateResponse(response, context.Response.StatusCode);
             var body = await meter.ReadBodyAsync(response, MaxFetchedBytes, timeoutSource.Token);
             context.Response.ContentType = response.Content.Headers.ContentType?.ToString();
-            await WriteAsync(context, body);
+            await WriteAsync(exchange, body);
         }
         catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException or IOException
             or InvalidOperationException)

@@ -51,6 +51,7 @@ internal sealed class GrpcAuth : IAuthProtocol
         meter.Charge((verdict.HeaderBytes * sizeof(char)) + verdict.Body.Length);
         if (!verdict.IsAllowed)
         {
+            exchange.Transfer.OnBlocked();
             var cookies = verdict.Headers
                 .Where(header => header.Name.Equals("Set-Cookie", StringComparison.OrdinalIgnoreCase))
                 .Select(header => header.Value);
