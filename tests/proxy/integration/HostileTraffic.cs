@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
+using static Clarion.Tests.Integration.Proxy.Http2Frames;
 
 namespace Clarion.Tests.Integration.Proxy;
 
@@ -31,11 +32,6 @@ public enum Attack
 /// <summary>Opens connections that carry an <see cref="Attack"/>, and keeps them open until it is disposed.</summary>
 internal sealed class HostileTraffic : IDisposable
 {
-    private const byte DataFrame = 0;
-    private const byte HeadersFrame = 1;
-    private const byte EndStreamFlag = 1;
-    private const byte EndHeadersFlag = 4;
-
     /// <summary>The HPACK reference to the newest entry of the dynamic table (RFC 7541, section 6.1).</summary>
     private const byte NewestEntry = 0xbe;
 
@@ -69,7 +65,7 @@ internal sealed class HostileTraffic : IDisposable
     public void Dispose() => sockets.ForEach(socket => socket.Close(timeout: 0));
 
     /// <summary>Returns the bytes that an attack sends on each connection.</summary>
-    public static byte[] CreatePayload(Attack attack, string host)
+    public static byte[] CreatePayload(Attack attack, string host, int streams = 100)
     {
         if (attack == Attack.IncompleteRequestLine)
             return Encoding.ASCII.GetBytes($"GET /{new string('a', 60_000)}");
@@ -80,8 +76,8 @@ internal sealed class HostileTraffic : IDisposable
         }
 
         using var output = new MemoryStream();
-        output.Write(Http2Frames.Preface);
-        var streamCount = attack == Attack.IncompleteHeaderBlock ? 1 : 100;
+        output.Write(Preface);
+        var streamCount = attack == Attack.IncompleteHeaderBlock ? 1 : streams;
         for (var i = 0; i < streamCount; i++)
             WriteStream(output, attack, 1 + (2 * i), host);
         return output.ToArray();
@@ -117,5 +113,5 @@ internal sealed class HostileTraffic : IDisposable
     }
 
     private static void WriteFrame(MemoryStream output, byte type, byte flags, int stream, byte[] payload) =>
-        output.Write(Http2Frames.Encode(type, flags, stream, payload));
+        output.Write(Encode(type, flags, stream, payload));
 }

@@ -9,9 +9,9 @@ internal sealed class LoopbackListener : IDisposable
     private readonly Socket socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
 
     /// <param name="handleConnection">Handles each connection and takes ownership of its socket.</param>
-    public LoopbackListener(Func<Socket, Task> handleConnection)
+    public LoopbackListener(Func<Socket, Task> handleConnection, IPAddress? address = null)
     {
-        socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        socket.Bind(new IPEndPoint(address ?? IPAddress.Loopback, 0));
         socket.Listen();
         _ = AcceptAsync(handleConnection);
     }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 using Clarion.Testing.Network;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
@@ -22,10 +23,11 @@ internal sealed class ProxyProcess : IAsyncDisposable
 
     /// <param name="credentials">The directory with the proxy's certificate.</param>
     /// <param name="processorCount">The number of cores that the runtime assumes, or null for all.</param>
-    public ProxyProcess(int controllerPort, string credentials, int? processorCount = null)
+    /// <param name="openFileLimit">The hard limit on open files, or null to inherit it.</param>
+    public ProxyProcess(int controllerPort, string credentials, int? processorCount = null, int? openFileLimit = null)
     {
         var command = new Command(
-            "prlimit", "--nofile=1024:",
+            "prlimit", $"--nofile=1024:{openFileLimit}",
             SourceTree.Program, "gateway-proxy", $"--controller=127.0.0.1:{controllerPort}",
             $"--credentials={credentials}", $"--health-probe-port={healthPort}")
         {
@@ -41,25 +43,35 @@ internal sealed class ProxyProcess : IAsyncDisposable
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     /// <summary>
-    /// Records the memory in use before an attack. It is not counted, because most of it belongs to the JIT compiler,
-    /// which the released executable does not have.
+    /// Records the memory that a JIT build uses before an attack. It is not counted, because most of it belongs to the
+    /// compiler. For a native executable, all resident memory counts.
     /// </summary>
-    public void RecordIdleMemory() => idleBytes = ReadStatusBytes("VmRSS");
+    public void RecordIdleMemory() =>
+        idleBytes = File.Exists($"{SourceTree.Program}.dll") ? ReadStatusBytes("VmRSS") : 0;
 
     /// <summary>Asserts that the process is running, and has never used more memory than its limit.</summary>
     public void AssertWithinMemoryLimit()
     {
         Assert.False(process.HasExited, process.Output + process.Error);
         var peakBytes = ReadStatusBytes("VmHWM") - idleBytes;
-        TestContext.Current.TestOutputHelper?.WriteLine($"The memory grew by {peakBytes >> 20} MiB at its peak.");
+        TestContext.Current.TestOutputHelper?.WriteLine($"The proxy used {peakBytes >> 20} MiB at its peak.");
         Assert.InRange(peakBytes, 0, MemoryLimitBytes);
+        // At its heap limit, the process can survive with failed allocations.
+        Assert.DoesNotContain(nameof(OutOfMemoryException), process.Output + process.Error, StringComparison.Ordinal);
+    }
+
+    /// <summary>Returns the labels and the count for each reason for which the proxy has shed load.</summary>
+    public async Task<string[]> GetSheddingAsync()
+    {
+        var metrics = await client.GetStringAsync($"http://127.0.0.1:{healthPort}/metrics", Cancellation);
+        return [.. Regex.Matches(metrics, "(?<=load_shed_total){.*} [1-9].*").Select(match => match.Value)];
     }
 
     /// <summary>Waits until the metrics show that the proxy has shed load for a reason.</summary>
     public Task WaitForSheddingAsync(string reason) => Eventually.WaitUntilAsync(
         $"the proxy sheds load with the reason {reason}", TimeSpan.FromMinutes(1),
-        token => client.GetStringAsync($"http://127.0.0.1:{healthPort}/metrics", token),
-        metrics => metrics.Contains($"load_shed_total{{reason=\"{reason}\"}}", StringComparison.Ordinal),
+        _ => GetSheddingAsync(),
+        counts => counts.Any(count => count.Contains($"\"{reason}\"", StringComparison.Ordinal)),
         Cancellation);
 
     public ValueTask DisposeAsync()

@@ -18,15 +18,17 @@ internal static class RigNamespaces
 
     /// <summary>Runs the only test of a class, or skips it if the rig's tools are missing.</summary>
     /// <param name="test">Receives a work folder, and returns the text for the test's output.</param>
-    public static async Task RunAsync(string className, Func<string, Task<string>> test)
+    /// <param name="environment">Additional variables for the process in the namespaces.</param>
+    public static async Task RunAsync(
+        string className, Func<string, Task<string>> test, Dictionary<string, string>? environment = null)
     {
         if (Environment.GetEnvironmentVariable(FolderVariable) is { } folder)
             await File.WriteAllTextAsync(Path.Combine(folder, SummaryFile), await test(folder), Cancellation);
         else
-            await RunInNamespacesAsync(className);
+            await RunInNamespacesAsync(className, environment ?? []);
     }
 
-    private static async Task RunInNamespacesAsync(string className)
+    private static async Task RunInNamespacesAsync(string className, Dictionary<string, string> environment)
     {
         string[] options = Environment.IsPrivilegedProcess
             ? ["--net", "--mount"]
@@ -49,7 +51,7 @@ internal static class RigNamespaces
                 "unshare",
                 [.. options, "sh", "-c", Script, hosts, executable, "-noColor", "-class", $"*.{className}"])
             {
-                Environment = new Dictionary<string, string> { [FolderVariable] = folder.FullName },
+                Environment = new Dictionary<string, string>(environment) { [FolderVariable] = folder.FullName },
                 TimeLimit = TimeSpan.FromMinutes(8),
             };
             var result = await command.RunAsync(Cancellation);
