@@ -18,7 +18,7 @@ internal enum ClientTransport
     Tls,
 }
 
-/// <summary>What a stalling client sends. It never reads.</summary>
+/// <summary>The bytes that a stalling client sends. The client never reads.</summary>
 /// <param name="CreatePayload">Returns the first bytes for a host and a number of HTTP/2 streams.</param>
 internal sealed record ClientScript(Func<string, int, byte[]> CreatePayload)
 {
@@ -43,6 +43,8 @@ internal static class ClientScripts
 
     /// <summary>The number of connections with a large body. Together they exceed the memory limit.</summary>
     private const int LargeUploads = 360;
+
+    private static readonly string Token = TestIssuer.Ecdsa.Sign("""{"exp":4000000000}""");
 
     public static ClientScript NoBytes => Raw([]);
 
@@ -89,7 +91,7 @@ internal static class ClientScripts
         new((host, _) => [.. Preface, .. EncodeGet(host, 1, [])]) { IsHttp2 = true };
 
     public static ClientScript Http2GetsWithToken => Http2(
-        (host, stream) => EncodeGet(host, stream, EncodeHeader("authorization", $"Bearer {TestIssuer.Ecdsa.Sign()}")));
+        (host, stream) => EncodeGet(host, stream, EncodeHeader("authorization", $"Bearer {Token}")));
 
     /// <summary>Requests after a SETTINGS_INITIAL_WINDOW_SIZE of 0.</summary>
     public static ClientScript Http2ZeroWindow =>
@@ -97,9 +99,17 @@ internal static class ClientScripts
 
     public static ClientScript Http2Uploads => Http2(EncodeUpload) with { Trickle = Encode(DataFrame, 0, 1, [0]) };
 
+    /// <summary>Bodies that fill the flow-control window of each stream.</summary>
+    public static ClientScript Http2LargeUploads => Http2(EncodeLargeUpload) with { Connections = 12 };
+
     private static string AlmostFullBuffer => new('a', BufferBytes - 1_000);
 
-    public static ClientScript OverTls(ClientScript script) => script with { Transport = ClientTransport.Tls };
+    /// <summary>Handshakes are slow, so the attack starts with fewer connections and adds more if needed.</summary>
+    public static ClientScript OverTls(ClientScript script) => script with
+    {
+        Transport = ClientTransport.Tls,
+        Connections = Math.Min(script.Connections, ClientScript.Many / 2),
+    };
 
     public static ClientScript Http1Attack(Attack attack) =>
         new((host, _) => HostileTraffic.CreatePayload(attack, host)) { Trickle = [.. "a"u8] };
@@ -136,7 +146,7 @@ internal static class ClientScripts
         [
             .. Preface,
             .. Encode(SettingsFrame, 0, 0, settings ?? []),
-            .. Enumerable.Range(0, streams).SelectMany(index => encodeStream(host, 1 + (2 * index))),
+            .. Enumerable.Range(0, streams).SelectMany(index => encodeStream(host, 1 + (2 * index))).ToArray(),
         ];
     }
 
@@ -148,6 +158,12 @@ internal static class ClientScripts
         .. Encode(HeadersFrame, EndHeadersFlag, stream, EncodeRequest("POST", host)),
         .. Encode(DataFrame, 0, stream, [0]),
     ];
+
+    private static byte[] EncodeLargeUpload(string host, int stream)
+    {
+        var frames = Enumerable.Repeat(Encode(DataFrame, 0, stream, new byte[16 * 1024]), 31);
+        return frames.Prepend(EncodeUpload(host, stream)).SelectMany(frame => frame).ToArray();
+    }
 
     private static byte[] EncodeRequest(string method, string host) =>
     [

@@ -17,7 +17,7 @@ internal enum ServerBehavior
     DropsQueries,
 }
 
-/// <summary>What a <see cref="StallingServer"/> does.</summary>
+/// <summary>The behavior of a <see cref="StallingServer"/>.</summary>
 internal sealed record ServerScript(ServerBehavior Behavior)
 {
     /// <summary>Returns the reply. The argument is the ID of the HTTP/2 stream.</summary>

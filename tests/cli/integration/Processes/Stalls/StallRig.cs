@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Clarion.Routing.Distribution;
 using Clarion.Tests.Integration.Proxy;
 using Microsoft.AspNetCore.Http;
@@ -9,8 +8,6 @@ namespace Clarion.Tests.Integration.Processes.Stalls;
 internal sealed class StallRig : IAsyncDisposable
 {
     public const int OpenFileLimit = 4_096;
-
-    private const string SelectionVariable = "CLARION_STALLS";
 
     private readonly DistributionRig distribution = new();
     private readonly SemaphoreSlim workers = new(32);
@@ -38,16 +35,6 @@ internal sealed class StallRig : IAsyncDisposable
         rig.Echo = await TestBackend.StartAsync();
         return rig;
     }
-
-    /// <summary>Returns the scenarios that match the expression in <c>CLARION_STALLS</c>, or the defaults.</summary>
-    public static TheoryData<string> Select(IEnumerable<string> all, params string[] defaults) =>
-        Environment.GetEnvironmentVariable(SelectionVariable) is { } pattern
-            ? new TheoryData<string>(all.Where(scenario => Regex.IsMatch(scenario, pattern)))
-            : new TheoryData<string>(defaults);
-
-    /// <summary>Returns the environment with which another test process runs only one scenario.</summary>
-    public static Dictionary<string, string> CreateSelection(string scenario) =>
-        new() { [SelectionVariable] = $"^{scenario}$" };
 
     /// <param name="server">The endpoint that the attacked routes use.</param>
     public async Task<ProxyProcess> StartProxyAsync(string server)

@@ -31,6 +31,9 @@ internal enum StallRoute
 internal sealed record StallState(
     string Name, StallRoute Route, ClientScript Client, ServerScript? Server = null, string? Reply = "")
 {
+    /// <summary>Whether the proxy may stop waiting so soon that the attack fills no budget.</summary>
+    public bool MayEnd { get; init; }
+
     /// <summary>Anonymous clients can attack every namespace, but a server belongs to one tenant.</summary>
     public int NamespaceCount => Name.StartsWith("client/", StringComparison.Ordinal) ? StallingClients.Spread : 1;
 

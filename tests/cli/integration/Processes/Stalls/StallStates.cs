@@ -34,10 +34,10 @@ internal static class StallStates
         new("client/h2-body-buffered", Buffered, OverTls(Http2Uploads)),
         new("client/h2-body-to-h2", Streamed, Http2Uploads, Http2Silent),
         new("client/h2-body-large-headers", Streamed, Http2Attack(Attack.CompressedHeaders)),
-        new("client/h2-body-rejected", Streamed, Http2Attack(Attack.RejectedStreams), Reply: null),
+        new("client/h2-rejected", Streamed, Http2Attack(Attack.RejectedStreams), Reply: "(closed)") { MayEnd = true },
         new("client/h1-body-for-auth", HttpAuth, LargeUpload),
         new("client/h2-body-for-auth", HttpAuth, Http2Uploads),
-        new("client/h1-body-after-reply", LocalReply, StartedUpload, Reply: "200"),
+        new("client/h1-body-after-reply", LocalReply, StartedUpload, Reply: "200") { MayEnd = true },
 
         // The response, and the time after it
         new("client/h1-response", Streamed, Get, LargeResponse, "200"),
@@ -56,7 +56,7 @@ internal static class StallStates
         // Endpoints
         new("endpoint/syn", Streamed, Http2Gets, DropsSyn),
         new("endpoint/tls-handshake", TlsEndpoint, Http2Gets, PartialServerHello),
-        new("endpoint/h1-request-body", Streamed, Http2Attack(Attack.UnreadBodies) with { Connections = 12 }, Silent),
+        new("endpoint/h1-request-body", Streamed, Http2LargeUploads, Silent),
         new("endpoint/h1-request-trailers", Streamed, Http2Attack(Attack.CompressedTrailers), Silent),
         new("endpoint/h1-status", Streamed, Get, Silent),
         new("endpoint/h1-headers", Streamed, Http2Gets, PartialHeaders),
@@ -71,15 +71,15 @@ internal static class StallStates
 
         // Other servers
         new("auth/http-headers", HttpAuth, Http2Gets, PartialHeaders),
-        new("auth/http-denial-body", HttpAuth, Http2Gets, StartedBody(403, 1_048_000), Reply: null),
-        new("auth/http-approval-body", HttpAuth, Http2Gets, StartedBody(200, 1_048_000), Reply: null),
+        new("auth/http-denial-body", HttpAuth, Http2Gets, StartedBody(403, 1_048_000), null) { MayEnd = true },
+        new("auth/http-approval-body", HttpAuth, Http2Gets, StartedBody(200, 1_048_000), null) { MayEnd = true },
         new("auth/grpc-headers", GrpcAuth, Http2Gets, Http2Silent),
         new("auth/grpc-message", GrpcAuth, Http2Gets, StartedGrpcMessage(16_000)),
-        new("auth/grpc-large-message", GrpcAuth, Http2Gets, StartedGrpcMessage(1_048_000), Reply: null),
+        new("auth/grpc-large-message", GrpcAuth, Http2Gets, StartedGrpcMessage(1_048_000), null) { MayEnd = true },
         new("error-page/headers", ErrorPage, Http2Gets, PartialHeaders),
         new("error-page/body", ErrorPage, Http2Gets, StartedBody(200, 512 * 1024)),
         new("mirror/headers", Mirror, Http2Gets, PartialHeaders, "200"),
-        new("mirror/body", Mirror, Http2Gets, StartedBody(200, 1_048_000), Reply: null),
+        new("mirror/body", Mirror, Http2Gets, StartedBody(200, 1_048_000), "200") { MayEnd = true },
         new("jwks/tls-handshake", Jwks, Http2GetsWithToken, PartialServerHello),
         new("dns/response", ExternalName, Http2Gets, DropsQueries),
     ];

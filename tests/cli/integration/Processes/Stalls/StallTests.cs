@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.RegularExpressions;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Processes.Differential;
@@ -17,21 +18,41 @@ public sealed class StallTests
     /// <summary>The number of steps in which the clients arrive. The bystander sends requests after each one.</summary>
     private const int Waves = 3;
 
-    public static TheoryData<string> Scenarios => StallRig.Select(
-        StallStates.All.SelectMany(state => new[] { $"{state.Name}:spread", $"{state.Name}:tunnel" }),
+    /// <summary>The variable with a regular expression that selects other scenarios than the default ones.</summary>
+    private const string SelectionVariable = "CLARION_STALLS";
+
+    private static readonly string[] DefaultScenarios =
+    [
         "client/h2-continuation:tunnel",
-        "client/h1-chunked-full-buffer:tunnel",
+        "client/h1-chunked-buffered:tunnel",
         "client/h2-body-streamed:spread",
         "client/h2-body-large-headers:spread",
         "endpoint/h1-request-body:spread",
-        "auth/grpc-large-message:spread");
+        "auth/grpc-large-message:spread",
+        "slowhttptest/body:clarion",
+    ];
+
+    public static TheoryData<string> Scenarios => Environment.GetEnvironmentVariable(SelectionVariable) is { } pattern
+        ? new TheoryData<string>(AllScenarios.Where(scenario => Regex.IsMatch(scenario, pattern)))
+        : new TheoryData<string>(DefaultScenarios);
+
+    private static IEnumerable<string> AllScenarios => StallStates.All
+        .SelectMany(state => new[] { $"{state.Name}:spread", $"{state.Name}:tunnel" })
+        .Concat(SlowHttpAttack.Scenarios);
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    [Theory(SkipTestWithoutData = true)]
+    [Theory]
     [MemberData(nameof(Scenarios))]
     public async Task Proxy_serves_a_bystander_within_its_memory_limit(string scenario)
     {
+        if (SlowHttpAttack.Scenarios.Contains(scenario))
+        {
+            using var attack = new SlowHttpAttack();
+            await attack.RunAsync(scenario);
+            return;
+        }
+
         var parts = scenario.Split(':');
         var state = StallStates.All.Single(state => state.Name == parts[0]);
         var sharesAddress = parts[1] == "tunnel";
@@ -48,7 +69,7 @@ public sealed class StallTests
                 await UseLocalNameServersAsync(folder);
                 return await RunAsync(state, sharesAddress, IPAddress.Parse("192.0.2.2"));
             },
-            StallRig.CreateSelection(scenario));
+            new Dictionary<string, string> { [SelectionVariable] = $"^{scenario}$" });
     }
 
     /// <returns>A summary of the attack.</returns>
@@ -65,7 +86,7 @@ public sealed class StallTests
         await rig.AssertUnharmedAsync();
 
         // The metrics only prove that the attack is large enough.
-        while (state.Reply is not null && await proxy.GetSheddingAsync() is [])
+        while (!state.MayEnd && await proxy.GetSheddingAsync() is [])
         {
             Assert.True(clients.Count < 4 * state.Client.Connections, $"{clients.Count} connections fill no budget.");
             await AddWaveAsync();

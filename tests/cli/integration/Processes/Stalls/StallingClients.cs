@@ -57,13 +57,14 @@ internal sealed class StallingClients(StallState state, StallRoutes routes, bool
         }
     }
 
-    /// <summary>Opens more connections. It does not wait for payloads that the proxy leaves unread.</summary>
+    /// <summary>Opens more connections. It waits only briefly for payloads that the proxy leaves unread.</summary>
     public async Task AddAsync(int count)
     {
         var indexes = Enumerable.Range(Count, count);
         Count += count;
-        using var timeout = new CancellationTokenSource(Bystander.Timeout);
-        await Task.WhenAll(indexes.Select(StartAsync)).WaitAsync(timeout.Token);
+        // On a busy machine, hundreds of concurrent handshakes would time out.
+        foreach (var batch in indexes.Chunk(state.Client.Transport == ClientTransport.Tls ? 30 : count))
+            await Task.WhenAll(batch.Select(StartAsync)).WaitAsync(TimeSpan.FromMinutes(1), TimeProvider.System);
     }
 
     public void Dispose() => sockets.Dispose();
@@ -91,11 +92,18 @@ internal sealed class StallingClients(StallState state, StallRoutes routes, bool
         return start[0] == HandshakeRecord ? "ServerHello" : Encoding.ASCII.GetString(start)[^3..];
     }
 
+    /// <summary>The attackers arrive one after another, so that each takes a share of what the others left.</summary>
+    private int GetAttacker(int index) => index * Spread / state.Client.Connections % Spread;
+
     private async Task StartAsync(int index)
     {
         try
         {
-            _ = SendAsync(await ConnectAsync(index), index);
+            var stream = await ConnectAsync(index);
+            var payload = stream.WriteAsync(payloads[GetAttacker(index) % payloads.Length]).AsTask();
+            if (index % 2 == 0)
+                _ = TrickleAsync(stream, payload);
+            await Task.WhenAny(payload, Task.Delay(StalledSockets.TrickleInterval, TimeProvider.System));
         }
         catch (Exception exception) when (exception is IOException or AuthenticationException
             or SocketException { SocketErrorCode: SocketError.ConnectionReset or SocketError.ConnectionRefused })
@@ -104,17 +112,16 @@ internal sealed class StallingClients(StallState state, StallRoutes routes, bool
         }
     }
 
-    private async Task SendAsync(Stream stream, int index)
+    private async Task TrickleAsync(Stream stream, Task payload)
     {
-        await stream.WriteAsync(payloads[index % payloads.Length]);
-        if (index % 2 == 0)
-            await StalledSockets.TrickleAsync(stream, state.Client.Trickle);
+        await payload;
+        await StalledSockets.TrickleAsync(stream, state.Client.Trickle);
     }
 
     private async Task<Stream> ConnectAsync(int index)
     {
-        var source = sharesAddress ? Bystander.Address : $"127.0.1.{1 + (index % Spread)}";
-        var site = index % state.NamespaceCount;
+        var source = sharesAddress ? Bystander.Address : $"127.0.1.{1 + GetAttacker(index)}";
+        var site = GetAttacker(index) % state.NamespaceCount;
         var stream = sockets.Add(await LoopbackClient.ConnectAsync(source, routes.GetAttackedPort(site)));
         if (state.Client.Transport != ClientTransport.Tls)
             return stream;

@@ -11,9 +11,7 @@ namespace Clarion.Tests.Integration.Processes.Stalls;
 /// Attacks the proxy with slowhttptest. The control is nginx with the same open file limit, which shows that a proxy
 /// can pass. Slow headers and bodies are sent to the bystander's own application.
 /// </summary>
-[Collection(nameof(StallTests))]
-[Trait("needs", "slowhttptest")]
-public sealed class SlowHttpStallTests : IDisposable
+internal sealed class SlowHttpAttack : IDisposable
 {
     private static readonly Dictionary<string, string[]> Modes = new()
     {
@@ -24,12 +22,10 @@ public sealed class SlowHttpStallTests : IDisposable
 
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("clarion-stalls-");
 
-    public static TheoryData<string> Scenarios => StallRig.Select(
-        Modes.Keys.SelectMany(mode => new[] { $"{mode}:clarion", $"{mode}:nginx" }), "slowhttptest/body:clarion");
+    public static IEnumerable<string> Scenarios =>
+        Modes.Keys.SelectMany(mode => new[] { $"{mode}:clarion", $"{mode}:nginx" });
 
-    [Theory(SkipTestWithoutData = true)]
-    [MemberData(nameof(Scenarios))]
-    public async Task Proxy_serves_a_bystander_during_slowhttptest(string scenario)
+    public async Task RunAsync(string scenario)
     {
         var program = TestTools.GetProgram("slowhttptest");
         var parts = scenario.Split(':');
@@ -41,6 +37,7 @@ public sealed class SlowHttpStallTests : IDisposable
         await (nginx is null ? rig.StartProxyAsync(target) : rig.Bystander.StartAsync());
 
         var url = $"http://127.0.0.1:{rig.Routes.HttpPort}/";
+        await AssertIsRoutedAsync(url);
         string[] options = ["-c", $"{ClientScript.Many}", "-r", "2000", "-u", url];
         await using var attack = new Command("stdbuf", ["--output=L", program, .. Modes[mode], .. options]).Start();
         await Eventually.WaitUntilAsync(
@@ -57,6 +54,14 @@ public sealed class SlowHttpStallTests : IDisposable
     }
 
     public void Dispose() => folder.Delete(recursive: true);
+
+    private static async Task AssertIsRoutedAsync(string url)
+    {
+        using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        using var response = await client.GetAsync(
+            url, HttpCompletionOption.ResponseHeadersRead, TestContext.Current.CancellationToken);
+        Assert.Equal(HttpStatusCode.OK, response.StatusCode);
+    }
 
     /// <summary>Returns a number from the latest status report, which contains ANSI color codes.</summary>
     private static int ReadCount(string output, string name)
