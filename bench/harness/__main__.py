@@ -31,7 +31,13 @@ def parse_options():
     mode = parser.add_mutually_exclusive_group()
     mode.add_argument("--publish", action="store_true", help="update bench/results.json, the tables and the charts")
     mode.add_argument("--quick", action="store_true", help="only check that the scenarios work, with one small round")
+    parser.add_argument("--baseline", metavar="EXECUTABLE", type=os.path.abspath,
+                        help="compare the proxy's CPU time with another Native AOT build instead of other proxies")
     options = parser.parse_args()
+    if options.baseline and (options.publish or options.names != ["proxy"]):
+        parser.error("--baseline applies only to an unpublished proxy run. Use: proxy --baseline EXECUTABLE")
+    if options.baseline and not shutil.which(options.baseline):
+        parser.error(f'Executable "{options.baseline}" not found. Create it with build/publish.')
     for name in options.names:
         if name not in SCENARIOS:
             parser.error(f'Scenario "{name}" not found. Use one of {", ".join(SCENARIOS)}.')
@@ -54,14 +60,16 @@ def build_image():
     return archive
 
 
-def prepare():
+def prepare(options):
     ARTIFACTS.mkdir(parents=True, exist_ok=True)
     read_output("tests/rigs/runner/packages", "benchmarks")
     builders = {
         "CLARION_TOOLS": lambda: read_output("tests/rigs/runner/install"),
         "CLARION_EXECUTABLE": lambda: read_output("build/publish"),
-        "CLARION_IMAGE": build_image,
     }
+    if options.names != ["proxy"]:
+        builders["CLARION_IMAGE"] = build_image
+    os.environ["CLARION_BASELINE"] = options.baseline or ""
     for variable, build in builders.items():
         os.environ[variable] = os.path.abspath(os.environ.get(variable) or build())
 
@@ -102,7 +110,7 @@ def measure(name, commit, is_quick):
 def main():
     options = parse_options()
     commit = read_output("git", "rev-parse", "HEAD")
-    prepare()
+    prepare(options)
     failed = []
     for name in options.names or SCENARIOS:
         result = measure(name, commit, options.quick)

@@ -6,7 +6,9 @@ import re
 import socket
 import ssl
 import statistics
+import subprocess
 
+from harness.processes import read_cpu_seconds
 from testcluster.layout import STATE
 from testcluster.system import ClusterError, run
 
@@ -27,8 +29,26 @@ LATENCY_CLIENTS = 10
 
 
 def run_load(arguments, seconds):
-    """Returns the number of responses."""
-    output = run("h2load", f"--duration={seconds}", *arguments)
+    _count_responses(run("h2load", f"--duration={seconds * 1000:.0f}ms", *arguments))
+
+
+def measure_load(arguments, seconds, pid):
+    """Returns the number of responses and a process's CPU seconds, after a warm-up that opens all connections."""
+    duration = f"{seconds * 1000:.0f}ms"
+    command = ["h2load", f"--warm-up-time={duration}", f"--duration={duration}", *arguments]
+    output = ""
+    cpu_seconds = []
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
+        for line in process.stdout:
+            if line.startswith(("Main benchmark duration is started", "Main benchmark duration is over")):
+                cpu_seconds.append(read_cpu_seconds(pid))
+            output += line
+    count = _count_responses(output)
+    start, end = cpu_seconds
+    return count, end - start
+
+
+def _count_responses(output):
     succeeded = re.search(r"([1-9]\d*) succeeded, 0 failed, 0 errored", output)
     if not succeeded or " 0 3xx, 0 4xx, 0 5xx" not in output:
         raise ClusterError(f"Requests failed, so the result is invalid. Check proxy.log.\n{output}")

@@ -75,6 +75,15 @@ def configure_clarion(api):
             f"--snapshot-file={STATE}/snapshot"]
 
 
+def configure_baseline(executable):
+    """Gives another build its own replica of the gateway controller, because the snapshot format can differ."""
+    start_process("baseline-controller", HOST, [
+        executable, "gateway-controller", "--ingress", f"--kubeconfig={ADMIN_KUBECONFIG}", "--health-probe-port=17474",
+        "--port=0", "--proxy-port=9444"])
+    return [executable, "gateway-proxy", "--controller=127.0.0.1:9444", f"--credentials={STATE}/credentials",
+            f"--snapshot-file={STATE}/baseline-snapshot"]
+
+
 def configure_traefik(api):
     """Disables throttling, and provides a default certificate so that Traefik does not generate one for each change."""
     write_file(STATE / "traefik.yaml", f"""

@@ -2,6 +2,7 @@
 
 import contextlib
 import os
+import statistics
 import time
 
 from harness.processes import read_cpu_seconds, read_private_megabytes
@@ -17,13 +18,12 @@ from . import clients, products
 TIMEOUT_SECONDS = 120
 POLL_SECONDS = 0.002
 CHANGE_PAUSE_SECONDS = 1
+LOAD_SECONDS = 0.5
 
 
 def run_proxy(recorder):
-    """Lets the proxies take turns, so that a change in the machine's speed affects all of them."""
+    """Compares Clarion with the other proxies, or with the build in CLARION_BASELINE."""
     recorder.add_version("nginx", "nginx", "-v")
-    recorder.add_version("HAProxy", "haproxy", "-v")
-    recorder.add_version("Traefik", TOOLS / "traefik", "version")
     recorder.add_version("OpenSSL", "openssl", "version")
     *other_cores, proxy_core = sorted(os.sched_getaffinity(0))
     os.sched_setaffinity(0, other_cores)
@@ -32,14 +32,14 @@ def run_proxy(recorder):
         ingress["metadata"]["annotations"] = {"nginx.ingress.kubernetes.io/ssl-redirect": "false"}
         ingress["spec"]["tls"] = [{"hosts": [products.SITE], "secretName": "site"}]
         api.create(INGRESSES, ingress)
-        commands = {"Clarion": products.configure_clarion(api), "nginx": products.configure_nginx(),
-                    "HAProxy": products.configure_haproxy(), "Traefik": products.configure_traefik_from_file()}
-        for _ in range(recorder.choose(5, quick=1)):
-            for product, command in commands.items():
-                start_process("proxy", products.HOST, ["taskset", "--cpu-list", str(proxy_core), *command])
-                _wait_until_served(products.SITE)
-                _measure_proxy(recorder, product)
-                _stop_proxy()
+        clarion = products.configure_clarion(api)
+        if baseline := os.environ.get("CLARION_BASELINE"):
+            commands = {"Clarion": clarion, "Baseline": products.configure_baseline(baseline)}
+            _compare_builds(recorder, commands, proxy_core)
+        else:
+            commands = {"Clarion": clarion, "nginx": products.configure_nginx(),
+                        "HAProxy": products.configure_haproxy(), "Traefik": products.configure_traefik_from_file()}
+            _compare_products(recorder, commands, proxy_core)
 
 
 def run_routes(recorder):
@@ -73,29 +73,79 @@ def _open_cluster(recorder, name):
             yield api
 
 
-def _measure_proxy(recorder, product):
-    pid = find_process("proxy")
-    seconds = recorder.choose(2, quick=1)
-    idle_megabytes = read_private_megabytes(pid)
-    loaded_megabytes = 0
-    for name, arguments in clients.LOADS.items():
-        # The first second warms up the proxy and its upstream connections.
-        clients.run_load(arguments, seconds=1)
-        before = read_cpu_seconds(pid)
-        count = clients.run_load(arguments, seconds)
-        cpu_seconds = read_cpu_seconds(pid) - before
-        loaded_megabytes = max(loaded_megabytes, read_private_megabytes(pid))
-        recorder.add(f"{name}: requests per second", product, count / seconds)
-        recorder.add(f"{name}: CPU time per request", product, cpu_seconds / count * 1e6, "µs")
+def _alternate(commands, core, rounds):
+    """Yields each product once per round, while it is running.
 
+    The speed of a shared machine changes within seconds, so a turn takes only one short measurement. Every other round
+    has the reverse order. Each turn has a new process, because processes of one executable also differ in speed.
+    """
+    order = list(commands)
+    for _ in range(rounds):
+        for product in order:
+            start_process("proxy", products.HOST, ["taskset", "--cpu-list", str(core), *commands[product]])
+            _wait_until_served(products.SITE)
+            yield product
+            _stop_proxy()
+        order.reverse()
+
+
+def _compare_products(recorder, commands, core):
+    recorder.add_version("HAProxy", "haproxy", "-v")
+    recorder.add_version("Traefik", TOOLS / "traefik", "version")
+    for load in clients.LOADS:
+        for product in _alternate(commands, core, recorder.choose(16, quick=1)):
+            _measure_load(recorder, product, load)
+    for measure in [_measure_handshakes, _measure_latency, _measure_memory]:
+        for product in _alternate(commands, core, recorder.choose(5, quick=1)):
+            measure(recorder, product)
+
+
+def _compare_builds(recorder, commands, core):
+    for load in clients.LOADS:
+        costs = {product: [] for product in commands}
+        for product in _alternate(commands, core, recorder.choose(24, quick=2)):
+            costs[product].append(_measure_load(recorder, product, load))
+        ratios = [new / old for new, old in zip(costs["Clarion"], costs["Baseline"], strict=True)]
+        low, median, high = statistics.quantiles(ratios, method="inclusive")
+        measurement = f"{load}: CPU time ratio, median of {len(ratios)} pairs"
+        recorder.add(measurement, "Clarion", f"{median:.3f} (quartiles {low:.3f} and {high:.3f})")
+        recorder.add(measurement, "Baseline", 1)
+
+
+def _measure_load(recorder, product, load):
+    """Returns the CPU time per request in microseconds."""
+    count, cpu_seconds = clients.measure_load(clients.LOADS[load], LOAD_SECONDS, find_process("proxy"))
+    microseconds = cpu_seconds / count * 1e6
+    recorder.add(f"{load}: requests per second", product, count / LOAD_SECONDS)
+    recorder.add(f"{load}: CPU time per request", product, microseconds, "µs")
+    return microseconds
+
+
+def _measure_handshakes(recorder, product):
+    pid = find_process("proxy")
+    # The first handshakes initialize the TLS library.
+    clients.run_handshakes(10)
     count = recorder.choose(200, quick=10)
     before = read_cpu_seconds(pid)
     clients.run_handshakes(count)
     recorder.add("New TLS 1.3 connection: CPU time", product, (read_cpu_seconds(pid) - before) / count * 1000, "ms")
+
+
+def _measure_latency(recorder, product):
+    # The first load opens the upstream connections.
+    clients.measure_latency(LOAD_SECONDS)
     rate = f"{clients.LATENCY_REQUESTS_PER_SECOND:,} requests per second"
-    for percentile, milliseconds in clients.measure_latency(seconds).items():
+    for percentile, milliseconds in clients.measure_latency(recorder.choose(2, quick=1)).items():
         recorder.add(f"Latency at {rate}: {percentile}", product, milliseconds, "ms")
-    recorder.add("Memory after start-up", product, idle_megabytes, "MB")
+
+
+def _measure_memory(recorder, product):
+    pid = find_process("proxy")
+    recorder.add("Memory after start-up", product, read_private_megabytes(pid), "MB")
+    loaded_megabytes = 0
+    for arguments in clients.LOADS.values():
+        clients.run_load(arguments, recorder.choose(3, quick=LOAD_SECONDS))
+        loaded_megabytes = max(loaded_megabytes, read_private_megabytes(pid))
     recorder.add("Highest memory after a load", product, loaded_megabytes, "MB")
 
 
