@@ -2829,6 +2829,14 @@ spec:
                     x-kubernetes-validations:
                     - rule: "self.matches('^[0-9]{1,9}(k|M|G|Ki|Mi|Gi)?$')"
                       message: "must be a size such as 500k or 10Mi"
+                  bodyTimeout:
+                    type: string
+                    description: "The maximum time for which a client can pause a request body, from 1s to 720h. Defaults to 60s."
+                    minLength: 1
+                    maxLength: 32
+                    x-kubernetes-validations:
+                    - rule: "self.matches('^(([0-9]+[.]?[0-9]*|[.][0-9]+)(ns|us|µs|ms|s|m|h))+$|^0$')"
+                      message: "must be a duration such as 30s"
                   headerSize:
                     type: string
                     description: "The maximum size of the request line and of the request headers. A change applies to new connections. For Gateways and listeners only. Defaults to 64Ki."

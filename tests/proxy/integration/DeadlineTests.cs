@@ -1,19 +1,10 @@
 using System.IO.Pipelines;
 using System.Net;
-using System.Net.Sockets;
 using System.Net.WebSockets;
-using System.Text;
-using Clarion.Proxy.Backends;
-using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Exchanges;
-using Clarion.Proxy.Filters.Selection;
-using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
-using Clarion.Testing.Clocks;
 using Clarion.Testing.Waiting;
-using Clarion.Tests.Integration.Proxy.Upstreams;
-using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Tests.Integration.Proxy;
 
@@ -108,7 +99,7 @@ public sealed class DeadlineTests : ManualTimeProxyTest
     }
 
     [Fact]
-    public async Task Request_to_a_hung_backend_is_reset_although_its_connection_is_in_use()
+    public async Task Request_to_a_hung_backend_is_reset_after_the_idle_timeout()
     {
         await ServeAsync(CreateRule());
         var request = UploadAsync("text/plain", action: "never");
@@ -142,7 +133,7 @@ public sealed class DeadlineTests : ManualTimeProxyTest
     private async Task SendByteAsync(int totalLength)
     {
         await upload.Writer.WriteAsync(new byte[1], Cancellation);
-        await WaitForRequestAsync(exchange => exchange.Body.Length == totalLength);
+        await WaitForRequestAsync(exchange => exchange.BodyBytesRead == totalLength);
     }
 
     private Task<bool> WaitForRequestAsync(Func<Exchange, bool> condition) => Eventually.WaitUntilAsync(

@@ -1,17 +1,6 @@
 using System.Net;
-using System.Net.Sockets;
-using System.Net.WebSockets;
-using System.Text;
-using Clarion.Proxy.Backends;
-using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Capacity;
-using Clarion.Proxy.Filters.Selection;
-using Clarion.Proxy.Telemetry;
-using Clarion.Routing.Snapshots;
 using Clarion.Testing.Clocks;
-using Clarion.Testing.Waiting;
-using Clarion.Tests.Integration.Proxy.Upstreams;
-using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Tests.Integration.Proxy;
 
@@ -35,6 +24,16 @@ public sealed class EvictionPolicyTests
         var waiting = Create(15, HolderState.WaitingForClient, "b/www");
 
         AssertVictims(5, waiting, EvictionPolicy.ChooseWaiting([.. streams, .. busy, .. waiting], 50));
+    }
+
+    [Fact]
+    public void Hung_backend_displaces_only_stalled_transfers_of_other_namespaces()
+    {
+        var hung = Create(100, HolderState.Busy, "a/www", delaySeconds: 50);
+        var working = Create(45, HolderState.WaitingForClient, "b/www");
+        var stalled = Create(15, HolderState.WaitingForClient, "b/www", delaySeconds: 9);
+
+        AssertVictims(5, stalled, EvictionPolicy.ChooseForLargeUser([.. hung, .. working, .. stalled], 50, "a/www"));
     }
 
     [Fact]

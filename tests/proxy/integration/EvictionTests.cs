@@ -1,13 +1,10 @@
-using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Net.WebSockets;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Capacity.Memory;
-using Clarion.Proxy.Exchanges;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;
-using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Tests.Integration.Proxy;
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Net.WebSockets;
 using System.Runtime.CompilerServices;
+using System.Text;
 using Clarion.Api.Gateways;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Capacity.Memory;
@@ -138,6 +139,34 @@ public sealed class OverloadTests() : ProxyTest(memoryBytes: MemoryBytes)
         webSocket.Abort();
         sockets.ForEach(socket => socket.Close(timeout: 0));
         await WaitUntilAsync(() => Capacity.Requests.Used == 0);
+    }
+
+    [Fact]
+    public async Task Stalled_backends_of_many_namespaces_leave_capacity_for_another_site()
+    {
+        const int Namespaces = 8;
+        var rules = Enumerable.Range(0, Namespaces)
+            .Select(i => StalledRule with { Route = $"n{i}/www", Hostnames = [$"n{i}"] });
+        await Proxy.ApplySnapshotAsync(new RoutingSnapshot(
+            [CreatePort([.. rules, CreateRule()])],
+            new Dictionary<string, IReadOnlyList<string>>
+            {
+                ["pod"] = [Backend.Endpoint],
+                ["stalled"] = [stalled.Endpoint],
+            }));
+        using var client = LoopbackClient.CreateHttpClient(Attacker, Port);
+        var sockets = new List<Socket>();
+
+        for (var i = 0; i < 2 * MaxRequests; i++)
+        {
+            var request = $"GET / HTTP/1.1\r\nHost: n{i * Namespaces / (2 * MaxRequests)}\r\n\r\n";
+            sockets.Add(await LoopbackClient.ConnectAsync(Attacker, Port));
+            await sockets[^1].SendAsync(Encoding.ASCII.GetBytes(request), Cancellation);
+            await client.GetStringAsync("http://a/", Cancellation);
+        }
+
+        Assert.InRange(GetShedCount("too_many_requests"), 1, long.MaxValue);
+        sockets.ForEach(socket => socket.Dispose());
     }
 
     [Fact]

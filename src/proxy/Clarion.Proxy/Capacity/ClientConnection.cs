@@ -86,6 +86,9 @@ internal sealed class ClientConnection
     /// <summary>The memory that the connection occupies, in bytes.</summary>
     public long ChargedBytes => Math.Max(0, Volatile.Read(ref chargedBytes));
 
+    /// <summary>The part of <see cref="ChargedBytes"/> that is for data in transit.</summary>
+    public long BufferBytes => Volatile.Read(ref bufferBytes);
+
     /// <summary>The <see cref="CloseReason"/>, or null if the proxy has not closed the connection.</summary>
     public string? ClosedReason => Volatile.Read(ref closedReason);
 
@@ -182,9 +185,15 @@ internal sealed class ClientConnection
             delay = current.Max(request => request.Transfer.Delay);
         }
 
-        var hasBacklog = Volatile.Read(ref bufferBytes) >= BacklogBytes * Math.Max(1, current.Length);
-        if (state == HolderState.Established && hasBacklog)
-            state = HolderState.Busy;
+        // A stream with a backlog holds more than it was admitted with, because one of its peers has stalled.
+        var hasBacklog = BufferBytes >= BacklogBytes * Math.Max(1, current.Length);
+        var hasWaitingRequest = current.Any(request => request.State == HolderState.WaitingForClient);
+        if (state == HolderState.Established && hasBacklog && !hasWaitingRequest)
+        {
+            state = HolderState.WaitingForClient;
+            delay = IsRelayed ? GetIdleTime() : delay;
+        }
+
         return new Holder(Client.Key, Owner, state, size, delay, () => Close(reason));
     }
 

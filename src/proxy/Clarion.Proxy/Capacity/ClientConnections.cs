@@ -51,7 +51,10 @@ internal sealed class ClientConnections : IDisposable
                 Interlocked.Decrement(ref openCount);
             onClosed(connection, reason);
         };
-        Budget = new MemoryBudget(limits.MemoryBytes, FreeMemory, limits.CgroupStatisticsFile);
+        Budget = new MemoryBudget(limits.MemoryBytes, FreeMemory, limits.CgroupStatisticsFile)
+        {
+            MaxResidentBytes = limits.MaxResidentBytes,
+        };
         timer = time.CreateTimer(_ => Sweep(), null, SweepInterval, SweepInterval);
     }
 
@@ -122,7 +125,7 @@ internal sealed class ClientConnections : IDisposable
 
     /// <summary>
     /// Lists a connection as a holder of memory. If an HTTP/2 connection also carries better protected requests, its
-    /// waiting requests are separate holders.
+    /// waiting requests are separate holders, and its buffers are attributed to them.
     /// </summary>
     private IEnumerable<Holder> GetMemoryHolders(ClientConnection connection)
     {
@@ -133,6 +136,8 @@ internal sealed class ClientConnections : IDisposable
         var waiting = GetRequestHolders(connection, request => request.AdmittedBytes + request.BufferedBytes, Reason)
             .Where(holder => holder.State == HolderState.WaitingForClient)
             .ToList();
+        var bufferShare = connection.BufferBytes / Math.Max(1, waiting.Count);
+        waiting = waiting.ConvertAll(holder => holder with { Size = holder.Size + bufferShare });
         return [.. waiting, whole with { Size = whole.Size - EvictionPolicy.Sum(waiting) }];
     }
 

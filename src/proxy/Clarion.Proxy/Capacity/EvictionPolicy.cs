@@ -18,6 +18,27 @@ internal static class EvictionPolicy
     public static List<Holder> ChooseWaiting(IReadOnlyList<Holder> holders, long amount) =>
         Take(holders.Where(holder => holder.State == HolderState.WaitingForClient), amount, GetReserve(holders));
 
+    /// <summary>Chooses waiting holders, and then busy holders.</summary>
+    public static List<Holder> ChooseUnlessEstablished(IReadOnlyList<Holder> holders, long amount)
+    {
+        var waiting = ChooseWaiting(holders, amount);
+        var busy = holders.Where(holder => holder.State == HolderState.Busy);
+        return [.. waiting, .. Take(busy, amount - Sum(waiting), GetReserve(holders))];
+    }
+
+    /// <summary>
+    /// Chooses for a newcomer whose namespace already holds a large share, for example because of a hung backend. It
+    /// must not displace the working transfers of other namespaces.
+    /// </summary>
+    public static List<Holder> ChooseForLargeUser(IReadOnlyList<Holder> holders, long amount, string owner)
+    {
+        var candidates = holders
+            .Where(holder => holder.State == HolderState.WaitingForClient)
+            .Where(holder => holder.IsStalled
+                || Quota.GetNamespace(holder.Owner).SequenceEqual(Quota.GetNamespace(owner)));
+        return Take(candidates, amount, GetReserve(holders));
+    }
+
     /// <summary>
     /// Chooses holders in any state, for a budget that is already exceeded. <see cref="ProxyLimits.GetMinimumCharge"/>
     /// leaves room for both reserves, so the last step is reached only if streams have grown since their admission.

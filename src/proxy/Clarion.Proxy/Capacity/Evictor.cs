@@ -11,7 +11,7 @@ internal sealed class Evictor(
     /// <summary>Listing all holders is expensive, so each scan evicts this fraction of them.</summary>
     private const int BatchDivisor = 32;
 
-    /// <summary>After a scan that found nothing, the evictor pauses for this multiple of the scan's duration.</summary>
+    /// <summary>A scan that finds less than a batch is followed by a pause of this many times its duration.</summary>
     private const int PauseFactor = 10;
 
     /// <summary>Bounds the wait for another thread's scan, which can need a connection lock of the caller.</summary>
@@ -19,9 +19,11 @@ internal sealed class Evictor(
 
     private readonly Lock gate = new();
     private long pausedUntil;
+    private long pausedForLargeUsersUntil;
 
     /// <summary>Evicts holders until a condition is met, and returns false if that is not possible.</summary>
-    public bool TryMakeRoom(Func<bool> hasRoom)
+    /// <param name="largeUser">The newcomer's owner if its namespace holds a large share, and otherwise null.</param>
+    public bool TryMakeRoom(Func<bool> hasRoom, string? largeUser = null)
     {
         if (!gate.TryEnter(LockTimeout))
             return false;
@@ -29,7 +31,7 @@ internal sealed class Evictor(
         {
             while (!hasRoom())
             {
-                if (!TryEvictBatch())
+                if (!TryEvictBatch(largeUser))
                     return false;
             }
 
@@ -42,16 +44,20 @@ internal sealed class Evictor(
     }
 
     /// <returns>False if no holder can be evicted.</returns>
-    public bool TryEvictBatch()
+    public bool TryEvictBatch(string? largeUser = null)
     {
+        ref var pauseEnd = ref largeUser is null ? ref pausedUntil : ref pausedForLargeUsersUntil;
         var start = RealTime.Clock.GetTimestamp();
-        if (start < pausedUntil)
+        if (start < pauseEnd)
             return false;
         var holders = getHolders().ToList();
-        var victims = choose(holders, Math.Max(1, EvictionPolicy.Sum(holders) / BatchDivisor));
+        var batch = Math.Max(1, EvictionPolicy.Sum(holders) / BatchDivisor);
+        var victims = largeUser is null
+            ? choose(holders, batch)
+            : EvictionPolicy.ChooseForLargeUser(holders, batch, largeUser);
         victims.ForEach(victim => victim.Evict());
-        if (victims.Count == 0)
-            pausedUntil = start + (PauseFactor * (RealTime.Clock.GetTimestamp() - start));
+        if (EvictionPolicy.Sum(victims) < batch)
+            pauseEnd = start + (PauseFactor * (RealTime.Clock.GetTimestamp() - start));
         return victims.Count > 0;
     }
 }

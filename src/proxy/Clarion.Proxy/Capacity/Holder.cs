@@ -9,7 +9,10 @@ namespace Clarion.Proxy.Capacity;
 /// <param name="Delay">How far the transfer has fallen behind. See <see cref="ClientTransfer.Delay"/>.</param>
 /// <param name="Evict">Ends the holder. It can be called after the holder has ended by itself.</param>
 internal sealed record Holder(
-    IPAddress Client, string Owner, HolderState State, long Size, TimeSpan Delay, Action Evict);
+    IPAddress Client, string Owner, HolderState State, long Size, TimeSpan Delay, Action Evict)
+{
+    public bool IsStalled => Delay >= TimeSpan.FromSeconds(2);
+}
 
 /// <summary>The states of a <see cref="Holder"/>, from the least protected to the most protected.</summary>
 internal enum HolderState
@@ -17,7 +20,7 @@ internal enum HolderState
     /// <summary>The client has yet to send a handshake, headers or a body, or to accept response data.</summary>
     WaitingForClient,
 
-    /// <summary>A server has yet to respond, or a stream has a backlog of data.</summary>
+    /// <summary>A server has yet to respond.</summary>
     Busy,
 
     /// <summary>A WebSocket, a relayed connection, or a response that the endpoint is still sending.</summary>

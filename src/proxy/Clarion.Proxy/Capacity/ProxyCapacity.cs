@@ -12,13 +12,11 @@ namespace Clarion.Proxy.Capacity;
 /// <remarks>Work that a response can do without has its own quota, so that it never displaces a request.</remarks>
 internal sealed partial class ProxyCapacity : IDisposable
 {
+    private const string TooManyRequests = "too_many_requests";
+    private const string TooManyBodies = "too_many_buffered_bodies";
+
     /// <summary>The minimum time between two log lines with the same reason.</summary>
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(10);
-
-    /// <summary>
-    /// The delay from which an upload can lose its buffer. Streaming a new body is better than aborting a steady one.
-    /// </summary>
-    private static readonly TimeSpan MinBodyDelay = TimeSpan.FromSeconds(2);
 
     private readonly ConcurrentDictionary<string, long> lastLogTimestamps = new(StringComparer.Ordinal);
     private readonly RequestStatistics statistics;
@@ -34,14 +32,23 @@ internal sealed partial class ProxyCapacity : IDisposable
         Limits = limits;
         Lag = new LagMonitor(threadProbe.RunAsync);
         Connections = new ClientConnections(limits, time, OnConnectionClosed, ReportShedding);
-        Requests = CreateQuota(limits.RequestBytes, "too_many_requests", request => request.AdmittedBytes);
+        Requests = CreateQuota(
+            limits.RequestBytes,
+            TooManyRequests,
+            new Evictor(
+                () => Connections.GetRequestHolders(request => request.AdmittedBytes, TooManyRequests),
+                EvictionPolicy.ChooseUnlessEstablished));
         Mirrors = CreateQuota(limits.RequestBytes / 8, "too_many_mirrored_requests");
         Encoders = CreateQuota(limits.RequestBytes / 4, "too_many_encoders");
         Pages = CreateQuota(limits.RequestBytes / 8, "too_many_page_requests");
+        // Streaming a new body is better than aborting a steady upload.
         Bodies = CreateQuota(
             limits.RequestBytes / 2,
-            "too_many_buffered_bodies",
-            request => request.Transfer.Delay >= MinBodyDelay ? request.BufferedBytes : 0);
+            TooManyBodies,
+            new Evictor(
+                () => Connections.GetRequestHolders(request => request.BufferedBytes, TooManyBodies)
+                    .Where(holder => holder.IsStalled),
+                EvictionPolicy.ChooseWaiting));
         var udpSessionBytes = limits.RequestBytes / 4;
         UdpSessions = new Quota(udpSessionBytes);
         statistics.Capacity.Limits = new BudgetSizes(limits.MemoryBytes, limits.RequestBytes, udpSessionBytes);
@@ -89,14 +96,8 @@ internal sealed partial class ProxyCapacity : IDisposable
     private static partial void LogShedding(
         ILogger logger, string reason, IPAddress client, string owner, string limit);
 
-    /// <param name="getEvictableBytes">The bytes that evicting a request would free, or null to evict nothing.</param>
-    private Quota CreateQuota(long bytes, string reason, Func<IRequestInFlight, long>? getEvictableBytes = null)
-    {
-        var evictor = getEvictableBytes is null
-            ? null
-            : new Evictor(() => Connections.GetRequestHolders(getEvictableBytes, reason), EvictionPolicy.ChooseWaiting);
-        return new Quota(bytes, (client, owner) => ReportShedding(reason, client, owner), evictor);
-    }
+    private Quota CreateQuota(long bytes, string sheddingReason, Evictor? evictor = null) =>
+        new Quota(bytes, (client, owner) => ReportShedding(sheddingReason, client, owner), evictor);
 
     private void OnConnectionClosed(ClientConnection connection, string reason)
     {

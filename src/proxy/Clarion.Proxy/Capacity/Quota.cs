@@ -22,6 +22,9 @@ internal sealed class Quota(long capacity, Action<IPAddress, string>? onRejected
 
     private const int ShareDivisor = 8;
 
+    /// <summary>Above this fraction, <see cref="EvictionPolicy.ChooseForLargeUser"/> applies to a namespace.</summary>
+    private const int LargeUserDivisor = 8;
+
     /// <summary>
     /// The weight of the client's share. It equals that of the namespace and the backend together, so that a client
     /// always leaves room for the other clients of a backend, however it spreads its work.
@@ -71,7 +74,8 @@ internal sealed class Quota(long capacity, Action<IPAddress, string>? onRejected
                 return HasRoom(needed + (held / ShareDivisor));
             }
 
-            if (!Fits() && evictor?.TryMakeRoom(Fits) != true)
+            var largeUser = counters[namespaceShare] > capacity / LargeUserDivisor ? owner : null;
+            if (!Fits() && evictor?.TryMakeRoom(Fits, largeUser) != true)
             {
                 onRejected?.Invoke(client, owner);
                 permit = default;

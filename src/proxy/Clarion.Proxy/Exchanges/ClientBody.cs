@@ -117,7 +117,10 @@ internal sealed class ClientBody(Exchange exchange)
     private ReadOnlySequence<byte> Accept(ReadResult result)
     {
         var length = consumedBytes + result.Buffer.Length;
-        exchange.Transfer.OnTransferred(length - Length);
+        if (IsStream)
+            exchange.Transfer.OnActivity();
+        else
+            exchange.Transfer.OnTransferred(length - Length);
         Length = length;
         IsComplete = result.IsCompleted;
         if (CheckLength() is not { } error)

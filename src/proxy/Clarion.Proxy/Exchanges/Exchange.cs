@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Clarion.Proxy.Backends;
 using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Configuration;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Protocols.Tls;
@@ -57,7 +58,10 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     public RequestFraming Framing { get; set; } = RequestFraming.Read(channel.Context, channel.BodyDetection);
 
     /// <summary>The reader for the body. Use it only if <see cref="Framing"/> has a body.</summary>
-    public ClientBody Body => body ?? Interlocked.CompareExchange(ref body, new ClientBody(this), null) ?? body;
+    public ClientBody Body => body ??= new ClientBody(this);
+
+    /// <summary>The number of bytes of the body that have been read.</summary>
+    public long BodyBytesRead => body?.Length ?? 0;
 
     /// <summary>Whether the request has a body whose end the proxy has not read yet.</summary>
     public bool IsUploading => Framing.HasBody && body is not { IsComplete: true };
@@ -105,7 +109,10 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
 
     public string Owner => Rule?.Route ?? Downstream.Gateway;
 
-    public long AdmittedBytes => permit.Bytes;
+    /// <summary>The meters for the responses of authorization servers. They stay charged until the end.</summary>
+    public ResponseMeter[] AuthMeters { get; set; } = [];
+
+    public long AdmittedBytes => permit.Bytes + AuthMeters.Sum(meter => meter.ChargedBytes);
 
     public long BufferedBytes => BufferedBody?.ChargedBytes ?? 0;
 
@@ -226,6 +233,8 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// <summary>Sets the capacity that the request holds, and releases the previous one. It is thread-safe.</summary>
     public void ReplacePermit(Quota.Permit next)
     {
+        if (permit.Bytes == 0 && next.Bytes == 0)
+            return;
         lock (Transfer)
         {
             permit.Dispose();
@@ -236,16 +245,21 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     public void ReleaseCapacity()
     {
         BufferedBody?.ReleaseCapacity();
-        if (AdmittedBytes > 0)
-            ReplacePermit(default);
+        foreach (var meter in AuthMeters)
+            meter.Dispose();
+        ReplacePermit(default);
     }
 
     public bool AllowsWait(TimeSpan duration)
     {
+        // A gRPC client keeps a quiet watch open with HTTP/2 pings.
+        if (RoutableRequest.IsGrpc && State == HolderState.Established
+            && Downstream.Connection.GetIdleTime() < ClientConnections.IdleTimeout)
+            return true;
         TimeSpan?[] timeouts =
         [
             Rule?.Timeout, Rule?.AttemptTimeout, UpstreamSettings?.ReadTimeout, UpstreamSettings?.SendTimeout,
-            BodyTimeout,
+            IsUploading ? BodyTimeout : null,
         ];
         return Array.Exists(timeouts, timeout => timeout >= duration || timeout == TimeSpan.Zero);
     }
@@ -270,6 +284,9 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
             return;
         Context.Response.StatusCode = status;
         Reason = reason;
+        // RFC 9110, section 15.5.9.
+        if (reason == LocalReplyReason.BodyTimeout && Context.Request.Protocol != "HTTP/2")
+            Context.Response.Headers.Connection = "close";
         IsLocalError = status >= StatusCodes.Status400BadRequest && reason != LocalReplyReason.DirectResponse;
         if (IsLocalError)
             LocalError.SetProxyStatus(this);

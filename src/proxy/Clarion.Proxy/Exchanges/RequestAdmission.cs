@@ -47,8 +47,7 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
 
     /// <summary>Creates the meter for the responses of a request's authorization servers.</summary>
     public ResponseMeter CreateMeter(Exchange exchange, string? backend) => new ResponseMeter(
-        capacity.Requests, exchange.Rule?.Route ?? exchange.Port.Gateway, backend, exchange.Client.Key,
-        exchange.Downstream.Connection);
+        capacity.Requests, exchange.Owner, backend, exchange.Client.Key, exchange.Downstream.Connection);
 
     /// <summary>Releases everything that a request holds.</summary>
     public static void End(Exchange exchange)
@@ -70,7 +69,8 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
             exchange.Framing.HasBody ? servers.Max(server => server.Settings.ForwardBody?.MaxSize ?? 0) : 0;
         // The body is copied once from the pipe, and once more into a gRPC message.
         var bodyBytes = Math.Min(maxBodyBytes, exchange.Framing.Length ?? long.MaxValue);
-        return exchange.HeaderBytes + (2 * bodyBytes);
+        // The HTTP client buffers one window of the response before the meter receives it.
+        return exchange.HeaderBytes + (2 * bodyBytes) + MemoryCosts.Http2Response;
     }
 
     /// <summary>Returns the memory that a request's connection occupies while the request waits.</summary>
@@ -80,13 +80,14 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
 
     private bool TryAdmit(Exchange exchange, string? backend, long bytes)
     {
-        exchange.ReleaseCapacity();
+        exchange.ReplacePermit(default);
         var limits = capacity.Limits;
         var connection = exchange.Downstream.Connection;
         var owner = exchange.Owner;
         connection.Owner = owner;
         var charge = bytes + exchange.HeaderBytes;
-        if (!exchange.SharesConnection)
+        // A WebSocket outlives the other requests on its connection.
+        if (!exchange.SharesConnection || exchange.Upgrade is not null)
             charge = Math.Max(charge, limits.GetMinimumCharge(charge + GetConnectionBytes(exchange)));
         var headroom = exchange.Upgrade is null ? 0 : limits.StreamHeadroomBytes;
         if (!capacity.Requests.TryAcquire(owner, backend, exchange.Client.Key, charge, out var permit, headroom))

@@ -105,7 +105,7 @@ internal sealed class Attempt(Exchange exchange)
         {
             Failure = isClientGone || body?.Fault is not null ? null : failure;
             // Abort, so that the client cannot mistake a truncated response for a complete one.
-            exchange.Abort();
+            exchange.Abort(isClientGone ? null : body?.Fault?.Reason);
             return AttemptResult.Completed;
         }
 

@@ -218,8 +218,9 @@ internal sealed class RetryingForwarder : IDisposable
         if (result is AttemptResult.Failed or AttemptResult.FailedWithoutReplay)
         {
             // A client that chooses the endpoint could make it look worse than the others.
-            var isChosenByClient = attempt.Login is not null || attempt.Endpoint == exchange.SessionEndpoint;
-            // A working endpoint can end the connection because of a slow or large body, or an unexpected upgrade.
+            var isChosenByClient = attempt.Login is not null || attempt.Endpoint == exchange.SessionEndpoint
+                || attempt.Settings?.HashBy is not null;
+            // A client can provoke an abort by stalling its body or by requesting an upgrade.
             if (!isChosenByClient && !exchange.IsUploading && exchange.Upgrade is null)
                 attempt.Endpoint.RecordFailure();
         }

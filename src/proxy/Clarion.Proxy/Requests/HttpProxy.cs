@@ -95,9 +95,9 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         };
         if (exception is not null)
             ResponseEnd.RecordException(exchange, exception);
+        RequestAdmission.End(exchange);
         recorder.Record(exchange);
         RequestSpans.End(exchange);
-        RequestAdmission.End(exchange);
         channel.Request.Headers = exchange.ReceivedHeaders;
     }
 

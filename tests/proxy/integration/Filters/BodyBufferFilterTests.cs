@@ -1,18 +1,11 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Net.WebSockets;
 using System.Security.Cryptography;
 using System.Text;
-using Clarion.Proxy.Backends;
-using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Exchanges;
-using Clarion.Proxy.Filters.Selection;
-using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Clocks;
 using Clarion.Testing.Waiting;
-using Clarion.Tests.Integration.Proxy.Upstreams;
-using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Tests.Integration.Proxy.Filters;
 

@@ -2,7 +2,6 @@ using System.Buffers;
 using System.IO.Pipelines;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Forwarding;
-using Clarion.Proxy.Protocols.Http;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 

@@ -25,15 +25,8 @@ internal sealed class ResponseMeter(
     /// <summary>Whether the quota has rejected a charge.</summary>
     public bool IsExhausted { get; private set; }
 
-    /// <summary>Acquires memory that the caller releases.</summary>
-    /// <exception cref="IOException">The quota is full.</exception>
-    public Quota.Permit Acquire(long bytes)
-    {
-        if (quota.TryAcquire(owner, backend, client, bytes, out var permit))
-            return connection is null ? permit : permit.ChargeTo(connection, bytes);
-        IsExhausted = true;
-        throw new IOException("The proxy has no capacity for the response.");
-    }
+    /// <summary>The part of the quota that the response holds, in bytes.</summary>
+    public long ChargedBytes => isDisposed ? 0 : Volatile.Read(ref usedBytes) / StepBytes * StepBytes;
 
     /// <exception cref="IOException">The quota is full.</exception>
     public void Charge(long bytes)
@@ -42,7 +35,14 @@ internal sealed class ResponseMeter(
         var steps = (total / StepBytes) - ((total - bytes) / StepBytes);
         if (steps == 0)
             return;
-        var permit = Acquire(steps * StepBytes);
+        if (!quota.TryAcquire(owner, backend, client, steps * StepBytes, out var permit))
+        {
+            IsExhausted = true;
+            throw new IOException("The proxy has no capacity for the response.");
+        }
+
+        if (connection is not null)
+            permit = permit.ChargeTo(connection, permit.Bytes);
         lock (permits)
         {
             if (isDisposed)

@@ -55,7 +55,7 @@ internal static class ResponseBody
             // Send the received data to the client before waiting for more.
             await exchange.Transfer.FlushAsync(output);
             // A stream of small events must not hold a large buffer while it waits.
-            var size = received < MaxSizeHint / 2 ? MaxSizeHint : MaxReceiveLength;
+            var size = length is null && received < MaxSizeHint ? MaxSizeHint : MaxReceiveLength;
             var memory = output.GetMemory((int)Math.Min(size, remaining));
             received = await connection.ReceiveAsync(memory[..(int)Math.Min(memory.Length, remaining)]);
             if (received == 0 && length is null)

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
 
@@ -30,7 +31,8 @@ internal sealed record ClientHello(string ServerName, KeyTypes KeyTypes, bool Su
     public static bool TryRead(ReadOnlySpan<byte> received, out ClientHello? hello)
     {
         hello = null;
-        var message = new byte[received.Length];
+        using var buffer = MemoryPool<byte>.Shared.Rent(received.Length);
+        var message = buffer.Memory.Span;
         var length = 0;
         // The message can be fragmented across several records.
         while (received.Length >= RecordHeaderLength)
@@ -40,14 +42,14 @@ internal sealed record ClientHello(string ServerName, KeyTypes KeyTypes, bool Su
                 return true;
             var fragment = received[RecordHeaderLength..];
             fragment = fragment[..Math.Min(size, fragment.Length)];
-            fragment.CopyTo(message.AsSpan(length));
+            fragment.CopyTo(message[length..]);
             length += fragment.Length;
             if (length > 0 && message[0] != ClientHelloMessageType)
                 return true;
             if (length >= MessageHeaderLength
                 && length - MessageHeaderLength >= (BinaryPrimitives.ReadInt32BigEndian(message) & 0xff_ffff))
             {
-                hello = Parse(message.AsSpan(MessageHeaderLength, length - MessageHeaderLength));
+                hello = Parse(message[MessageHeaderLength..length]);
                 return true;
             }
 

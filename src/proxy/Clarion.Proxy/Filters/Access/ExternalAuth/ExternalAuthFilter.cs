@@ -22,9 +22,6 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
     /// <summary>The maximum number of attempts to send one authorization request.</summary>
     private const int MaxAttempts = 3;
 
-    /// <summary>The input that the HTTP client buffers unmetered: an HTTP/2 window, or a partial header.</summary>
-    private const int UnparsedInputBytes = 64 * 1024;
-
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(10);
 
     private static readonly HttpAuth HttpProtocol = new();
@@ -58,7 +55,7 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
         AuthServer[] servers = [.. ownServers, .. exchange.SelectedBackend?.AuthServers ?? []];
         // The request keeps the headers that the servers return, so they stay charged until it ends.
         var meter = admission.CreateMeter(exchange, servers.FirstOrDefault()?.Name);
-        exchange.Context.Response.RegisterForDispose(meter);
+        exchange.AuthMeters = [.. exchange.AuthMeters, meter];
         var headers = exchange.Context.Request.Headers;
         exchange.TrustedHeaders ??= new HashSet<string>(CanonicalHeaderName.Comparer);
         foreach (var server in servers.Where(server => server.Settings.Protocol == "HTTP"))
@@ -94,7 +91,6 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
         try
         {
             using var timeoutSource = new TimeoutSource(ResponseTimeout, exchange.Time, context.RequestAborted);
-            using var unparsedInput = meter.Acquire(UnparsedInputBytes);
             using var response = await SendWithRetriesAsync(
                 exchange, server.Name, meter,
                 (upstream, endpoint) => protocol.CreateRequest(exchange, server, upstream, endpoint, body),
