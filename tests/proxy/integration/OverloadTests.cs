@@ -112,7 +112,7 @@ public sealed class OverloadTests() : ProxyTest(memoryBytes: MemoryBytes)
         const int Count = MaxRequests + 10;
         var isUpload = method == 0x83;
         // The backend echoes the header, so that the response does not fit in Kestrel's buffer.
-        var padding = new HttpHeaderFilter(Set: [new("X-Padding", new string('x', 10_000))]);
+        var padding = new HttpHeaderFilter(Set: [new("X-Padding", new string('x', 100_000))]);
         await ServeAsync(new ProxyPolicy { RequestHeaders = padding }, CreateRule() with { BuffersBody = true });
         using var client = LoopbackClient.CreateHttpClient(Attacker, Port);
         using var webSocket = new ClientWebSocket();

@@ -116,12 +116,8 @@ internal sealed class ConnectionDispatcher(
                     && AccessReview.TryGrant(connection, grant with { Stream = (serverName, rule.Route) }, getSnapshot))
                 {
                     connection.Owner = rule.Route;
-                    using var reservation =
-                        ConnectionLimits.Create(policy, access)?.Reserve(connection.Client, headers: null);
-                    if (reservation?.ReachedLimit is null)
-                        await streams.ServeAsync(client, snapshot, gateway, listener, rule, hello);
-                    else
-                        onClosed("connection_limit");
+                    await RelayAsync(
+                        connection, policy, () => streams.ServeAsync(client, snapshot, gateway, listener, rule, hello));
                 }
 
                 return false;
@@ -139,6 +135,16 @@ internal sealed class ConnectionDispatcher(
         };
         await getHttpServer(gateway).HandOverAsync(client, downstream, gateway.Protocol, timeoutSource.Token);
         return true;
+    }
+
+    /// <summary>Runs a relay unless its client has reached a connection limit of the policy.</summary>
+    private async Task RelayAsync(ClientConnection connection, EffectivePolicy policy, Func<Task> relay)
+    {
+        using var reservation = ConnectionLimits.Create(policy, access)?.Reserve(connection.Client, headers: null);
+        if (reservation?.ReachedLimit is null)
+            await relay();
+        else
+            onClosed("connection_limit");
     }
 
     /// <returns>The PROXY header. If the connection has none, the result contains no client address.</returns>

@@ -37,7 +37,7 @@ public sealed class FramingFuzzTests : ApplicationTest
         {
             var random = new Random(seed);
             await Task.WhenAll(Enumerable.Range(1, ClientCount)
-                .Select(client => RunClientAsync(seed, client, random.Next(), buffers)));
+                .Select(client => RunClientAsync(seed, client, random.Next())));
             foreach (var server in servers)
             {
                 foreach (var request in server.TakeRequests())
@@ -62,13 +62,10 @@ public sealed class FramingFuzzTests : ApplicationTest
         await base.DisposeAsync();
     }
 
-    private async Task RunClientAsync(int seed, int client, int clientSeed, bool buffers)
+    private async Task RunClientAsync(int seed, int client, int clientSeed)
     {
         var random = new Random(clientSeed);
-        var generator = new RequestGenerator(seed, client, servers[seed % servers.Count].Kind, random)
-        {
-            IsBuffered = buffers,
-        };
+        var generator = new RequestGenerator(seed, client, servers[seed % servers.Count].Kind, random);
         for (var i = 0; i < ConnectionsPerClient; i++)
             await RunConnectionAsync(generator.GenerateConnection(), new Random(random.Next()));
     }
@@ -109,8 +106,13 @@ public sealed class FramingFuzzTests : ApplicationTest
         ];
         using var authority = new TestCertificateAuthority();
         var tlsListener = new GatewayListener("https", "", rules, ["site"]);
+        // A buffered request gets no early response, so only this timeout ends a stalled body.
+        var policies = buffers ? AddPolicy(new ProxyPolicy { BodyTimeout = TimeSpan.FromMilliseconds(300) }) : null;
         await Proxy.ApplySnapshotAsync(new RoutingSnapshot(
-            [CreatePort(rules), new GatewayPort("a/front", tlsPort, tlsPort, [tlsListener], PortProtocol.Tls)],
+            [
+                CreatePort(rules) with { Policies = policies },
+                new GatewayPort("a/front", tlsPort, tlsPort, [tlsListener], PortProtocol.Tls) { Policies = policies },
+            ],
             servers.ToDictionary(server => $"{server.Kind}", IReadOnlyList<string> (server) => [server.Endpoint]))
         {
             Certificates = new Dictionary<string, TlsCertificate> { ["site"] = authority.Issue(FuzzRequest.Host) },

@@ -44,9 +44,6 @@ internal sealed class RequestGenerator(int seed, int client, ServerKind server, 
 
     private int nextNumber = client * 100;
 
-    /// <summary>Whether the proxy buffers bodies of unknown length.</summary>
-    public bool IsBuffered { get; init; }
-
     /// <summary>Generates the requests of one connection.</summary>
     public List<FuzzRequest> GenerateConnection()
     {
@@ -119,9 +116,6 @@ internal sealed class RequestGenerator(int seed, int client, ServerKind server, 
                 request with { DeclaredLength = request.BodyLength + missingLength },
             ClientFault.MissingData or ClientFault.ResetWithinBody =>
                 request with { DeclaredLength = request.DeclaredLength + missingLength },
-            // A buffered request gets no early response, so its client would wait for the idle timeout.
-            ClientFault.Stall when IsBuffered =>
-                request with { DeclaredLength = request.BodyLength + missingLength, Reply = ReplyKind.Early },
             ClientFault.Stall =>
                 request with { DeclaredLength = request.DeclaredLength + missingLength, Reply = ReplyKind.Early },
             ClientFault.InvalidEnd => request with { DeclaredLength = null },
