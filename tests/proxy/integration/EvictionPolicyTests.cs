@@ -47,6 +47,16 @@ public sealed class EvictionPolicyTests
     }
 
     [Fact]
+    public void Burst_of_new_connections_is_kept_while_slower_holders_are_spread_over_many_sites()
+    {
+        var burst = Create(40, HolderState.WaitingForClient, "a/front");
+        var stalled = Enumerable.Range(0, 12)
+            .SelectMany(site => Create(5, HolderState.WaitingForClient, $"n{site}/www", delaySeconds: 1)).ToList();
+
+        AssertVictims(10, stalled, EvictionPolicy.Choose([.. burst, .. stalled], 10));
+    }
+
+    [Fact]
     public void Heaviest_client_is_evicted_before_a_larger_site_with_many_clients()
     {
         var site = Create(60, HolderState.Busy, "quiet/www");

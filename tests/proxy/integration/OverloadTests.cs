@@ -217,6 +217,21 @@ public sealed class OverloadTests() : ProxyTest(memoryBytes: MemoryBytes)
     }
 
     [Fact]
+    public async Task Response_headers_that_an_Http2_stream_keeps_stay_charged()
+    {
+        const int Length = 60_000;
+        var header = new HttpHeaderFilter(Set: [new("X-Large", new string('x', Length))]);
+        await ServeAsync(new ProxyPolicy { ResponseHeaders = header });
+        Client.DefaultRequestVersion = HttpVersion.Version20;
+        Client.DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact;
+
+        await Client.GetStringAsync($"http://127.0.0.1:{Port}/", Cancellation);
+
+        await WaitUntilAsync(() => Capacity.Connections.All.Any(connection =>
+            !connection.HasRequests && connection.ChargedBytes - connection.BufferBytes > Length * sizeof(char)));
+    }
+
+    [Fact]
     public async Task Ordinary_requests_leave_no_charge_behind()
     {
         await ApplyAsync(StalledRule);

@@ -148,13 +148,14 @@ internal sealed class ClientConnection
         Volatile.Read(ref abort)?.Invoke();
     }
 
+    /// <param name="isNewStream">Whether Kestrel had no pooled stream for the request.</param>
     /// <returns>The number of requests in flight, including this one.</returns>
-    public int AddRequest(IRequestInFlight request)
+    public int AddRequest(IRequestInFlight request, bool isNewStream)
     {
         lock (gate)
         {
             requests.Add(request);
-            Headers.OnRequestStarted(request.HeaderBytes, requests.Count);
+            Headers.OnRequestStarted(request.HeaderBytes, requests.Count, isNewStream);
             return requests.Count;
         }
     }
@@ -225,15 +226,12 @@ internal sealed class ClientConnection
         }
     }
 
-    /// <summary>Expires old header charges, unless a request that may still hold the headers is in flight.</summary>
+    /// <summary>Expires old header charges, unless a stream that may still hold the headers is open.</summary>
     /// <param name="period">The time since the previous call.</param>
     public void ExpireHeaders(TimeSpan period)
     {
         lock (gate)
-        {
-            if (requests.Count == 0 || requests[0].Elapsed < period)
-                Headers.Expire();
-        }
+            Headers.Expire(hasOldRequest: requests.Count > 0 && requests[0].Elapsed >= period);
     }
 
     /// <summary>Returns the time since data was last sent or received, which the kernel records.</summary>

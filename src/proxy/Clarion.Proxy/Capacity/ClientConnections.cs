@@ -51,10 +51,7 @@ internal sealed class ClientConnections : IDisposable
                 Interlocked.Decrement(ref openCount);
             onClosed(connection, reason);
         };
-        Budget = new MemoryBudget(limits.MemoryBytes, FreeMemory, limits.CgroupStatisticsFile)
-        {
-            MaxResidentBytes = limits.MaxResidentBytes,
-        };
+        Budget = new MemoryBudget(limits.MemoryBytes, FreeMemory, limits.CgroupStatisticsFile);
         timer = time.CreateTimer(_ => Sweep(), null, SweepInterval, SweepInterval);
     }
 

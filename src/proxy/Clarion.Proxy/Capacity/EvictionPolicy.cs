@@ -88,8 +88,25 @@ internal static class EvictionPolicy
         // Silence is normal for a stream, and so is a site with many streams. Only a large stream is suspect.
         if (candidates[0].State == HolderState.Established)
             return candidates.OrderByDescending(holder => holder.Size);
-        return Narrow(candidates, amount)
+        return Narrow(GetSlowerHalf(candidates, amount), amount)
             .OrderByDescending(holder => holder.Size * (1 + holder.Delay.TotalMilliseconds));
+    }
+
+    /// <summary>
+    /// Leaves out the faster holders, unless the amount needs them. All new connections of a Gateway have one owner, so
+    /// a visitor's handshake would otherwise be in the largest group during a burst.
+    /// </summary>
+    private static List<Holder> GetSlowerHalf(List<Holder> candidates, long amount)
+    {
+        var missing = Math.Max(amount, Sum(candidates) / 2);
+        foreach (var median in candidates.OrderByDescending(holder => holder.Delay))
+        {
+            missing -= median.Size;
+            if (missing <= 0)
+                return candidates.FindAll(holder => holder.Delay >= median.Delay);
+        }
+
+        return candidates;
     }
 
     /// <summary>Narrows the candidates to the largest client, namespace and route, in the order of size.</summary>
@@ -107,8 +124,7 @@ internal static class EvictionPolicy
                 .SelectMany(attribute =>
                     candidates.GroupBy(attribute).Select(members => (Attribute: attribute, Members: members)))
                 .MaxBy(group => Sum(group.Members));
-            // In a distributed attack no group stands out. The largest one may be an office behind NAT, which must not
-            // lose its fast transfers along with its slow ones.
+            // In a distributed attack no group stands out, and the largest one may be an office behind NAT.
             if (Sum(largest.Members) < 2 * amount)
                 break;
             candidates = [.. largest.Members];

@@ -42,21 +42,13 @@ internal sealed record ProxyLimits(int MaxConnections, long MemoryBytes, long Re
     /// </summary>
     public string? CgroupStatisticsFile { get; init; }
 
-    /// <summary>The size of the process that forces a garbage collection, in bytes, or null for none.</summary>
-    public long? MaxResidentBytes { get; init; }
-
     /// <summary>Derives the limits from the container's memory limit and the file descriptor limit.</summary>
     public static ProxyLimits CreateForProcess()
     {
         // The runtime reports 75% of the cgroup's memory limit, or the node's memory if there is no limit. Half of
         // that is for the configuration and for garbage that has not been collected yet.
         var memoryBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2;
-        return Create(memoryBytes, GetFileDescriptorLimit()) with
-        {
-            CgroupStatisticsFile = FindCgroupStatisticsFile(),
-            // This is 84% of the container's limit.
-            MaxResidentBytes = memoryBytes * 9 / 4,
-        };
+        return Create(memoryBytes, GetFileDescriptorLimit()) with { CgroupStatisticsFile = FindCgroupStatisticsFile() };
     }
 
     /// <summary>

@@ -104,6 +104,9 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// <summary>The memory that the request line and the headers occupied on arrival, in bytes.</summary>
     public long HeaderBytes { get; set; }
 
+    /// <summary>The memory that the trailers of the response occupy, in bytes.</summary>
+    public long TrailerBytes { get; private set; }
+
     /// <summary>Whether another request was in flight on the connection when this one arrived.</summary>
     public bool SharesConnection { get; set; }
 
@@ -262,6 +265,15 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
             IsUploading ? BodyTimeout : null,
         ];
         return Array.Exists(timeouts, timeout => timeout >= duration || timeout == TimeSpan.Zero);
+    }
+
+    /// <summary>Adds a trailer to the response, unless the client's protocol does not support trailers.</summary>
+    public void AddTrailer(string name, StringValues values)
+    {
+        if (!Context.Response.SupportsTrailers())
+            return;
+        Context.Response.AppendTrailer(name, values);
+        TrailerBytes += HeaderMeter.MeasureHeader(name, values);
     }
 
     public void AddRetriedFailure(string endpoint, Failure failure) =>

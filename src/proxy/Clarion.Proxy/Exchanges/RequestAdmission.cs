@@ -14,8 +14,8 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
     private const int MaxReusedHeaderBytes = 8 * 1024;
 
     /// <summary>Registers a request with its connection, after its headers have been measured.</summary>
-    public static void Begin(Exchange exchange) =>
-        exchange.SharesConnection = exchange.Downstream.Connection.AddRequest(exchange) > 1;
+    public static void Begin(Exchange exchange, bool isNewStream) =>
+        exchange.SharesConnection = exchange.Downstream.Connection.AddRequest(exchange, isNewStream) > 1;
 
     /// <summary>
     /// Admits a request to the authorization servers of its listener or policies, before it has a backend.
@@ -54,6 +54,12 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
     {
         exchange.ReleaseCapacity();
         exchange.Downstream.Connection.RemoveRequest(exchange);
+        if (exchange.Context.Request.Protocol == "HTTP/2")
+        {
+            exchange.Downstream.Connection.Headers.OnResponseEnded(
+                HeaderMeter.MeasureHeaders(exchange.Context.Response.Headers) + exchange.TrailerBytes);
+        }
+
         // Kestrel skips decoding a value that equals the previous request's. Large values must be decoded, because
         // they would otherwise take bytes from the header meter that belong to another stream.
         if (exchange.HeaderBytes > MaxReusedHeaderBytes)

@@ -188,8 +188,8 @@ internal static class HttpClientForwarder
             throw new IOException("The endpoint's body does not match its Content-Length.");
         foreach (var (name, values) in response.TrailingHeaders.NonValidated)
         {
-            if (context.Response.SupportsTrailers() && HeaderRules.IsEndToEnd(name, connectionOptions))
-                context.Response.AppendTrailer(name, ToStringValues(values));
+            if (HeaderRules.IsEndToEnd(name, connectionOptions))
+                exchange.AddTrailer(name, ToStringValues(values));
         }
     }
 }

@@ -37,9 +37,6 @@ internal sealed class HttpServer : IDisposable
     /// </summary>
     private const int MaxReadBufferBytes = 128 * 1024;
 
-    /// <summary>The limit on concurrent requests on one HTTP/2 connection.</summary>
-    private const int MaxStreams = 100;
-
     /// <summary>The HTTP/2 flow-control window of a request body, which limits what one upload can buffer.</summary>
     private const int StreamWindowBytes = 512 * 1024;
 
@@ -48,7 +45,7 @@ internal sealed class HttpServer : IDisposable
     /// been consumed, so stalled streams block the others unless they all fit into the other half. The memory budget,
     /// not this window, limits what a connection can buffer.
     /// </summary>
-    private const int ConnectionWindowBytes = 2 * (MaxStreams + 1) * StreamWindowBytes;
+    private const int ConnectionWindowBytes = 2 * (HeaderMeter.MaxStreams + 1) * StreamWindowBytes;
 
     /// <summary>How long Kestrel may take to finish a connection after its socket has closed.</summary>
     private static readonly TimeSpan AbandonDelay = TimeSpan.FromSeconds(2);
@@ -151,7 +148,7 @@ internal sealed class HttpServer : IDisposable
         options.Limits.MaxRequestLineSize = maxHeaderBytes;
         options.Limits.MaxRequestHeadersTotalSize = maxHeaderBytes;
         options.Limits.MaxRequestHeaderCount = MaxHeaderCount;
-        options.Limits.Http2.MaxStreamsPerConnection = MaxStreams;
+        options.Limits.Http2.MaxStreamsPerConnection = HeaderMeter.MaxStreams;
         options.Limits.Http2.InitialStreamWindowSize = StreamWindowBytes;
         options.Limits.Http2.InitialConnectionWindowSize = ConnectionWindowBytes;
         options.Limits.Http2.MaxRequestHeaderFieldSize = maxHeaderBytes;

@@ -73,12 +73,13 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
     public RequestChannel CreateContext(IFeatureCollection contextFeatures)
     {
         var container = contextFeatures as IHostContextContainer<RequestChannel>;
+        var isNewStream = container?.HostContext is null;
         var channel = container?.HostContext ?? new RequestChannel(contextFeatures);
         if (container is not null)
             container.HostContext = channel;
         channel.Exchange = new Exchange(channel, time);
         RequestSanitizer.ReadHeaders(channel.Exchange);
-        RequestAdmission.Begin(channel.Exchange);
+        RequestAdmission.Begin(channel.Exchange, isNewStream);
         return channel;
     }
 

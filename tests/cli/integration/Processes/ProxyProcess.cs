@@ -44,10 +44,10 @@ internal sealed class ProxyProcess : IAsyncDisposable
 
     /// <summary>
     /// Records the memory that a JIT build uses before an attack. It is not counted, because most of it belongs to the
-    /// compiler. For a native executable, all resident memory counts.
+    /// compiler. For a native executable, only its mapped files are not counted, which the kernel can reclaim.
     /// </summary>
     public void RecordIdleMemory() =>
-        idleBytes = File.Exists($"{SourceTree.Program}.dll") ? ReadStatusBytes("VmRSS") : 0;
+        idleBytes = ReadStatusBytes(File.Exists($"{SourceTree.Program}.dll") ? "VmRSS" : "RssFile");
 
     /// <summary>Asserts that the process is running, and has never used more memory than its limit.</summary>
     public void AssertWithinMemoryLimit()

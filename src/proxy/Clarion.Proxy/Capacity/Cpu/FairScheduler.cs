@@ -53,7 +53,9 @@ internal sealed class FairScheduler(int maxThreadsPerClient = int.MaxValue)
         lock (gate)
         {
             namespaces.GetOrAdd(ns).GetOrAdd(client).Enqueue(work);
-            Monitor.Pulse(gate);
+            // If the client is at its limit, one of its threads takes the work after the current turn.
+            if (running.GetValueOrDefault(client) < maxThreadsPerClient)
+                Monitor.Pulse(gate);
         }
     }
 

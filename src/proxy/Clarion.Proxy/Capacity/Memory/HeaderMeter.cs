@@ -1,4 +1,5 @@
 using Clarion.Proxy.Telemetry;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 
 namespace Clarion.Proxy.Capacity.Memory;
@@ -14,7 +15,7 @@ namespace Clarion.Proxy.Capacity.Memory;
 /// blocks, queued requests, streams that Kestrel rejected, and trailers.
 /// </item>
 /// <item>
-/// <em>Retained</em> bytes are the peak number of concurrent requests times the largest request. Kestrel pools finished
+/// <em>Retained</em> bytes are the peak number of concurrent streams times the largest request. Kestrel pools finished
 /// streams with their headers, so the end of a request does not free them.
 /// </item>
 /// </list>
@@ -22,6 +23,9 @@ namespace Clarion.Proxy.Capacity.Memory;
 /// </remarks>
 internal sealed class HeaderMeter
 {
+    /// <summary>The limit on concurrent requests on one HTTP/2 connection.</summary>
+    public const int MaxStreams = 100;
+
     /// <summary>The size of the objects and collection entries for one header, without the characters.</summary>
     private const int BytesPerHeader = 160;
 
@@ -41,9 +45,11 @@ internal sealed class HeaderMeter
     private readonly Lock gate;
     private long pendingBytes;
     private long olderPendingBytes;
-    private int peakRequests;
-    private int olderPeakRequests;
+    private int newStreams;
+    private int peakStreams;
+    private int olderPeakStreams;
     private long largestRequestBytes;
+    private long largestResponseBytes;
     private long chargedBytes;
 
     /// <param name="gate">
@@ -72,6 +78,15 @@ internal sealed class HeaderMeter
         return bytes;
     }
 
+    /// <summary>Returns the memory that all headers of a message occupy, in bytes.</summary>
+    public static long MeasureHeaders(IHeaderDictionary headers)
+    {
+        long bytes = 0;
+        foreach (var (name, values) in headers)
+            bytes += MeasureHeader(name, values);
+        return bytes;
+    }
+
     /// <param name="length">The combined length of the name and the value.</param>
     /// <exception cref="InvalidOperationException">
     /// The connection must not decode more headers. Kestrel treats this exception as a connection error.
@@ -94,29 +109,53 @@ internal sealed class HeaderMeter
 
     /// <param name="bytes">The memory that the request line and the headers occupy.</param>
     /// <param name="concurrentRequests">The number of requests in flight on the connection, including this one.</param>
-    public void OnRequestStarted(long bytes, int concurrentRequests)
+    /// <param name="isNewStream">Whether Kestrel had no pooled stream for the request.</param>
+    public void OnRequestStarted(long bytes, int concurrentRequests, bool isNewStream)
     {
         var consumed = Math.Min(bytes, Volatile.Read(ref pendingBytes));
         Interlocked.Add(ref pendingBytes, -consumed);
         olderPendingBytes -= Math.Min(bytes - consumed, olderPendingBytes);
-        peakRequests = Math.Max(peakRequests, concurrentRequests);
+        // A stream outlives its request: it waits until the client accepts the response, and then stays in the pool.
+        if (isNewStream && newStreams < MaxStreams)
+            newStreams++;
+        peakStreams = Math.Max(peakStreams, Math.Max(concurrentRequests, newStreams));
         largestRequestBytes = Math.Max(largestRequestBytes, bytes);
         UpdateCharge();
     }
 
-    /// <summary>Ends a period. Call it only if no request has been in flight for the whole period.</summary>
-    public void Expire()
+    /// <summary>Charges for the response headers and trailers that an HTTP/2 stream keeps after its request.</summary>
+    public void OnResponseEnded(long bytes)
     {
+        if (bytes <= MemoryCosts.Stream)
+            return;
+        lock (gate)
+        {
+            largestResponseBytes = Math.Max(largestResponseBytes, bytes);
+            UpdateCharge();
+        }
+    }
+
+    /// <summary>Ends a period.</summary>
+    /// <param name="hasOldRequest">Whether a request has been in flight for the whole period.</param>
+    public void Expire(bool hasOldRequest)
+    {
+        var hasUnsentResponses = connection.BufferBytes > 2 * MemoryCosts.IdleBuffers;
+        if (hasUnsentResponses)
+            return;
+        newStreams = 0;
+        if (hasOldRequest)
+            return;
         olderPendingBytes = Interlocked.Exchange(ref pendingBytes, 0);
-        olderPeakRequests = peakRequests;
+        olderPeakStreams = peakStreams;
         // The connection's parser keeps buffers that fit its largest request.
-        peakRequests = 1;
+        peakStreams = 1;
         UpdateCharge();
     }
 
     private void UpdateCharge()
     {
-        var retainedBytes = Math.Max(peakRequests, olderPeakRequests) * (MemoryCosts.Stream + largestRequestBytes);
+        var streamBytes = MemoryCosts.Stream + largestRequestBytes + largestResponseBytes;
+        var retainedBytes = Math.Max(peakStreams, olderPeakStreams) * streamBytes;
         var bytes = Math.Max(0, Volatile.Read(ref pendingBytes) - PrepaidBytes) + olderPendingBytes + retainedBytes;
         if (bytes != chargedBytes)
             connection.Charge(bytes - chargedBytes);

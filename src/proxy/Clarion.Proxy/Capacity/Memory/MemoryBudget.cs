@@ -23,7 +23,6 @@ internal sealed class MemoryBudget : IDisposable
     private readonly PerCoreCounter chargedBytes;
     private long socketBytes;
     private int isSignaled;
-    private long residentBytesAfterCollection;
 
     /// <param name="limit">The budget, in bytes.</param>
     /// <param name="evict">Closes connections until the open ones are charged at most the given bytes.</param>
@@ -41,9 +40,6 @@ internal sealed class MemoryBudget : IDisposable
 
     /// <summary>The budget, in bytes.</summary>
     public long Limit { get; }
-
-    /// <inheritdoc cref="ProxyLimits.MaxResidentBytes"/>
-    public long? MaxResidentBytes { get; init; }
 
     /// <summary>The charged memory and the kernel's socket buffers, in bytes.</summary>
     public long UsedBytes => chargedBytes.Sum + Volatile.Read(ref socketBytes);
@@ -88,25 +84,8 @@ internal sealed class MemoryBudget : IDisposable
                 stopped.Wait(EvictionPause);
             }
 
-            ReleaseGarbage();
             Volatile.Write(ref isSignaled, 0);
         }
-    }
-
-    /// <summary>
-    /// Returns garbage to the kernel if the process is close to its limit. The collector lets the remains of evicted
-    /// connections fill the whole heap, which leaves too little for native TLS memory and socket buffers.
-    /// </summary>
-    private void ReleaseGarbage()
-    {
-        if (MaxResidentBytes is not { } maxBytes)
-            return;
-        // If the last collection did not free enough, the next one waits for further growth.
-        var threshold = Math.Max(maxBytes - socketBytes, residentBytesAfterCollection + (Limit / HeadroomDivisor));
-        if (Environment.WorkingSet <= threshold)
-            return;
-        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
-        residentBytesAfterCollection = Environment.WorkingSet;
     }
 
     private long ReadSocketBytes()

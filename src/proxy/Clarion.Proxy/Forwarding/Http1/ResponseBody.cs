@@ -5,7 +5,6 @@ using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
-using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Forwarding.Http1;
 
@@ -88,7 +87,6 @@ internal static class ResponseBody
     /// <summary>Decodes a chunked body and its trailers (RFC 9112, section 7.1).</summary>
     private static async ValueTask CopyChunksAsync(Exchange exchange, Http1Connection connection)
     {
-        var context = exchange.Context;
         while (true)
         {
             var line = await ReadLineAsync(exchange, connection);
@@ -113,9 +111,8 @@ internal static class ResponseBody
             if (++count > ResponseStatusLine.MaxHeaderCount)
                 throw new IOException($"The endpoint sent more than {ResponseStatusLine.MaxHeaderCount} trailers.");
             var colon = trailer.IndexOf(':', StringComparison.Ordinal);
-            if (colon > 0 && context.Response.SupportsTrailers()
-                && HeaderRules.IsEndToEnd(trailer[..colon], HeaderRules.NoConnectionOptions))
-                context.Response.AppendTrailer(trailer[..colon], trailer[(colon + 1)..].Trim());
+            if (colon > 0 && HeaderRules.IsEndToEnd(trailer[..colon], HeaderRules.NoConnectionOptions))
+                exchange.AddTrailer(trailer[..colon], trailer[(colon + 1)..].Trim());
         }
     }
 

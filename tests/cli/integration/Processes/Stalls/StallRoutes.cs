@@ -142,7 +142,8 @@ internal sealed class StallRoutes(StallState state)
     private ProxyPolicy CreatePolicy(string name, string server) => state switch
     {
         { Route: StallRoute.Compressed } => new ProxyPolicy { Compression = new CompressionRule() },
-        { Route: StallRoute.LocalReply } => new ProxyPolicy { DirectResponse = new DirectResponseRule(200) },
+        { Route: StallRoute.LocalReply } =>
+            new ProxyPolicy { DirectResponse = new DirectResponseRule(200, new ResponseContent(Body: "ok")) },
         { Route: StallRoute.ErrorPage } => new ProxyPolicy
         {
             ErrorPages = [new ErrorPageRule([503], new ResponseContent(Backend: name))],

@@ -44,6 +44,7 @@ internal static class StallStates
         new("client/h1-response-compressed", Compressed, Get, LargeResponse, "200"),
         new("client/h2-zero-window", Streamed, Http2ZeroWindow, LargeResponse, "200"),
         new("client/h2-zero-window-from-h2", Streamed, Http2ZeroWindow, Http2PartialBody, "200"),
+        new("client/h2-zero-window-small", LocalReply, Http2ZeroWindow with { Connections = 300 }, Reply: "200"),
         new("client/h1-keep-alive", LocalReply, Get, Reply: "200"),
         new("client/h2-keep-alive", LocalReply, Http2Get, Reply: "200"),
         new("client/websocket-idle", Streamed, Upgrade, Upgrades, "101"),

@@ -23,6 +23,7 @@ public sealed class StallTests
 
     private static readonly string[] DefaultScenarios =
     [
+        "client/h2-zero-window-small:spread",
         "client/h2-continuation:tunnel",
         "client/h1-chunked-buffered:tunnel",
         "client/h2-body-streamed:spread",
