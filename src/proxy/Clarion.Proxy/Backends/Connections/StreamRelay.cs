@@ -11,7 +11,8 @@ namespace Clarion.Proxy.Backends.Connections;
 /// </summary>
 internal static class StreamRelay
 {
-    private const int BufferLength = 64 * 1024;
+    private const int SmallBufferLength = 8 * 1024;
+    private const int LargeBufferLength = 64 * 1024;
 
     /// <returns>The error that ended the data from the endpoint, or null if the endpoint caused no error.</returns>
     public static async Task<Failure?> RunAsync(StreamEnd client, StreamEnd endpoint)
@@ -67,33 +68,35 @@ internal static class StreamRelay
         var current = source;
         try
         {
+            var length = 0;
             while (true)
             {
-                // Wait with a zero-byte read, so that an idle connection holds no buffer.
-                _ = await source.ReadAsync(Memory<byte>.Empty, cancellationToken);
-                var buffer = ArrayPool<byte>.Shared.Rent(BufferLength);
-                connection?.ChargeBuffer(BufferLength);
+                // Wait with a zero-byte read, so that an idle connection holds no buffer. Such a read can complete
+                // without data, so only a bulk transfer gets a large buffer.
+                if (length < LargeBufferLength)
+                    _ = await source.ReadAsync(Memory<byte>.Empty, cancellationToken);
+                var buffer =
+                    ArrayPool<byte>.Shared.Rent(length < SmallBufferLength ? SmallBufferLength : LargeBufferLength);
+                var backlog = 0;
+                connection?.Charge(buffer.Length);
                 try
                 {
-                    int length;
-                    do
-                    {
-                        length = await source.ReadAsync(buffer, cancellationToken);
-                        if (length == 0)
-                            return;
-                        transfer?.OnActivity();
-                        current = destination;
-                        await destination.WriteAsync(buffer.AsMemory(0, length), cancellationToken);
-                        // An HTTP/2 stream to an endpoint holds data back until it is flushed.
-                        await destination.FlushAsync(cancellationToken);
-                        current = source;
-                    }
-                    // A full buffer suggests that more data follows, so keep it.
-                    while (length == BufferLength);
+                    length = await source.ReadAsync(buffer, cancellationToken);
+                    if (length == 0)
+                        return;
+                    transfer?.OnActivity();
+                    backlog = buffer.Length;
+                    connection?.CountBuffer(backlog);
+                    current = destination;
+                    await destination.WriteAsync(buffer.AsMemory(0, length), cancellationToken);
+                    // An HTTP/2 stream to an endpoint holds data back until it is flushed.
+                    await destination.FlushAsync(cancellationToken);
+                    current = source;
                 }
                 finally
                 {
-                    connection?.ChargeBuffer(-BufferLength);
+                    connection?.CountBuffer(-backlog);
+                    connection?.Charge(-buffer.Length);
                     ArrayPool<byte>.Shared.Return(buffer);
                 }
             }
