@@ -73,7 +73,7 @@ public sealed class MigrateNginxDifferenceTests
     [InlineData(Ranges, "auth-url=https://login.example/", "public CA")]
     [InlineData(Ranges, "auth-tls-secret=ca", "fails the TLS handshake")]
     [InlineData(Ranges, "connection-proxy-header=close", "still reused")]
-    [InlineData(Ranges, "custom-http-errors=404", "or an empty body")]
+    [InlineData(Ranges, "custom-http-errors=404", "or no page")]
     [InlineData(Ranges, "default-backend=errors", "does not receive X-Code")]
     [InlineData(Ranges, "enable-cors=true", "with an Origin header")]
     [InlineData(Ranges, "server-alias=*.shop.example", "matches one label")]

@@ -10,7 +10,7 @@ public sealed class MigrateRequestSettingsTests
     [InlineData("use-forwarded-headers: true, compute-full-forwarded-for: true", "and no proxies", true)]
     [InlineData("compute-full-forwarded-for: true", "compute-full-forwarded-for", false)]
     [InlineData("forwarded-for-header: CF-Connecting-IP", "and not CF-Connecting-IP", true)]
-    [InlineData("proxy-request-buffering: 'off'", "delays a chunked upload", true)]
+    [InlineData("proxy-request-buffering: 'off'", "delays an upload", true)]
     [InlineData("proxy-body-size: 2m", "without Content-Length", true)]
     [InlineData("large-client-header-buffers: 4 128k", "instead of 512 KiB", true)]
     [InlineData("large-client-header-buffers: 128k", "Invalid value", true)]
