@@ -56,6 +56,9 @@ internal static class ResponseEnd
 
     public static void RecordException(Exchange exchange, Exception exception)
     {
+        // An abort makes pending operations fail. If it races with another abort, Kestrel also reports the short body.
+        if (exchange.IsAborted)
+            return;
         var cause = exception.GetBaseException();
         exchange.Reason ??= LocalReplyReason.Failure;
         exchange.Failure ??= new Failure(exchange.Reason, $"{cause.GetType().Name}: {cause.Message}");
