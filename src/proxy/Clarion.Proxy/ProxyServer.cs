@@ -106,7 +106,8 @@ internal sealed class ProxyServer : IAsyncDisposable
     {
         foreach (var maxHeaderBytes in snapshot.Ports.Select(GetMaxHeaderBytes).Except(servers.Keys))
         {
-            servers[maxHeaderBytes] = new HttpServer(maxHeaderBytes, GetSnapshot, Capacity.Connections, time);
+            servers[maxHeaderBytes] =
+                new HttpServer(maxHeaderBytes, GetSnapshot, Capacity.Connections, time, statistics.CountError);
             await servers[maxHeaderBytes].StartAsync(proxy);
         }
 

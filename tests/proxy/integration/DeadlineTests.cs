@@ -110,6 +110,11 @@ public sealed class DeadlineTests : ManualTimeProxyTest
         await ExpireAsync(request, ClientConnections.IdleTimeout);
 
         await Assert.ThrowsAsync<HttpRequestException>(() => request);
+        await Eventually.WaitUntilAsync(
+            "the failure is recorded",
+            TimeSpan.FromMinutes(1),
+            _ => Task.FromResult(Statistics.Failures.Measure().Count > 0),
+            Cancellation);
     }
 
     private static HttpRule CreateRule(string backend) =>

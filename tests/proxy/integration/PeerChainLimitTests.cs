@@ -36,6 +36,8 @@ public sealed class PeerChainLimitTests : TlsProxyTest
 
         foreach (var version in Versions)
             Assert.Equal(expected, await GetStatusAsync(await ConnectAsync("own", version, CreateChain(chain)), "own"));
+        // OpenSSL rejects an oversized message before the proxy receives its certificates.
+        Assert.Equal(expected == Closed && chain != "33 KB", Statistics.Errors.ContainsKey("chain_too_expensive"));
     }
 
     [Theory]

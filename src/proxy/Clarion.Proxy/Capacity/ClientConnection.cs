@@ -112,12 +112,12 @@ internal sealed class ClientConnection
     /// <summary>Charges or releases a buffer for data in transit. See <see cref="Charge"/>.</summary>
     public void ChargeBuffer(long bytes)
     {
-        CountBuffer(bytes);
+        AddBufferBytes(bytes);
         Charge(bytes);
     }
 
     /// <summary>Adds memory that is already charged to <see cref="BufferBytes"/>, or removes it.</summary>
-    public void CountBuffer(long bytes) => Interlocked.Add(ref bufferBytes, bytes);
+    public void AddBufferBytes(long bytes) => Interlocked.Add(ref bufferBytes, bytes);
 
     /// <summary>Releases all charges and ignores later ones. Call it when the connection has ended.</summary>
     public void ReleaseCharges()

@@ -22,8 +22,8 @@ internal sealed class Evictor(
     private long pausedForLargeUsersUntil;
 
     /// <summary>Evicts holders until a condition is met, and returns false if that is not possible.</summary>
-    /// <param name="largeUser">The newcomer's owner if its namespace holds a large share, and otherwise null.</param>
-    public bool TryMakeRoom(Func<bool> hasRoom, string? largeUser = null)
+    /// <param name="ownerWithLargeShare">The newcomer's owner if its namespace holds a large share, or null.</param>
+    public bool TryMakeRoom(Func<bool> hasRoom, string? ownerWithLargeShare = null)
     {
         if (!gate.TryEnter(LockTimeout))
             return false;
@@ -31,7 +31,7 @@ internal sealed class Evictor(
         {
             while (!hasRoom())
             {
-                if (!TryEvictBatch(largeUser))
+                if (!TryEvictBatch(ownerWithLargeShare))
                     return false;
             }
 
@@ -44,17 +44,17 @@ internal sealed class Evictor(
     }
 
     /// <returns>False if no holder can be evicted.</returns>
-    public bool TryEvictBatch(string? largeUser = null)
+    public bool TryEvictBatch(string? ownerWithLargeShare = null)
     {
-        ref var pauseEnd = ref largeUser is null ? ref pausedUntil : ref pausedForLargeUsersUntil;
+        ref var pauseEnd = ref ownerWithLargeShare is null ? ref pausedUntil : ref pausedForLargeUsersUntil;
         var start = RealTime.Clock.GetTimestamp();
         if (start < pauseEnd)
             return false;
         var holders = getHolders().ToList();
         var batch = Math.Max(1, EvictionPolicy.Sum(holders) / BatchDivisor);
-        var victims = largeUser is null
+        var victims = ownerWithLargeShare is null
             ? choose(holders, batch)
-            : EvictionPolicy.ChooseForLargeUser(holders, batch, largeUser);
+            : EvictionPolicy.ChooseForLargeUser(holders, batch, ownerWithLargeShare);
         victims.ForEach(victim => victim.Evict());
         if (EvictionPolicy.Sum(victims) < batch)
             pauseEnd = start + (PauseFactor * (RealTime.Clock.GetTimestamp() - start));

@@ -74,8 +74,8 @@ internal sealed class Quota(long capacity, Action<IPAddress, string>? onRejected
                 return HasRoom(needed + (held / ShareDivisor));
             }
 
-            var largeUser = counters[namespaceShare] > capacity / LargeUserDivisor ? owner : null;
-            if (!Fits() && evictor?.TryMakeRoom(Fits, largeUser) != true)
+            var ownerWithLargeShare = counters[namespaceShare] > capacity / LargeUserDivisor ? owner : null;
+            if (!Fits() && evictor?.TryMakeRoom(Fits, ownerWithLargeShare) != true)
             {
                 onRejected?.Invoke(client, owner);
                 permit = default;

@@ -256,7 +256,7 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     public bool AllowsWait(TimeSpan duration)
     {
         // A gRPC client keeps a quiet watch open with HTTP/2 pings.
-        if (RoutableRequest.IsGrpc && State == HolderState.Established
+        if (RoutableRequest.IsGrpc && SelectedBackend is { UsesHttp2: true } && State == HolderState.Established
             && Downstream.Connection.GetIdleTime() < ClientConnections.IdleTimeout)
             return true;
         TimeSpan?[] timeouts =

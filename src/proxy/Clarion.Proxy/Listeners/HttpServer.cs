@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using Clarion.Distribution;
 using Clarion.Hosting.Http;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Capacity.Memory;
@@ -9,6 +10,7 @@ using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Filters.Access;
 using Clarion.Proxy.Protocols.Tls;
 using Clarion.Proxy.Requests;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
@@ -59,6 +61,7 @@ internal sealed class HttpServer : IDisposable
     private readonly Func<ServedSnapshot> getSnapshot;
     private readonly ClientConnections connections;
     private readonly TimeProvider time;
+    private readonly Action<string> onError;
     private readonly IHost host;
     private readonly IServer kestrel;
 
@@ -69,9 +72,12 @@ internal sealed class HttpServer : IDisposable
     /// <param name="connections">
     /// The registry of open client connections. The server unregisters each connection when it closes.
     /// </param>
+    /// <param name="onError">Called with the <see cref="CloseReason"/> for a rejected handshake.</param>
     public HttpServer(
-        int maxHeaderBytes, Func<ServedSnapshot> getSnapshot, ClientConnections connections, TimeProvider time)
+        int maxHeaderBytes, Func<ServedSnapshot> getSnapshot, ClientConnections connections, TimeProvider time,
+        Action<string> onError)
     {
+        this.onError = onError;
         this.getSnapshot = getSnapshot;
         this.connections = connections;
         this.time = time;
@@ -174,6 +180,7 @@ internal sealed class HttpServer : IDisposable
             var encryptedInput = ScheduledPipeReader.Attach(connection);
             encryptedInput.IsInTlsHandshake = true;
             connection.Features.Set(encryptedInput);
+            PeerChainLimits.OnRejected.Value = _ => onError(CloseReason.ChainTooExpensive);
             return next(connection);
         });
         endpoint.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = GetTlsOptions });

@@ -60,7 +60,8 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
     private static bool IndicatesBrokenRoute(string reason) =>
         reason is LocalReplyReason.NoBackend or LocalReplyReason.NoReadyPod or LocalReplyReason.PodFailed
             or LocalReplyReason.TimedOut or LocalReplyReason.InvalidPolicy or LocalReplyReason.JwksUnavailable
-            or LocalReplyReason.AuthFailed or LocalReplyReason.Denied or LocalReplyReason.Failure;
+            or LocalReplyReason.AuthFailed or LocalReplyReason.Denied or LocalReplyReason.Failure
+            or LocalReplyReason.IdleTimeout;
 
     private static bool CanBeCausedByClient(Exchange exchange, Failure failure) => failure.Cause switch
     {
@@ -133,6 +134,9 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
         if (status is >= StatusCodes.Status502BadGateway and <= StatusCodes.Status504GatewayTimeout
             && exchange.Reason != LocalReplyReason.DirectResponse)
             exchange.Failure ??= DescribeStatus(exchange, status);
+        if (exchange.Reason == LocalReplyReason.IdleTimeout
+            && exchange is { EndpointAddress: not null, HasEndpointResponse: false, IsUploading: false })
+            exchange.Failure ??= new Failure(FailureCause.ReadTimeout, "The endpoint sent no response for an hour.");
         exchange.Failure ??= exchange.Upgrade?.Failure;
         if (exchange.Failure is { } failure)
             failures.Record(logger, CreateKey(exchange, failure), exchange.EndpointAddress, failure.Detail);

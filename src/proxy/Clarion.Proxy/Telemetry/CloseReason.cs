@@ -9,6 +9,9 @@ internal static class CloseReason
     /// <summary>The memory budget was exceeded.</summary>
     public const string OutOfMemory = "out_of_memory";
 
+    /// <summary>The client's certificate chain would be too expensive to verify.</summary>
+    public const string ChainTooExpensive = "chain_too_expensive";
+
     /// <summary>The idle timeout expired.</summary>
     public const string Silence = "silence";
 

@@ -36,8 +36,10 @@ internal sealed class NginxConfigConverter(
             spec.GetOrAddObject("limits")["headerSize"] = headerSize;
         if (reader.TakeNumber("client-body-timeout") is { } seconds)
         {
-            spec.GetOrAddObject("limits")["bodyTimeout"] =
-                NginxConnectionKeys.FormatDuration(Math.Clamp(seconds, 1, MaxBodyTimeoutSeconds));
+            var supported = Math.Clamp(seconds, 1, MaxBodyTimeoutSeconds);
+            spec.GetOrAddObject("limits")["bodyTimeout"] = NginxConnectionKeys.FormatDuration(supported);
+            if (supported != seconds)
+                reader.Lose("client-body-timeout", $"{seconds}s is out of range.", $"The policy uses {supported}s.");
         }
 
         NginxRequestSettings.CheckKeys(reader);

@@ -86,7 +86,7 @@ internal static class StreamRelay
                         return;
                     transfer?.OnActivity();
                     backlog = buffer.Length;
-                    connection?.CountBuffer(backlog);
+                    connection?.AddBufferBytes(backlog);
                     current = destination;
                     await destination.WriteAsync(buffer.AsMemory(0, length), cancellationToken);
                     // An HTTP/2 stream to an endpoint holds data back until it is flushed.
@@ -95,7 +95,7 @@ internal static class StreamRelay
                 }
                 finally
                 {
-                    connection?.CountBuffer(-backlog);
+                    connection?.AddBufferBytes(-backlog);
                     connection?.Charge(-buffer.Length);
                     ArrayPool<byte>.Shared.Return(buffer);
                 }

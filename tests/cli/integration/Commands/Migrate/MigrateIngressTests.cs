@@ -115,6 +115,7 @@ public sealed class MigrateIngressTests
     [InlineData("use-gzip: true, gzip-types: text/css", "compression: {contentTypes: [text/html, text/css]}", "")]
     [InlineData("enable-underscores-in-headers: true", "headers: {allowUnderscores: true}", "")]
     [InlineData("client-body-timeout: 300", "limits: {bodyTimeout: 300s}", "")]
+    [InlineData("client-body-timeout: 0", "limits: {bodyTimeout: 1s}", "setting")]
     [InlineData("ssl-protocols: TLSv1.3", "tls: {minVersion: '1.3'}", "")]
     [InlineData("ssl-ciphers: 'ECDHE-RSA-AES128-GCM-SHA256:DHE-RSA-AES128-SHA'",
         "tls: {cipherSuites: [TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256]}", "setting")]
