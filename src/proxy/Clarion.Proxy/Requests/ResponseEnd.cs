@@ -56,7 +56,7 @@ internal static class ResponseEnd
 
     public static void RecordException(Exchange exchange, Exception exception)
     {
-        // An abort makes pending operations fail. If it races with another abort, Kestrel also reports the short body.
+        // An abort makes pending operations fail, and those errors are not faults of the proxy.
         if (exchange.IsAborted)
             return;
         var cause = exception.GetBaseException();
