@@ -194,6 +194,25 @@ public sealed class OverloadTests() : ProxyTest(memoryBytes: MemoryBytes)
     }
 
     [Fact]
+    public async Task Relayed_connections_leave_the_reserve_for_uploads()
+    {
+        await ApplyAsync(StalledRule, PortProtocol.Tcp);
+        using var upload = await LoopbackClient.ConnectAsync(Innocent, Port);
+        var headers = "POST / HTTP/1.1\r\nHost: stalled\r\nContent-Length: 1\r\n\r\n"u8.ToArray();
+        await upload.SendAsync(headers, Cancellation);
+        await WaitUntilAsync(() => Capacity.Requests.Used > 0);
+        var request = Capacity.Connections.All.Single().GetRequests().Single();
+        var sockets = new List<Socket>();
+
+        for (var i = 0; i < MaxRequests; i++)
+            sockets.Add(await LoopbackClient.ConnectAsync(Attacker, otherPort));
+
+        await WaitUntilAsync(() => GetShedCount("too_many_requests") > 0);
+        Assert.NotEqual(0, request.AdmittedBytes);
+        sockets.ForEach(socket => socket.Dispose());
+    }
+
+    [Fact]
     public async Task UDP_sessions_do_not_use_the_capacity_for_requests()
     {
         await ApplyAsync(StalledRule, PortProtocol.Udp);

@@ -75,7 +75,10 @@ internal sealed class ClientConnection
     public long ReviewedGeneration { get; set; }
 
     /// <summary>Whether the connection has been admitted to a TCP or TLS backend.</summary>
-    public bool IsRelayed { get; set; }
+    public bool IsRelayed => RelayBytes > 0;
+
+    /// <summary>The part of the request budget that a relayed connection holds, in bytes.</summary>
+    public long RelayBytes { get; set; }
 
     /// <summary>
     /// The time at which the connection was accepted or its last request ended, in <see cref="TimeProvider"/> timestamp

@@ -96,6 +96,14 @@ internal sealed class ClientConnections : IDisposable
     public IEnumerable<Holder> GetRequestHolders(Func<IRequestInFlight, long> getSize, string reason) =>
         All.SelectMany(connection => GetRequestHolders(connection, getSize, reason));
 
+    /// <summary>Lists the relayed connections as holders of the request budget.</summary>
+    public IEnumerable<Holder> GetRelayHolders(string reason) =>
+        from connection in Open
+        where connection.IsRelayed
+        select new Holder(
+            connection.Client.Key, connection.Owner, HolderState.Established, connection.RelayBytes, TimeSpan.Zero,
+            () => connection.Close(reason));
+
     private static void AbortIfIdle(IRequestInFlight request)
     {
         var idleTime = request.Transfer.IdleTime;

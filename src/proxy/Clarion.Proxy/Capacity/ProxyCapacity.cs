@@ -36,7 +36,8 @@ internal sealed partial class ProxyCapacity : IDisposable
             limits.RequestBytes,
             TooManyRequests,
             new Evictor(
-                () => Connections.GetRequestHolders(request => request.AdmittedBytes, TooManyRequests),
+                () => Connections.GetRequestHolders(request => request.AdmittedBytes, TooManyRequests)
+                    .Concat(Connections.GetRelayHolders(TooManyRequests)),
                 EvictionPolicy.ChooseUnlessEstablished));
         Mirrors = CreateQuota(limits.RequestBytes / 8, "too_many_mirrored_requests");
         Encoders = CreateQuota(limits.RequestBytes / 4, "too_many_encoders");

@@ -155,7 +155,7 @@ internal sealed partial class StreamProxy(
         var headroom = capacity.Limits.StreamHeadroomBytes;
         if (!capacity.Requests.TryAcquire(route, backend, connection.Client.Key, charge, out var permit, headroom))
             return null;
-        connection.IsRelayed = true;
+        connection.RelayBytes = charge;
         return permit.ChargeTo(connection, bytes);
     }
 
