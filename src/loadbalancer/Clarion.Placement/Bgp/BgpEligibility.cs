@@ -13,7 +13,7 @@ internal static class BgpEligibility
     public static NodeEligibility<BgpRule>? Compute(
         ClusterState cluster, ServiceFacts service, out PlacementReason reason) =>
         NodeEligibility<BgpRule>.Compute(
-            cluster, cluster.BgpRules, service, out reason,
+            cluster, cluster.BgpRules, service, isAnnouncing: _ => true, out reason,
             (rules, node) => HasPeer(cluster, service, rules, node) ? null : PlacementReason.NoPeer);
 
     private static bool HasPeer(

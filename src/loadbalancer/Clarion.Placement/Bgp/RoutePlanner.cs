@@ -21,11 +21,7 @@ public sealed class RoutePlanner(NodeName node, TimeSpan deletedPeerGracePeriod,
 
     private readonly DeletedPeers deletedPeers = new(deletedPeerGracePeriod);
     private readonly DrainDelay drain = new(node, drainDelay);
-    private readonly TerminatingEndpointHold endpointHold = new();
     private readonly JoinDelay joinDelay = new(node);
-
-    /// <summary>The Services that this node advertises only while no other node has a ready endpoint.</summary>
-    private readonly HashSet<ServiceName> terminating = [];
 
     private NodeRouteTable table = new(ClusterState.Empty, node, isGracefulShutdown: false);
     private CommonInputs? plannedInputs;
@@ -36,8 +32,7 @@ public sealed class RoutePlanner(NodeName node, TimeSpan deletedPeerGracePeriod,
     /// running.
     /// </summary>
     public Instant? NextDeadline => Instant.Earliest(
-        Instant.Earliest(deletedPeers.NextDeadline, drain.NextDeadline),
-        Instant.Earliest(endpointHold.NextDeadline, joinDelay.NextDeadline));
+        Instant.Earliest(deletedPeers.NextDeadline, drain.NextDeadline), joinDelay.NextDeadline);
 
     /// <summary>Returns the routes that the node should advertise now. It replans only what changed.</summary>
     /// <param name="cluster">The latest snapshot.</param>
@@ -51,7 +46,6 @@ public sealed class RoutePlanner(NodeName node, TimeSpan deletedPeerGracePeriod,
             IsGracefulShutdown: drain.Update(cluster, now));
         if (deletedPeers.NextDeadline is not null)
             cluster = cluster with { Configuration = cluster.Configuration with { Peers = peers } };
-        cluster = endpointHold.Update(cluster, now);
 
         var previous = planned ?? ClusterState.Empty;
         var changed = cluster.GetChangedServices(previous);
@@ -63,7 +57,6 @@ public sealed class RoutePlanner(NodeName node, TimeSpan deletedPeerGracePeriod,
         }
         else if (cluster.Nodes != previous.Nodes || cluster.ReadyNodes != previous.ReadyNodes)
         {
-            changed.UnionWith(terminating);
             changed.UnionWith(joinDelay.DelayedServices);
         }
 
@@ -79,12 +72,6 @@ public sealed class RoutePlanner(NodeName node, TimeSpan deletedPeerGracePeriod,
         var routes = table.ComputeRoutes(cluster, service);
         var isDelayed = joinDelay.Update(service, hasRoutes: routes is not null, planned, cluster, now);
         table.Set(service, isDelayed ? null : routes);
-
-        var slices = cluster.Endpoints.GetValueOrDefault(service)?.Values ?? [];
-        if (slices.Any(slice => slice.TerminatingNodes.Contains(node)))
-            terminating.Add(service);
-        else
-            terminating.Remove(service);
     }
 
     /// <summary>The inputs that affect the routes of all Services.</summary>

@@ -34,6 +34,7 @@ internal sealed class NodeEligibility<TRule>
     /// regardless of the nodes.
     /// </summary>
     /// <param name="effectiveRules">The effective advertisements of the protocol.</param>
+    /// <param name="isAnnouncing">Returns whether a node may already carry connections of the Service.</param>
     /// <param name="checkProtocolEligibility">
     /// An optional protocol-specific check that returns why a node is ineligible, or null if it is eligible.
     /// </param>
@@ -41,6 +42,7 @@ internal sealed class NodeEligibility<TRule>
         ClusterState cluster,
         EffectiveRules<TRule> effectiveRules,
         ServiceFacts service,
+        Func<NodeName, bool> isAnnouncing,
         out PlacementReason reason,
         Func<ImmutableArray<TRule>, NodeFacts, PlacementReason?>? checkProtocolEligibility = null)
     {
@@ -61,7 +63,7 @@ internal sealed class NodeEligibility<TRule>
             return null;
         var eligibility = new NodeEligibility<TRule>(service, rules, checkProtocolEligibility);
         if (service.TrafficPolicy == ExternalTrafficPolicy.Local)
-            eligibility.nodesWithLocalEndpoints = eligibility.GetNodesWithLocalEndpoints(cluster, slices);
+            eligibility.nodesWithLocalEndpoints = eligibility.GetNodesWithLocalEndpoints(cluster, slices, isAnnouncing);
         return eligibility;
     }
 
@@ -126,15 +128,18 @@ internal sealed class NodeEligibility<TRule>
     }
 
     /// <summary>
-    /// Returns the nodes that qualify under externalTrafficPolicy Local: those with a ready endpoint. If none of them
-    /// can announce, nodes whose endpoints are terminating but still serving also qualify.
+    /// Returns the nodes that qualify under externalTrafficPolicy Local: those with a ready endpoint. A node whose
+    /// endpoints are terminating but still serving also qualifies while it announces the Service, because its
+    /// connections would otherwise be reset, or if no node with a ready endpoint can announce.
     /// </summary>
-    private HashSet<NodeName> GetNodesWithLocalEndpoints(ClusterState cluster, ICollection<EndpointFacts> slices)
+    private HashSet<NodeName> GetNodesWithLocalEndpoints(
+        ClusterState cluster, ICollection<EndpointFacts> slices, Func<NodeName, bool> isAnnouncing)
     {
         HashSet<NodeName> ready = [.. slices.SelectMany(slice => slice.Nodes.Except(slice.TerminatingNodes))];
         var hasEligibleNode = ready.Any(name => cluster.ReadyNodes.Contains(name)
             && cluster.Nodes.TryGetValue(name, out var node)
             && FindIneligibilityReason(node) is null);
-        return hasEligibleNode ? ready : [.. slices.SelectMany(slice => slice.Nodes)];
+        var terminating = slices.SelectMany(slice => slice.TerminatingNodes);
+        return [.. ready, .. terminating.Where(name => !hasEligibleNode || isAnnouncing(name))];
     }
 }

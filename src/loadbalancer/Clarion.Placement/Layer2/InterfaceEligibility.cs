@@ -19,7 +19,10 @@ internal static class InterfaceEligibility
     /// <summary>Computes the nodes that are eligible for one Service in layer 2 mode.</summary>
     public static NodeEligibility<L2Rule>? Compute(
         ClusterState cluster, ServiceFacts service, out PlacementReason reason) =>
-        NodeEligibility<L2Rule>.Compute(cluster, cluster.L2Rules, service, out reason, CheckListedInterfaces);
+        NodeEligibility<L2Rule>.Compute(
+            cluster, cluster.L2Rules, service,
+            isAnnouncing: node => service.Addresses.Any(address => cluster.FindOwner(address) == node),
+            out reason, CheckListedInterfaces);
 
     /// <summary>
     /// Keeps the nodes that are in the subnets of as many of a group's addresses as the best candidate. If no candidate

@@ -14,7 +14,8 @@ public static class SpreadNodes
     public static IEnumerable<NodeName> Find(ClusterState cluster, ServiceName name, string? interfaceName = null)
     {
         if (!cluster.Services.TryGetValue(name, out var service)
-            || NodeEligibility<L2Rule>.Compute(cluster, cluster.L2Rules, service, out _) is not { } eligibility)
+            || NodeEligibility<L2Rule>.Compute(cluster, cluster.L2Rules, service, isAnnouncing: _ => true, out _)
+                is not { } eligibility)
             return [];
         var rules = eligibility.Rules.Where(
             rule => interfaceName is null || rule.Interfaces.IsEmpty || rule.Interfaces.Contains(interfaceName));

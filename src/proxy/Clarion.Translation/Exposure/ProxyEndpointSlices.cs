@@ -63,6 +63,8 @@ public sealed class ProxyEndpointSlices(Func<string, string> sign)
                where proxyPort is not null
                select new EndpointPort(port.Name, port.Protocol, proxyPort),
         ];
+        var readyNodes = proxies.Where(pod => pod.Metadata.DeletionTimestamp is null && IsReady(pod))
+            .Select(pod => pod.Spec.NodeName).ToHashSet();
         foreach (var (family, suffix, isInFamily) in ((string, string, Func<string, bool>)[])
             [("IPv4", "v4", address => !address.Contains(':')), ("IPv6", "v6", address => address.Contains(':'))])
         {
@@ -73,7 +75,7 @@ public sealed class ProxyEndpointSlices(Func<string, string> sign)
                 .. from pod in proxies.OrderBy(pod => pod.Metadata.Name, StringComparer.Ordinal)
                    from address in (pod.Status.PodIPs ?? []).Select(podIP => podIP.Ip).OfType<string>().Where(
                        isInFamily)
-                   select new Endpoint(pod.Spec.NodeName, [address], GetEndpointConditions(pod)),
+                   select new Endpoint(pod.Spec.NodeName, [address], GetEndpointConditions(pod, readyNodes)),
             ];
             var byName = existingSlices.ToDictionary(slice => slice.Metadata.Name);
             var sliceIndexes = AssignToSlices(
@@ -136,10 +138,16 @@ public sealed class ProxyEndpointSlices(Func<string, string> sign)
         }
     }
 
-    private static EndpointConditions GetEndpointConditions(Pod pod)
+    private static bool IsReady(Pod pod) => (pod.Status.Conditions ?? []).Any(
+        condition => condition is { Type: ConditionTypes.Ready, Status: ConditionTypes.True });
+
+    /// <remarks>
+    /// A load balancer keeps an IP on a node with a serving endpoint, but a terminating proxy soon closes its ports. It
+    /// therefore stops serving if only other nodes have a ready proxy.
+    /// </remarks>
+    private static EndpointConditions GetEndpointConditions(Pod pod, HashSet<string?> readyNodes)
     {
-        var isServing = (pod.Status.Conditions ?? []).Any(condition =>
-            condition is { Type: ConditionTypes.Ready, Status: ConditionTypes.True });
+        var isServing = IsReady(pod) && (readyNodes.Count == 0 || readyNodes.Contains(pod.Spec.NodeName));
         var isTerminating = pod.Metadata.DeletionTimestamp is not null;
         return new EndpointConditions(isServing && !isTerminating, isServing, isTerminating);
     }

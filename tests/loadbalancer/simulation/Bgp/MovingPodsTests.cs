@@ -34,7 +34,8 @@ public sealed class MovingPodsTests
             }
 
             Assert.True(
-                simulation.AdvertisingNodes.SetEquals(simulation.ReadyNodes), $"seed {seed}, at the end: {simulation}");
+                simulation.AdvertisingNodes.SetEquals(simulation.ServingNodes),
+                $"seed {seed}, at the end: {simulation}");
         }
     }
 

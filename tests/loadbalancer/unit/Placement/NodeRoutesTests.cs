@@ -47,12 +47,12 @@ public sealed class NodeRoutesTests
     }
 
     [Fact]
-    public void Local_policy_prefers_ready_endpoints_and_falls_back_to_terminating_ones()
+    public void Local_policy_includes_terminating_endpoints_that_still_serve()
     {
         Handle(BgpConfiguration,
             Observed(Service("web", "10.0.0.1") with { TrafficPolicy = ExternalTrafficPolicy.Local }),
             TerminatingEndpoints("a", "b"));
-        Assert.Equal(("", "tor 10.0.0.1/32"), (FormatRoutes("a"), FormatRoutes("b")));
+        Assert.Equal(("tor 10.0.0.1/32", "tor 10.0.0.1/32"), (FormatRoutes("a"), FormatRoutes("b")));
         Handle(BgpConfiguration, TerminatingEndpoints("a"));
         Assert.Equal(("tor 10.0.0.1/32", ""), (FormatRoutes("a"), FormatRoutes("b")));
     }

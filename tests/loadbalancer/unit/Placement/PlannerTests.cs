@@ -185,6 +185,20 @@ public sealed class PlannerTests
     }
 
     [Fact]
+    public void Owner_with_a_terminating_endpoint_keeps_the_address_until_the_endpoint_stops_serving()
+    {
+        var local = Service("web", "10.0.0.1") with { TrafficPolicy = ExternalTrafficPolicy.Local };
+        var owners = SnapshotDictionary<IpAddress, NodeName>.Empty.SetItem(local.Addresses[0], new NodeName("a"));
+        Start(Observed(DefaultConfiguration), Observed(local), new PlacementInput.OwnersUpdated(owners));
+
+        Handle(TerminatingEndpoints("a", "c"));
+        Assert.Equal("a Claimed", DescribePlacement("web"));
+
+        Handle(Endpoints("web", "c"));
+        Assert.Equal("c Ranked", DescribePlacement("web"));
+    }
+
+    [Fact]
     public void Shared_address_cannot_be_combined_with_a_Service_selector()
     {
         var shared = Service("s", "10.0.0.1") with { AllowsSharedIp = true, Labels = Labels("app", "x") };

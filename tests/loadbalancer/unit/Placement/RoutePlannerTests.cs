@@ -59,7 +59,7 @@ public sealed class RoutePlannerTests
     }
 
     [Fact]
-    public void Node_keeps_advertising_for_a_moving_pod_until_the_new_node_advertises()
+    public void Node_keeps_advertising_for_a_moving_pod_until_it_stops_serving()
     {
         var nodeAPlanner = new RoutePlanner(new NodeName("a"), TimeSpan.Zero, RoutePlanner.DefaultDrainDelay);
         void AssertRoutes(string expectedOnA, string expectedOnB) =>
@@ -72,62 +72,11 @@ public sealed class RoutePlannerTests
         AssertRoutes("", "10.0.0.1/32 100");
         now += TimeSpan.FromSeconds(2);
         AssertRoutes("10.0.0.1/32 100", "10.0.0.1/32 100");
-        Assert.Equal(now + TimeSpan.FromSeconds(1), planner.NextDeadline);
-        now += TimeSpan.FromSeconds(1);
-        AssertRoutes("10.0.0.1/32 100", "");
-        Assert.Null(planner.NextDeadline);
-    }
-
-    [Fact]
-    public void Route_follows_a_pod_that_moves_back()
-    {
-        var nodeAPlanner = new RoutePlanner(new NodeName("a"), TimeSpan.Zero, RoutePlanner.DefaultDrainDelay);
-        void AssertRoutes(string expectedOnA, string expectedOnB) =>
-            Assert.Equal((expectedOnA, expectedOnB), (PlanAndFormatRoutes(nodeAPlanner), PlanAndFormatRoutes()));
-        PlacementInput[] moveToA = [Endpoints("web", "b"), Endpoints("web", "a", "b"), TerminatingEndpoints("b", "a")];
-        foreach (var input in moveToA)
-        {
-            Handle(input);
-            PlanAndFormatRoutes(nodeAPlanner);
-            PlanAndFormatRoutes();
-        }
-
-        now += TimeSpan.FromSeconds(10);
+        now += TimeSpan.FromMinutes(5);
+        AssertRoutes("10.0.0.1/32 100", "10.0.0.1/32 100");
         Handle(Endpoints("web", "a"));
         AssertRoutes("10.0.0.1/32 100", "");
-        Handle(TerminatingEndpoints("a"));
-        AssertRoutes("10.0.0.1/32 100", "");
-        Handle(TerminatingEndpoints("a", "b"));
-        AssertRoutes("10.0.0.1/32 100", "");
-        now += TimeSpan.FromSeconds(3);
-        AssertRoutes("", "10.0.0.1/32 100");
-    }
-
-    [Fact]
-    public void Withdrawn_node_does_not_advertise_again_when_the_last_pod_moves()
-    {
-        Handle(Endpoints("web", "a", "b"));
-        PlanAndFormatRoutes();
-        Handle(Observed(Node("c")), Endpoints("web", "a", "b", "c"));
-        PlanAndFormatRoutes();
-        Handle(TerminatingEndpoints("b", "a", "c"));
-        Assert.Equal("", PlanAndFormatRoutes());
-        now += TimeSpan.FromSeconds(1);
-        Handle(new PlacementInput.EndpointsUpdated(
-            new EndpointFacts(Name("web"), "web-1", true,
-                [new NodeName("a"), new NodeName("b"), new NodeName("c")]) { ReadyCounts = [0, 0, 1] }));
-        Assert.Equal("", PlanAndFormatRoutes());
-    }
-
-    [Fact]
-    public void Node_with_a_terminating_pod_withdraws_immediately_when_another_node_advertises()
-    {
-        Handle(Observed(Node("c")), Endpoints("web", "a", "b"));
-        PlanAndFormatRoutes();
-        Handle(Endpoints("web", "a", "b", "c"));
-        Assert.Equal("10.0.0.1/32 100", PlanAndFormatRoutes());
-        Handle(TerminatingEndpoints("b", "a", "c"));
-        Assert.Equal("", PlanAndFormatRoutes());
+        Assert.Null(planner.NextDeadline);
     }
 
     [Fact]

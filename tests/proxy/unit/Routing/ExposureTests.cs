@@ -86,6 +86,26 @@ public sealed class ExposureTests
     }
 
     [Theory]
+    [InlineData("n1", "True", true)]
+    [InlineData("n2", "True", false)]
+    [InlineData("n2", "False", true)]
+    public void Terminating_proxy_stops_serving_only_if_another_node_must_take_over(
+        string otherNode, string otherReadiness, bool isServing)
+    {
+        static Pod CreatePod(string name, string node, string readiness, DateTimeOffset? deletion) => new Pod
+        {
+            Metadata = new() { Name = name, DeletionTimestamp = deletion },
+            Spec = new PodSpec(node),
+            Status = new PodStatus(
+                PodIPs: [new PodIP("10.1.0.2")], Conditions: [new() { Type = "Ready", Status = readiness }]),
+        };
+        Pod[] pods =
+            [CreatePod("a", "n1", "True", DateTimeOffset.UnixEpoch), CreatePod("b", otherNode, otherReadiness, null)];
+
+        Assert.Equal(isServing, BuildSlices(pods, port => port, []).First().Endpoints![0].Conditions!.Serving);
+    }
+
+    [Theory]
     [InlineData("front", "front-e179dbd8")]
     [InlineData("front.example", "front-example-a80f233c")]
     [InlineData("1.example", "gateway-1-example-1b5c2c58")]

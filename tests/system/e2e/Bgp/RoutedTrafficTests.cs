@@ -135,15 +135,16 @@ public sealed class RoutedTrafficTests(ClusterFixture fixture) : RoutedTest(fixt
     }
 
     [Fact]
-    public async Task No_new_connection_fails_when_the_only_pod_moves_to_another_node()
+    public async Task Old_node_keeps_its_route_until_the_pod_that_has_moved_stops_serving()
     {
         await AdvertiseService("Local", Node1);
         var (results, _) = await MeasureTrafficDuring(async () =>
         {
             await MoveWebServerTo(Node2);
-            await WaitForNextHops(ServiceAddress, Node2);
+            await WaitForNextHops(ServiceAddress, $"{Node1} {Node2}");
         });
         Assert.Equal(0, results.Refused);
+        await WaitForNextHops(ServiceAddress, Node2);
     }
 
     private async Task AdvertiseService(string trafficPolicy, string nodes)
