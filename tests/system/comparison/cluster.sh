@@ -95,7 +95,7 @@ use_two_nodes() {
 wait_for_cluster() {
     kubectl wait --for=condition=Ready nodes,pods --all --timeout=120s
     wait_for_speakers "$1"
-    expect_connection
+    retry can_connect
 }
 
 wait_for_speakers() {

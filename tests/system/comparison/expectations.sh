@@ -13,7 +13,11 @@ can_connect() {
 }
 
 cannot_connect() { ! can_connect; }
-expect_connection() { retry can_connect; }
+
+expect_connection() {
+    retry can_connect
+    hold_connections
+}
 
 # stays_connected SECONDS
 stays_connected() {
@@ -42,6 +46,36 @@ is_announced_by() {
 }
 
 has_ips() { prints "^$IP4${IP6:+ $IP6}\$" kubectl get service "$NAME" -o 'jsonpath={..ingress[*].ip}'; }
+
+# ---- Established connections
+
+# Opens the connections that a scenario holds from its first success to its end.
+hold_connections() {
+    [ -z "${HELD_RESULTS:-}" ] || return 0
+    HELD_RESULTS=$STATE/$NAME.held
+    : >"$HELD_RESULTS"
+    # shellcheck disable=SC2086 # An empty IP is not an argument.
+    nsenter "--net=/run/netns/kl-$CLIENT" tests/system/comparison/hold-connections \
+        "${REQUEST_INTERVAL_SECONDS:-0.25}" "${PORT:-80}" $IP4 $IP6 >"$HELD_RESULTS" &
+    HOLDER_PID=$!
+    undo "kill -KILL $HOLDER_PID 2>/dev/null || true"
+    retry test -s "$HELD_RESULTS"
+}
+
+# Closes the connections, and prints how many have broken, which `run` compares between the products.
+count_broken_connections() {
+    [ -n "${HOLDER_PID:-}" ] || return 0
+    kill "$HOLDER_PID"
+    wait "$HOLDER_PID"
+    HOLDER_PID=''
+    BROKEN_COUNT=$(tail -n 1 "$HELD_RESULTS")
+    echo "broken connections: $BROKEN_COUNT of $(head -n 1 "$HELD_RESULTS")" >&2
+}
+
+expect_no_broken_connections() {
+    count_broken_connections
+    [ "$BROKEN_COUNT" = 0 ]
+}
 
 # ---- Outages
 
@@ -84,7 +118,8 @@ expect_at_most() {
     [ "$2" -le "$1" ]
 }
 
-expect_failures_at_most() { expect_at_most "$1" "$(grep -c failed "$STATE/$NAME.attempts")" 'failed attempts'; }
+count_failed_attempts() { grep -c failed "$STATE/$NAME.attempts"; }
+expect_failures_at_most() { expect_at_most "$1" "$(count_failed_attempts)" failures; }
 
 # ---- Clarion's status
 

@@ -103,6 +103,7 @@ address_of_api_server() {
     IP4=10.89.0.2
     name_ips_individually
     create_bgp_service
+    expect_next_hops 3
     expect_working
 }
 

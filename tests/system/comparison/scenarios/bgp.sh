@@ -19,6 +19,7 @@ ibgp_with_aggregation_and_communities() {
     create_object Community "$NAME" "communities: [{name: $NAME, value: '64512:7'}]"
     request_ips
     create_bgp_service '' 'direct;'
+    IP4=$POOL expect_next_hops 3
     expect_working
 }
 
@@ -58,6 +59,8 @@ bgp_local_endpoint_moves() {
 
 # Scenario: concurrent
 bgp_router_restarts() {
+    # The connections stay idle, because busy ones would break or not by the order in which the sessions return.
+    REQUEST_INTERVAL_SECONDS=600
     use_bgp
     create_bgp_service
     expect_next_hops 3
@@ -65,6 +68,7 @@ bgp_router_restarts() {
     start_client
     control_bird "$HOST" restart all
     measure_outage
+    expect_next_hops 3
     expect_no_problems
 }
 
