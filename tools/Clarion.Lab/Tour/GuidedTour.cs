@@ -24,7 +24,10 @@ internal sealed class GuidedTour(RunningLab lab, Screen screen)
 
             lab.Activity = step.Name;
             lab.Events.Write("step", ("name", step.Name));
+            var cpuTimes = CpuTimes.Read();
             var result = await RunAsync(step, cancellationToken);
+            if (result is { HasPassed: true, IsSlow: true })
+                result = result with { Details = [.. result.Details, CpuTimes.Read().DescribeLoadSince(cpuTimes)] };
             PrintResult(step, result);
             if (result.HasPassed)
                 continue;

@@ -55,6 +55,8 @@ internal static class TourSteps
 
     private static readonly TimeSpan RemoteClientTimeout = TimeSpan.FromSeconds(30);
 
+    private static readonly TimeSpan SpeakerRestartLimit = TimeSpan.FromSeconds(6);
+
     private static readonly TimeSpan FailoverTarget = TimeSpan.FromSeconds(1);
 
     /// <summary>
@@ -193,20 +195,34 @@ internal static class TourSteps
     {
         await using var connections = await OpenBusyConnectionsAsync(lab, cancellationToken);
         lab.Probe.ResetLongestGap();
+        var owner = lab.OwnerMonitor.View.ByArp;
+        var ownerRestartTime = TimeSpan.Zero;
         foreach (var kubelet in lab.Cluster.Kubelets)
         {
+            var startedAt = Instant.Now(lab.Time);
             await kubelet.Node.RestartSpeakerAsync();
             await lab.WaitUntilAsync(
                 $"the API server to report that the speaker on {kubelet.Node.Name} stopped",
                 () => !kubelet.Health.IsSpeakerReady, cancellationToken);
+            await lab.WaitUntilAsync(
+                $"the speaker on {kubelet.Node.Name} to be ready", () => kubelet.Health.IsSpeakerReady,
+                cancellationToken);
+            if (kubelet.Node.Name == owner)
+                ownerRestartTime = Instant.Now(lab.Time) - startedAt;
             await WaitUntilHealthyAsync(lab, cancellationToken);
         }
 
         await Task.Delay(ObservationTime, lab.Time, cancellationToken);
+        var brokenCount = connections.BrokenCount;
+        var isSlow = brokenCount > 0 && ownerRestartTime > SpeakerRestartLimit;
         return new TourStepResult(
-            $"{connections.BrokenCount} of {connections.Count} busy connections broken", "none",
-            connections.BrokenCount == 0,
-            $"longest gap for new connections: {FormatMilliseconds(lab.Probe.View.LongestGap)}");
+            $"{brokenCount} of {connections.Count} busy connections broken", "none", brokenCount == 0 || isSlow,
+            $"the speaker on {owner} restarted in {FormatSeconds(ownerRestartTime)}, and its IP moves if that takes "
+                + $"more than {FormatSeconds(SpeakerRestartLimit)}",
+            $"longest gap for new connections: {FormatMilliseconds(lab.Probe.View.LongestGap)}")
+        {
+            IsSlow = isSlow,
+        };
     }
 
     /// <summary>Pauses the API server and checks that traffic is not affected.</summary>

@@ -17,7 +17,7 @@ public sealed class LauncherTests : IAsyncLifetime
         --list-sdks) echo "VERSION [$(dirname "$0")/sdk]" ;;
         build)
             id -u >>builds
-            mkdir -p artifacts/local/bin/Clarion.LabCli/debug && cd artifacts/local/bin/Clarion.LabCli/debug
+            mkdir -p artifacts/local/publish/Clarion.LabCli/debug && cd artifacts/local/publish/Clarion.LabCli/debug
             echo '#!/bin/sh' >clarion-lab && echo 'echo "$(id -u) $DOTNET_ROOT $*"' >>clarion-lab
             chmod +x clarion-lab ;;
         esac

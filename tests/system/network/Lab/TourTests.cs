@@ -40,6 +40,7 @@ public sealed partial class TourTests
           ok    announcing node drained: gap N ms, IP moved from nN to nN (target: N ms)
                   nN restored: gap N ms, announced by nN
           ok    every speaker killed and restarted: N of N busy connections broken (target: none)
+                  the speaker on nN restarted in N.N s, and its IP moves if that takes more than N.N s
                   longest gap for new connections: N ms
           ok    API server down for N.N s: no outage (target: no gap over N ms, no broken connections, no failover)
                   longest gap N ms, N of N busy connections broken, announced by nN before and nN after
@@ -130,13 +131,13 @@ public sealed partial class TourTests
     private static string MaskOutput(string output, string name)
     {
         var withoutName = output.Replace($"'{name}'", "'NAME'", StringComparison.Ordinal);
-        return DigitsRegex().Replace(SlowStepRegex().Replace(withoutName, "  ok    $1(target"), "N");
+        return DigitsRegex().Replace(SlowStepRegex().Replace(withoutName, "  ok    $1(target$2"), "N");
     }
 
     [GeneratedRegex(@"  ok    (router rehashes, with stable flows|one IP on all nodes):.*\n.*\n")]
     private static partial Regex FlowStepRegex();
 
-    [GeneratedRegex(@"^  slow  (.*)\(MISSED target", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^  slow  (.*)\(MISSED target((?:.*\n)+?) {10}cause: .*\n", RegexOptions.Multiline)]
     private static partial Regex SlowStepRegex();
 
     [GeneratedRegex(@"[0-9]+")]
