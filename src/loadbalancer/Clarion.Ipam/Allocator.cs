@@ -42,7 +42,10 @@ namespace Clarion.Ipam;
 /// <item>Two managed Services hold the same address only if <see cref="SharingRules"/> allows it.</item>
 /// <item>A Service holds at most one address per IP family.</item>
 /// <item>Existing addresses are adopted before new ones are assigned, so a record never overrides the status.</item>
-/// <item>A Service keeps its valid addresses until its new request can be satisfied.</item>
+/// <item>
+/// A Service keeps its valid addresses until its new request can be satisfied, or until another Service needs an
+/// address that the request replaces. Services can therefore swap addresses.
+/// </item>
 /// <item>A request in an annotation of Cilium or kube-vip never replaces an address.</item>
 /// <item>A protected address (<see cref="HostAddress.IsProtectedIn"/>) is never newly assigned.</item>
 /// <item>No host address or report takes away an address that was adopted or announced.</item>

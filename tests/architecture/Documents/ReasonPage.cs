@@ -42,7 +42,8 @@ internal static class ReasonPage
             """, ValidationReasons.Catalog);
         AppendSection(page, "Address allocation", """
             These reasons appear in the `clarion-lb.dev/AddressAllocated` condition of a Service. If a Service
-            requests a different IP and the request cannot be met, the Service keeps its current IP.
+            requests a different IP and the request cannot be met, the Service keeps its current IP until another
+            Service needs it.
             """, AllocationReasons.Catalog);
         AppendSection(page, "Lost addresses", """
             These reasons explain why a Service lost its load balancer IP. They appear in the `ClearAssignment` Event

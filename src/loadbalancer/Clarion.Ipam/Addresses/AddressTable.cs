@@ -25,6 +25,12 @@ internal sealed class AddressTable(PoolTable pools, Reservations reservations)
     /// </summary>
     public HashSet<PoolState> PoolsWithChangedOtherUses { get; } = [];
 
+    /// <summary>
+    /// Gets the held addresses for which a holder has requested a replacement. The request may have changed since, so
+    /// <see cref="CanTake"/> decides whether another Service gets such an address.
+    /// </summary>
+    public SortedSet<IpAddress> Unwanted { get; } = [];
+
     /// <summary>Returns whether a Service holds the address or it has an <see cref="OtherUse"/>.</summary>
     public bool IsUsed(IpAddress address) => uses.ContainsKey(address) || otherUses.ContainsKey(address);
 
@@ -43,12 +49,15 @@ internal sealed class AddressTable(PoolTable pools, Reservations reservations)
     /// Finds a managed Service that holds the address and cannot share it with the given Service. Returns null if there
     /// is none.
     /// </summary>
-    public ServiceState? FindConflictingHolder(IpAddress address, ServiceState service)
+    /// <param name="skipLeaving">Whether to skip the holders that request a replacement for the address.</param>
+    public ServiceState? FindConflictingHolder(IpAddress address, ServiceState service, bool skipLeaving = false)
     {
         if (!uses.TryGetValue(address, out var use))
             return null;
         foreach (var other in use.Holders)
         {
+            if (skipLeaving && other.RequestsReplacement(address))
+                continue;
             if (!ReferenceEquals(other, service) && !SharingRules.CanShare(other.Request, service.Request))
                 return other;
         }
@@ -60,12 +69,16 @@ internal sealed class AddressTable(PoolTable pools, Reservations reservations)
     public bool IsAvailableTo(IpAddress address, ServiceState service) =>
         FindConflictingHolder(address, service) is null && FindBlockingUse(address, service) is null;
 
+    /// <summary>Returns whether the address is available once the holders that request a replacement lose it.</summary>
+    public bool CanTake(IpAddress address, ServiceState service) =>
+        FindConflictingHolder(address, service, skipLeaving: true) is null && FindBlockingUse(address, service) is null;
+
     /// <summary>
     /// Describes the Service that prevents this Service from using the address. Returns null if there is no conflict.
     /// </summary>
     public string? DescribeConflict(IpAddress address, ServiceState service)
     {
-        if (FindConflictingHolder(address, service) is { } holder)
+        if (FindConflictingHolder(address, service, skipLeaving: true) is { } holder)
             return SharingRules.DescribeConflict(address, holder.Request, service.Request);
         return FindBlockingUse(address, service)?.Describe(address);
     }
@@ -74,8 +87,9 @@ internal sealed class AddressTable(PoolTable pools, Reservations reservations)
     /// <returns>The fix for an <see cref="OtherUse"/>, or null if a managed Service holds the address.</returns>
     public string? FindConflictFix(ServiceState service)
     {
-        var address = service.Request.RequestedAddresses.First(requested => !IsAvailableTo(requested, service));
-        return FindConflictingHolder(address, service) is null ? FindBlockingUse(address, service)?.Fix : null;
+        var address = service.Request.RequestedAddresses.First(requested => !CanTake(requested, service));
+        var holder = FindConflictingHolder(address, service, skipLeaving: true);
+        return holder is null ? FindBlockingUse(address, service)?.Fix : null;
     }
 
     /// <summary>Returns the other use of an address whose Service has the lowest name, or null.</summary>
@@ -105,6 +119,7 @@ internal sealed class AddressTable(PoolTable pools, Reservations reservations)
         if (service.Request.SharingKey is { } key)
             RemoveFromSharingIndex(key, address);
         uses.Remove(address);
+        Unwanted.Remove(address);
         spareEntries.Push(use);
         MarkFreeIfUnused(address);
         UpdateOtherUses(address);

@@ -31,6 +31,9 @@ internal sealed class Assignments(AddressTable addresses, Reservations reservati
     /// </summary>
     public HashSet<IpAddress> UnannouncedAddresses { get; } = [];
 
+    /// <summary>Gets the Services that lost an unwanted address to another Service, and must be reconciled.</summary>
+    public Queue<ServiceState> DisplacedServices { get; } = [];
+
     /// <summary>Gets a cached delegate, to avoid allocating one for each event.</summary>
     private Action<IpAddress> EnqueueCallback => field ??= changedAddresses.Enqueue;
 
@@ -142,6 +145,18 @@ internal sealed class Assignments(AddressTable addresses, Reservations reservati
             addressesByOtherUse[use] = current;
     }
 
+    /// <summary>Queues the addresses for which the Service requests a replacement for an offer.</summary>
+    public void OfferUnwantedAddresses(ServiceState service)
+    {
+        for (var i = 0; i < service.Addresses.Count; i++)
+        {
+            if (!service.RequestsReplacement(service.Addresses[i]))
+                continue;
+            addresses.Unwanted.Add(service.Addresses[i]);
+            changedAddresses.Enqueue(service.Addresses[i]);
+        }
+    }
+
     /// <summary>Releases all addresses of the Service.</summary>
     public void ReleaseAll(ServiceState service, LossReason reason)
     {
@@ -167,6 +182,13 @@ internal sealed class Assignments(AddressTable addresses, Reservations reservati
             var address = selection.Addresses[i];
             if (previous.Contains(address))
                 continue;
+            while (addresses.FindConflictingHolder(address, service) is { } holder)
+            {
+                Invariant.Check(holder.RequestsReplacement(address), "only an unwanted address changes its holder");
+                ReleaseAddress(holder, address, LossReason.Replaced);
+                DisplacedServices.Enqueue(holder);
+            }
+
             if (IsRequestedOrPrevious(service, address))
                 ProvisionalAddresses.Remove(address);
             else if (!addresses.IsUsed(address))

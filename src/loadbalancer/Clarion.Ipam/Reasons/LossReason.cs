@@ -55,7 +55,7 @@ public static class LossReasons
             "To share the address, give both Services the same metallb.io/allow-shared-ip annotation and different "
             + "ports."),
         LossReason.Replaced => (
-            "The address was replaced to satisfy the Service's request.",
+            "The address no longer matches the Service's request.",
             "No action needed."),
         _ => throw new ArgumentOutOfRangeException(nameof(reason), reason, "The reason has no message."),
     };

@@ -29,7 +29,7 @@ internal sealed class AddressSelector(
         /// <summary>The addresses in <see cref="Reservations"/>.</summary>
         Reserved,
 
-        /// <summary>Also the addresses that a node, a subnet or another host seems to use.</summary>
+        /// <summary>Also the addresses that a node, a subnet, another host or a leaving Service uses.</summary>
         Any,
     }
 
@@ -135,7 +135,7 @@ internal sealed class AddressSelector(
         {
             if (!ReferenceEquals(pools.Find(address), pool))
                 return false;
-            if (!CanRequest(service, pool, address) || !addresses.IsAvailableTo(address, service))
+            if (!CanRequest(service, pool, address) || !addresses.CanTake(address, service))
                 return false;
             pair = pair.With(address);
         }
@@ -263,8 +263,8 @@ internal sealed class AddressSelector(
     }
 
     /// <summary>
-    /// Returns one of the Service's own <c>spec.externalIPs</c>, else an address of a node or a subnet, and else an
-    /// address that had a conflict. Returns null if the pool is full.
+    /// Returns one of the Service's own <c>spec.externalIPs</c>, else an address of a node or a subnet, else an
+    /// address that had a conflict, and else one whose holder requests a replacement. Returns null if there is none.
     /// </summary>
     private IpAddress? FindLastResort(ServiceState service, PoolState pool, IpFamily family)
     {
@@ -281,7 +281,20 @@ internal sealed class AddressSelector(
                 return address;
         }
 
-        return pool.FindFree(family, skipped: []);
+        return pool.FindFree(family, skipped: []) ?? FindUnwanted(service, pool, family);
+    }
+
+    private IpAddress? FindUnwanted(ServiceState service, PoolState pool, IpFamily family)
+    {
+        foreach (var address in addresses.Unwanted)
+        {
+            var isAssignable = address.Family == family && ReferenceEquals(pools.Find(address), pool)
+                && pool.IsAssignable(address);
+            if (isAssignable && !addresses.IsAvailableTo(address, service) && addresses.CanTake(address, service))
+                return address;
+        }
+
+        return null;
     }
 
     /// <summary>

@@ -39,6 +39,7 @@ internal sealed class Assigner(
             return null;
         }
 
+        assignments.OfferUnwantedAddresses(service);
         if (state == AssignmentState.Orphaned)
             return PublishOrphan(service);
         if (state == AssignmentState.None && UpdateWaitForPool(service) is { } waitEnd)
@@ -105,10 +106,12 @@ internal sealed class Assigner(
     {
         while (assignments.TryDequeueChangedAddress(out var address))
         {
+            while (assignments.DisplacedServices.TryDequeue(out var displaced))
+                Reconcile(displaced);
             if (addresses.IsUsed(address))
                 OfferUsedAddress(address);
-            else if (pools.Find(address) is { } pool)
-                OfferFreeAddress(address, pool);
+            if (pools.Find(address) is { } pool)
+                OfferToPool(address, pool);
         }
 
         foreach (var pool in addresses.PoolsWithChangedOtherUses)
@@ -226,10 +229,12 @@ internal sealed class Assigner(
         return false;
     }
 
-    private void OfferFreeAddress(IpAddress address, PoolState pool)
+    /// <summary>Offers an address to the Services that wait for its pool, while it is free or unwanted.</summary>
+    private void OfferToPool(IpAddress address, PoolState pool)
     {
         var poolWaitKey = WaitKey.FromPool(pool.Name, address.Family);
-        while (!addresses.IsUsed(address) && waitIndex.Offer(address, poolWaitKey, TryAssignWaitingCallback))
+        while ((!addresses.IsUsed(address) || addresses.Unwanted.Contains(address))
+            && waitIndex.Offer(address, poolWaitKey, TryAssignWaitingCallback))
         {
             // The Service that was served may have taken a different address, so offer this one again.
         }

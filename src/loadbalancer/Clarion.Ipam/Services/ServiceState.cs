@@ -98,6 +98,22 @@ internal sealed class ServiceState(ServiceRequest request, PoolTable pools) : IC
         mergedRequest = newRequest.ForeignRequest?.MergeInto(newRequest);
     }
 
+    /// <summary>
+    /// Returns whether the Service requests another address or another pool instead of an address that it holds. A pool
+    /// that is not active does not count, because it may be the new name of the current pool.
+    /// </summary>
+    public bool RequestsReplacement(IpAddress address)
+    {
+        foreach (var requested in DeclaredRequest.RequestedAddresses)
+        {
+            if (requested.Family == address.Family)
+                return requested != address;
+        }
+
+        return DeclaredRequest is { Error: null, RequestedPool: { } name } && pools.Find(name) is { } pool
+            && !ReferenceEquals(pools.Find(address), pool);
+    }
+
     /// <summary>Orders Services by creation time, oldest first, and then by name.</summary>
     public int CompareTo(ServiceState? other)
     {

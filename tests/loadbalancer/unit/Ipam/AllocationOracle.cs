@@ -61,8 +61,8 @@ internal sealed class AllocationOracle(Cluster cluster)
     private void CheckConflicts(string name)
     {
         foreach (var address in cluster.GetAddresses(name))
-            Assert.True(
-                HasNoConflict(address, cluster.Requests[name]),
+            Assert.False(
+                FindConflicts(address, cluster.Requests[name]).Any(),
                 $"{name} has {address}, which conflicts with another Service");
     }
 
@@ -204,7 +204,7 @@ internal sealed class AllocationOracle(Cluster cluster)
         || request.SharingNamespaces.Append(request.Name.Namespace).Intersect(["*", other.Name.Namespace]).Any();
 
     private bool IsAvailable(AddressPool pool, IpAddress address, ServiceRequest request) =>
-        !IsAvoided(pool, address) && HasNoConflict(address, request)
+        !IsAvoided(pool, address) && FindConflicts(address, request).All(holder => IsLeaving(holder, address))
         && (cluster.GetAddresses(request.Name.Name).Contains(address)
             || !(IsUsedByUnmanagedService(address) || IsProtected(address)));
 
@@ -212,13 +212,18 @@ internal sealed class AllocationOracle(Cluster cluster)
         cluster.UnmanagedServices.Values.Any(addresses => addresses.Contains(address))
         || cluster.Requests.Values.Any(request => request.ExternalAddresses.Contains(address));
 
-    private bool HasNoConflict(IpAddress address, ServiceRequest request) => cluster.Requests.Values
-        .Where(otherRequest =>
-            otherRequest.Name != request.Name && cluster.GetAddresses(otherRequest.Name.Name).Contains(address))
-        .All(otherRequest => request.SharingKey is not null && request.SharingKey == otherRequest.SharingKey
-            && request.SharingScope == otherRequest.SharingScope
-            && Consents(request, otherRequest) && Consents(otherRequest, request)
-            && request.BackendKey == otherRequest.BackendKey && !request.Ports.Intersect(otherRequest.Ports).Any());
+    private bool IsLeaving(ServiceRequest holder, IpAddress address) => !holder.RequestedAddresses.Contains(address)
+        && (holder.RequestedAddresses.Any(requested => requested.Family == address.Family)
+            || cluster.Configuration.Pools.Any(pool => pool.Name == holder.RequestedPool && !pool.Contains(address)));
+
+    private IEnumerable<ServiceRequest> FindConflicts(IpAddress address, ServiceRequest request) =>
+        cluster.Requests.Values.Where(other => other.Name != request.Name
+            && cluster.GetAddresses(other.Name.Name).Contains(address) && !CanShare(request, other));
+
+    private static bool CanShare(ServiceRequest request, ServiceRequest other) =>
+        request.SharingKey is not null && request.SharingKey == other.SharingKey
+        && request.SharingScope == other.SharingScope && Consents(request, other) && Consents(other, request)
+        && request.BackendKey == other.BackendKey && !request.Ports.Intersect(other.Ports).Any();
 
     private bool IsAllowed(AddressPool pool, ServiceRequest request)
     {

@@ -71,17 +71,6 @@ public sealed class StickinessTests
     }
 
     [Fact]
-    public void Services_keep_their_addresses_when_each_requests_the_address_of_the_other()
-    {
-        var cluster = Cluster.Create(Pool);
-        cluster.Put("a");
-        cluster.Put("b");
-        cluster.Put("a", request => request with { RequestedAddresses = [IpAddress.ParseOrThrow("10.0.0.2")] });
-        cluster.Put("b", request => request with { RequestedAddresses = [IpAddress.ParseOrThrow("10.0.0.1")] });
-        Assert.Equal(("10.0.0.1", "10.0.0.2"), (cluster["a"], cluster["b"]));
-    }
-
-    [Fact]
     public void Service_keeps_its_address_when_its_request_is_invalid()
     {
         var cluster = Cluster.Create(Pool);
