@@ -82,21 +82,7 @@ public static class LabelSelectorParser
 
         foreach (var value in values)
             CheckValue(value, $"{field}.values", errors);
-        CheckDuplicates(values, $"{field}.values", errors);
         return new Requirement(expression.Key, selectorOperator.Value, [.. values]);
-    }
-
-    private static void CheckDuplicates(IEnumerable<string> values, string field, List<SelectorError> errors)
-    {
-        var seen = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var (index, value) in values.Index())
-        {
-            if (!seen.Add(value))
-            {
-                errors.Add(new SelectorError(
-                    $"{field}[{index}]", $"\"{value}\" is listed twice", "Remove one.", IsDuplicate: true));
-            }
-        }
     }
 
     private static void CheckKey(string key, string field, List<SelectorError> errors)
@@ -132,5 +118,4 @@ public static class LabelSelectorParser
 
 /// <summary>Describes an invalid part of a label selector.</summary>
 /// <param name="Field">The path of that part in the object.</param>
-/// <param name="IsDuplicate">Whether the part only repeats an earlier value.</param>
-public sealed record SelectorError(string Field, string Detail, string Fix, bool IsDuplicate = false);
+public sealed record SelectorError(string Field, string Detail, string Fix);

@@ -28,7 +28,7 @@ public static class Annotations
 
     /// <summary>
     /// Requests specific load balancer IPs. Do not combine it with <c>spec.loadBalancerIP</c>. If the request cannot be
-    /// met, the Service keeps its current IPs.
+    /// met, the Service keeps its current IPs until another Service needs them.
     /// </summary>
     /// <value>One IP address, or one IPv4 and one IPv6 address separated by a comma.</value>
     /// <remarks>Applies to: Service.</remarks>
@@ -52,12 +52,12 @@ public static class Annotations
     public const string Weight = ClarionPrefix + "weight";
 
     /// <summary>
-    /// Makes the admission webhook accept a change that removes allocated IPs from the pool. The affected Services get
-    /// new IPs after the <c>--orphan-grace</c> period, which breaks their connections.
+    /// Makes the admission webhook reject an edit that removes assigned IPs from the pool, instead of warning about it.
+    /// The pool can still be deleted.
     /// </summary>
-    /// <value><c>"true"</c>. Any other value has no effect.</value>
+    /// <value><c>"true"</c> or <c>"false"</c>. The default is <c>"false"</c>.</value>
     /// <remarks>Applies to: IPAddressPool.</remarks>
-    public const string AllowShrinking = ClarionPrefix + "allow-shrinking";
+    public const string PreventShrinking = ClarionPrefix + "prevent-shrinking";
 
     /// <summary>
     /// Keeps established connections to the Service working when nodes join or leave. The speakers must run with

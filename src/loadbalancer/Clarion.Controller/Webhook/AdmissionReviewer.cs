@@ -6,7 +6,6 @@ using Clarion.Kubernetes.Client;
 using Clarion.Model.Admission;
 using Clarion.Model.Services;
 using Clarion.Model.Tracking;
-using Clarion.Model.Validation;
 using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Controller.Webhook;
@@ -34,14 +33,7 @@ internal sealed class AdmissionReviewer(
             request.Uid, status is null, status, [.. verdict.Warnings.Select(FormatWarning)]);
     }
 
-    private static string FormatWarning(Diagnostic warning)
-    {
-        // Omit the fix for AddressesInUse. It explains how to allow the change, which is already allowed if this is
-        // only a warning.
-        return warning.Code == nameof(ValidationReason.AddressesInUse)
-            ? $"{DiagnosticText.FormatProblem(warning, DiagnosticPrefix.SubjectAndField)} ({warning.Code})"
-            : $"{warning} ({warning.Code})";
-    }
+    private static string FormatWarning(Diagnostic warning) => $"{warning} ({warning.Code})";
 
     /// <summary>Formats one error per line. A fix that several errors share follows the last of them.</summary>
     private static string FormatErrors(IEnumerable<Diagnostic> errors)

@@ -62,13 +62,9 @@ internal sealed class RejectionVerifier(KubernetesClient client, string ownNames
     private async Task<ConfigurationInput> RefreshAsync(
         ConfigurationInput cached, ProposedWrite write, CancellationToken cancellationToken) => write.Subject switch
         {
-            IPAddressPool or BgpAdvertisement => cached with
-            {
-                Pools = await ListAsync(Kinds.IPAddressPool, cancellationToken),
-                BgpAdvertisements = cached.BgpAdvertisements.IsEmpty
-                    ? [] : await ListAsync(Kinds.BgpAdvertisement, cancellationToken),
-            },
-            BgpPeer or BfdProfile => cached with { BgpPeers = await ListAsync(Kinds.BgpPeer, cancellationToken) },
+            IPAddressPool or BgpAdvertisement =>
+                cached with { Pools = await ListAsync(Kinds.IPAddressPool, cancellationToken) },
+            BfdProfile => cached with { BgpPeers = await ListAsync(Kinds.BgpPeer, cancellationToken) },
             Community => cached with { Communities = await ListAsync(Kinds.Community, cancellationToken) },
             _ => cached,
         };

@@ -1,7 +1,6 @@
 using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Api.MetalLb;
-using Clarion.Api.Vocabulary;
 using Clarion.Model.Pools;
 using Clarion.Model.Tracking;
 using Clarion.Model.Validation;
@@ -56,20 +55,15 @@ public static class AdmissionValidator
         ProposedWrite write, Diagnostic error, Configuration before, Configuration after) =>
         error.Code switch
         {
-            nameof(ValidationReason.ProfileInUse) => true,
+            nameof(ValidationReason.ProfileInUse) or nameof(ValidationReason.AddressesInUse) => error.IsError,
             // Deleting and re-creating a pool is how users rename or split it.
             _ when write.After is null => false,
             // Objects may be applied in any order.
             nameof(ValidationReason.UnknownReference) => false,
-            nameof(ValidationReason.AddressesInUse) =>
-                write.Metadata.Annotations?.GetValueOrDefault(Annotations.AllowShrinking) != "true",
+            _ when error.Subject.Kind != write.Kind => false,
             // A new pool may duplicate an older one for a rename, but a write must not put another pool on standby.
             nameof(ValidationReason.IdenticalPool) =>
                 error.Subject != write.Source && IsCausedByWrite(write, error, before),
-            // The tracker only warns about a duplicate peer. Reject it here, because one of the two peers would be
-            // ignored.
-            nameof(ValidationReason.Duplicate) when error.Subject.Kind == "BGPPeer" =>
-                IsCausedByWrite(write, error, before),
             _ => after.Errors.Contains(error) && IsCausedByWrite(write, error, before),
         };
 

@@ -1,4 +1,5 @@
 using Clarion.Api.Core;
+using Clarion.Api.Vocabulary;
 using Clarion.Model.Tracking;
 using Clarion.Model.Validation;
 
@@ -8,9 +9,12 @@ namespace Clarion.Model.Admission;
 internal static class Dependents
 {
     /// <summary>The maximum number of dependents listed in a message. A pool can have thousands of Services.</summary>
-    private const int MaxListedNames = 3;
+    private const int MaxListedNames = 20;
 
-    /// <summary>Returns an error if a pool change leaves assigned load balancer IPs outside of every pool.</summary>
+    /// <summary>
+    /// Returns a warning if a pool change leaves assigned load balancer IPs outside of every pool, or an error if the
+    /// pool prevents shrinking.
+    /// </summary>
     public static IEnumerable<Diagnostic> CheckPool(
         ObjectId pool, Configuration before, Configuration after, IEnumerable<Service> services)
     {
@@ -36,7 +40,11 @@ internal static class Dependents
             return [];
 
         var detail = $"the change removes the load balancer IP of {FormatNames(dependents)}";
-        return [ValidationReason.AddressesInUse.ToError(pool, "spec.addresses", detail)];
+        if (!after.Pools.Any(candidate => candidate.Name.Value == pool.Name && candidate.PreventsShrinking))
+            return [ValidationReason.AddressesInUse.ToWarning(pool, "spec.addresses", detail)];
+
+        const string Fix = $"Move those Services first, or remove the annotation {Annotations.PreventShrinking}.";
+        return [ValidationReason.AddressesInUse.ToError(pool, "spec.addresses", detail, Fix)];
     }
 
     /// <summary>Returns an error if a BGPPeer still references the BFDProfile that is being deleted.</summary>

@@ -59,7 +59,7 @@ internal sealed record AdvertisementScope(
     public T ApplyTo<T>(T rule, DiagnosticCollector errors)
         where T : AdvertisementRule
     {
-        var pools = errors.RejectDuplicates(Pools ?? [], name => name, "spec.ipAddressPools");
+        var pools = errors.RejectDuplicates(Pools ?? [], "spec.ipAddressPools");
         return rule with
         {
             Pools = [.. pools.Select(name => new PoolName(name))],

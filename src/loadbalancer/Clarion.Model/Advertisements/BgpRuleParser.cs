@@ -22,11 +22,11 @@ internal static class BgpRuleParser
         var spec = advertisement.Spec;
         var scope = new AdvertisementScope(
             spec.IpAddressPools, spec.IpAddressPoolSelectors, spec.NodeSelectors, spec.ServiceSelectors);
-        var communities = errors.RejectDuplicates(spec.Communities ?? [], text => text, "spec.communities");
+        var communities = errors.RejectDuplicates(spec.Communities ?? [], "spec.communities");
         var rule = scope.ApplyTo(
             new BgpRule(advertisement.Metadata.Name)
             {
-                Peers = errors.RejectDuplicates(spec.Peers ?? [], name => name, "spec.peers"),
+                Peers = errors.RejectDuplicates(spec.Peers ?? [], "spec.peers"),
                 AggregationLength =
                     ReadNumber(spec.AggregationLength, 1, Ipv4Bits, Ipv4Bits, "aggregationLength", errors),
                 AggregationLengthV6 =

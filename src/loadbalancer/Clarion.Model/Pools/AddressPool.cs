@@ -19,6 +19,9 @@ public sealed record AddressPool(PoolName Name, ImmutableArray<IpRange> Ranges)
     /// <summary>Gets whether a new IP is announced even if another host replies for it.</summary>
     public bool IgnoresConflicts { get; init; }
 
+    /// <summary>Gets whether the admission webhook rejects an edit that removes assigned addresses.</summary>
+    public bool PreventsShrinking { get; init; }
+
     /// <summary>
     /// Gets the restrictions on which Services may use the pool, or null if every Service may use it.
     /// </summary>

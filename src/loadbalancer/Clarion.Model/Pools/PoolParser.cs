@@ -15,29 +15,30 @@ public static class PoolParser
     {
         var errors = DiagnosticCollector.Create("IPAddressPool", pool.Metadata);
         errors.WarnAboutUnknownAnnotations(
-            pool.Metadata, Annotations.Acknowledge, Annotations.AllowShrinking, Annotations.IgnoreConflicts);
+            pool.Metadata, Annotations.Acknowledge, Annotations.IgnoreConflicts, Annotations.PreventShrinking);
         var ranges = AddressParser.Parse(pool.Spec.Addresses ?? [], "spec.addresses", errors);
         return errors.ToResult(new AddressPool(new PoolName(pool.Metadata.Name), ranges)
         {
             AutoAssign = pool.Spec.AutoAssign ?? true,
             AvoidBuggyIps = pool.Spec.AvoidBuggyIPs ?? false,
-            IgnoresConflicts = ReadIgnoreConflicts(pool, errors),
+            IgnoresConflicts = ReadFlag(pool, Annotations.IgnoreConflicts, errors),
+            PreventsShrinking = ReadFlag(pool, Annotations.PreventShrinking, errors),
             Labels = LabelSet.From(pool.Metadata.Labels),
             Allocation = pool.Spec.ServiceAllocation is { } allocation ? ReadAllocation(allocation, errors) : null,
             Acknowledged = LayoutNotices.Parse(pool.Metadata, errors),
         });
     }
 
-    private static bool ReadIgnoreConflicts(IPAddressPool pool, DiagnosticCollector errors)
+    private static bool ReadFlag(IPAddressPool pool, string annotation, DiagnosticCollector errors)
     {
-        var text = pool.Metadata.Annotations?.GetValueOrDefault(Annotations.IgnoreConflicts) ?? bool.FalseString;
-        if (!bool.TryParse(text, out var ignoresConflicts))
+        var text = pool.Metadata.Annotations?.GetValueOrDefault(annotation) ?? bool.FalseString;
+        if (!bool.TryParse(text, out var isSet))
         {
-            errors.Add($"metadata.annotations[{Annotations.IgnoreConflicts}]", ValidationReason.OutOfRange,
+            errors.Add($"metadata.annotations[{annotation}]", ValidationReason.OutOfRange,
                 $"\"{text}\" is not a valid value", "Use true or false.");
         }
 
-        return ignoresConflicts;
+        return isSet;
     }
 
     private static PoolAllocation ReadAllocation(ServiceAllocation allocation, DiagnosticCollector errors)
@@ -46,7 +47,7 @@ public static class PoolParser
         return new PoolAllocation()
         {
             Priority = allocation.Priority ?? 0,
-            Namespaces = errors.RejectDuplicates(allocation.Namespaces ?? [], name => name, $"{Field}.namespaces"),
+            Namespaces = errors.RejectDuplicates(allocation.Namespaces ?? [], $"{Field}.namespaces"),
             NamespaceSelectors =
                 SelectorParser.ParseAll(allocation.NamespaceSelectors, $"{Field}.namespaceSelectors", errors),
             ServiceSelectors =

@@ -53,18 +53,17 @@ internal sealed class DiagnosticCollector(ObjectId subject)
     }
 
     /// <summary>Returns the distinct values in their original order and reports an error for each duplicate.</summary>
-    public ImmutableArray<T> RejectDuplicates<T>(IEnumerable<T> values, Func<T, string> getKey, string field)
+    public ImmutableArray<string> RejectDuplicates(IEnumerable<string> values, string field)
     {
-        var seenKeys = new HashSet<string>(StringComparer.Ordinal);
-        var distinct = ImmutableArray.CreateBuilder<T>();
+        var seen = new HashSet<string>(StringComparer.Ordinal);
+        var distinct = ImmutableArray.CreateBuilder<string>();
         var index = 0;
         foreach (var value in values)
         {
-            if (seenKeys.Add(getKey(value)))
+            if (seen.Add(value))
                 distinct.Add(value);
             else
-                Add($"{field}[{index}]", ValidationReason.Duplicate,
-                    $"\"{getKey(value)}\" is listed twice", "Remove one.");
+                Add($"{field}[{index}]", ValidationReason.Duplicate, $"\"{value}\" is listed twice", "Remove one.");
             index++;
         }
 

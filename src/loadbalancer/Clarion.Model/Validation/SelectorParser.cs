@@ -12,15 +12,12 @@ internal static class SelectorParser
         var selectorErrors = new List<SelectorError>();
         var parsed = LabelSelectorParser.Parse(selector, field, selectorErrors);
         foreach (var error in selectorErrors)
-        {
-            var reason = error.IsDuplicate ? ValidationReason.Duplicate : ValidationReason.InvalidSelector;
-            errors.Add(error.Field, reason, error.Detail, error.Fix);
-        }
+            errors.Add(error.Field, ValidationReason.InvalidSelector, error.Detail, error.Fix);
 
         return parsed;
     }
 
-    /// <summary>Returns the valid, distinct selectors of a list.</summary>
+    /// <summary>Returns the valid selectors of a list.</summary>
     public static ImmutableArray<Selector> ParseAll(
         IReadOnlyList<LabelSelector>? selectors, string field, DiagnosticCollector errors)
     {
@@ -35,6 +32,6 @@ internal static class SelectorParser
                 parsed.Add(selector);
         }
 
-        return errors.RejectDuplicates(parsed, selector => selector.ToString(), field);
+        return [.. parsed];
     }
 }

@@ -145,8 +145,7 @@ public static class ValidationReasons
             "No action is required. Remove the setting to clear the warning."),
         ValidationReason.AddressesInUse => (
             "The change removes addresses from a pool while they are assigned to Services.",
-            "Move those Services to other addresses first. To release their addresses anyway, annotate the pool with "
-            + "clarion-lb.dev/allow-shrinking=true."),
+            "Update the clients and DNS records that use those IPs, or keep the IPs in a pool."),
         ValidationReason.ProfileInUse => (
             "The BFDProfile cannot be deleted while a BGPPeer uses it.",
             "Remove bfdProfile from the BGPPeer first, or delete the BGPPeer."),

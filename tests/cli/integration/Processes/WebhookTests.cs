@@ -33,7 +33,7 @@ public sealed class WebhookTests(ControllerPairFixture fixture) : IClassFixture<
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     [Fact]
-    public async Task Pool_in_use_needs_the_annotation_to_shrink_and_can_be_deleted_with_a_warning()
+    public async Task Pool_in_use_shrinks_with_a_warning_unless_its_annotation_prevents_that()
     {
         await using var load = new ServiceLoad(pair.Server);
         await load.CreateServicesAsync(1, Cancellation);
@@ -44,10 +44,10 @@ public sealed class WebhookTests(ControllerPairFixture fixture) : IClassFixture<
             "IPAddressPool/load spec.addresses: the change removes the load balancer IP of default/load-1 (10.100.0.0)";
         var fix = ValidationReasons.Catalog[ValidationReason.AddressesInUse].Remedy;
 
-        await WaitForDryRunStderrAsync(ShrinkCommand, $"denied the request: {LostIpMessage}. {fix} (AddressesInUse)");
-        await WaitForDryRunStderrAsync($"kubectl delete {Pool}", $"Warning: {LostIpMessage}. (AddressesInUse)");
-        await RunShellAsync($"kubectl annotate {Pool} clarion-lb.dev/allow-shrinking=true");
-        await WaitForDryRunStderrAsync(ShrinkCommand, $"Warning: {LostIpMessage}. (AddressesInUse)");
+        await WaitForDryRunStderrAsync(ShrinkCommand, $"Warning: {LostIpMessage}. {fix} (AddressesInUse)");
+        await RunShellAsync($"kubectl annotate {Pool} clarion-lb.dev/prevent-shrinking=true");
+        await WaitForDryRunStderrAsync(ShrinkCommand, $"denied the request: {LostIpMessage}. Move those Services");
+        await WaitForDryRunStderrAsync($"kubectl delete {Pool}", $"Warning: {LostIpMessage}. {fix} (AddressesInUse)");
     }
 
     [Fact]
@@ -60,7 +60,7 @@ public sealed class WebhookTests(ControllerPairFixture fixture) : IClassFixture<
         await RunShellAsync($"{createV1Beta2PeerCommand}\n{FormatCreateCommand("BFDProfile", "quick")}");
 
         await WaitForDryRunStderrAsync(FormatCreateCommand("BGPPeer", "second", PeerSpec),
-            "denied the request: BGPPeer/second spec: the older BGPPeer");
+            "Warning: BGPPeer/second spec: the older BGPPeer");
         var fix = ValidationReasons.Catalog[ValidationReason.ProfileInUse].Remedy;
         await WaitForDryRunStderrAsync(
             "kubectl delete -n metallb-system bfdprofile/quick", $"used by BGPPeer \"first\". {fix} (ProfileInUse)");

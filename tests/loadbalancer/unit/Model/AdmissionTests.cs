@@ -58,19 +58,37 @@ public sealed class AdmissionTests
         Assert.Equal("", DescribeVerdict(invalid, null));
     }
 
-    [Fact]
-    public void Removing_addresses_in_use_requires_the_annotation_or_deleting_the_pool()
+    [Theory]
+    [InlineData("10.0.2.0/24", "10.0.2.200", "10.0.2.128/25", "10.0.3.0/24")]
+    [InlineData("fd00::/64", "fd00::200", "fd00::/112", "fd01::/64")]
+    public void Removing_addresses_in_use_is_accepted_with_a_warning(
+        string range, string ip, string rangeWithIp, string rangeWithoutIp)
     {
-        AddServices("10.0.0.200", "10.0.1.1", "192.0.2.1");
-        var shrunkPool = WithAddresses(Lan, "10.0.0.0/25");
-        var allowShrinking = new Dictionary<string, string> { [Annotations.AllowShrinking] = "true" };
-        Assert.Equal("", DescribeVerdict(Lan, WithAddresses(Lan, "10.0.0.128/25")));
-        Assert.Equal("refused: lan AddressesInUse", DescribeVerdict(Lan, shrunkPool));
-        Assert.Equal("warned: lan AddressesInUse", DescribeVerdict(Lan, null));
-        Assert.Equal(
-            "warned: lan AddressesInUse",
-            DescribeVerdict(
-                Lan, shrunkPool with { Metadata = shrunkPool.Metadata with { Annotations = allowShrinking } }));
+        AddServices(ip, "10.0.1.1", "192.0.2.1");
+        var pool = WithAddresses(Lan, range);
+        Assert.Equal("", DescribeVerdict(pool, WithAddresses(pool, rangeWithIp)));
+        Assert.Equal("warned: lan AddressesInUse", DescribeVerdict(pool, WithAddresses(pool, rangeWithoutIp)));
+        Assert.Equal("warned: lan AddressesInUse", DescribeVerdict(pool, null));
+    }
+
+    [Theory]
+    [InlineData("true", "10.0.0.0/25", "refused: lan AddressesInUse")]
+    [InlineData("true", "10.0.0.128/25", "")]
+    [InlineData("false", "10.0.0.0/25", "warned: lan AddressesInUse")]
+    [InlineData("yes", "10.0.0.0/24", "refused: lan OutOfRange")]
+    public void Annotation_prevents_removing_addresses_in_use(string value, string range, string expected)
+    {
+        AddServices("10.0.0.200");
+        Assert.Equal(expected, DescribeVerdict(Lan, WithAddresses(WithPreventShrinking(Lan, value), range)));
+    }
+
+    [Fact]
+    public void Pool_that_prevents_shrinking_can_be_deleted_or_shrunk_by_a_write_that_removes_the_annotation()
+    {
+        AddServices("10.0.0.200");
+        var pool = WithPreventShrinking(Lan, "true");
+        Assert.Equal("warned: lan AddressesInUse", DescribeVerdict(pool, null));
+        Assert.Equal("warned: lan AddressesInUse", DescribeVerdict(pool, WithAddresses(Lan, "10.0.0.0/25")));
     }
 
     [Fact]
@@ -89,12 +107,13 @@ public sealed class AdmissionTests
     }
 
     [Fact]
-    public void Warning_names_three_affected_Services_and_counts_the_rest()
+    public void Warning_names_twenty_affected_Services_and_counts_the_rest()
     {
-        AddServices("10.0.0.1", "10.0.0.2", "10.0.0.3", "10.0.0.4", "10.0.0.5");
+        string[] addresses = [.. Enumerable.Range(10, 22).Select(number => $"10.0.0.{number}")];
+        AddServices(addresses);
+        var names = string.Join(", ", addresses.Take(20).Select(address => $"shop/web ({address})"));
         Assert.Equal(
-            "the change removes the load balancer IP of shop/web (10.0.0.1), shop/web (10.0.0.2), "
-                + "shop/web (10.0.0.3) and 2 more",
+            $"the change removes the load balancer IP of {names} and 2 more",
             Assert.Single(Validate(Lan, null).Warnings).Detail);
     }
 
@@ -118,14 +137,14 @@ public sealed class AdmissionTests
     }
 
     [Fact]
-    public void Peers_for_the_same_router_must_select_different_nodes()
+    public void Second_peer_for_the_same_router_and_nodes_is_accepted_with_a_warning()
     {
         static BgpPeerSpec CreateSpecForRack(string rack) => new()
         {
             NodeSelectors = [new LabelSelector() { MatchLabels = new Dictionary<string, string> { ["rack"] = rack } }],
         };
         storedObjects.Add(CreatePeer("tor", CreateSpecForRack("a")));
-        Assert.Equal("refused: all Duplicate", DescribeVerdict(null, CreatePeer("all", new BgpPeerSpec())));
+        Assert.Equal("warned: all Duplicate", DescribeVerdict(null, CreatePeer("all", new BgpPeerSpec())));
         Assert.Equal("", DescribeVerdict(null, CreatePeer("other", CreateSpecForRack("b"))));
     }
 
@@ -140,13 +159,13 @@ public sealed class AdmissionTests
     }
 
     [Fact]
-    public void Aggregation_length_must_fit_the_pools_whichever_object_is_written_last()
+    public void Aggregation_length_that_does_not_fit_rejects_the_advertisement_but_not_the_pool()
     {
         var wide = CreateAdvertisement("wide", new BgpAdvertisementSpec() { AggregationLength = 24 });
         var small = Objects.CreatePool("small", 3, 1, "10.0.2.0/28");
         storedObjects.AddRange(wide, small);
         Assert.Equal("refused: wide OutOfRange", DescribeVerdict(null, wide));
-        Assert.Equal("refused: wide OutOfRange", DescribeVerdict(null, small));
+        Assert.Equal("warned: wide OutOfRange", DescribeVerdict(null, small));
     }
 
     [Fact]
@@ -166,6 +185,12 @@ public sealed class AdmissionTests
 
     private static IPAddressPool WithAddresses(IPAddressPool pool, string addresses) =>
         pool with { Spec = new IPAddressPoolSpec() { Addresses = [addresses] } };
+
+    private static IPAddressPool WithPreventShrinking(IPAddressPool pool, string value)
+    {
+        var annotations = new Dictionary<string, string> { [Annotations.PreventShrinking] = value };
+        return pool with { Metadata = pool.Metadata with { Annotations = annotations } };
+    }
 
     private static BgpAdvertisement CreateAdvertisement(string name, BgpAdvertisementSpec spec) =>
         new BgpAdvertisement() { Metadata = Objects.CreateMetadata(name, 1, 1), Spec = spec };

@@ -36,7 +36,7 @@ public sealed class L2RuleParserTests
     }
 
     [Fact]
-    public void Parser_rejects_duplicate_list_items()
+    public void Parser_rejects_a_repeated_pool_but_not_a_repeated_selector()
     {
         var parsed = L2RuleParser.Parse(Objects.CreateL2Advertisement("l2", 1, new()
         {
@@ -44,7 +44,7 @@ public sealed class L2RuleParserTests
             NodeSelectors = [RackSelector, RackSelector],
         }));
 
-        Assert.Equal(["spec.ipAddressPools[1]", "spec.nodeSelectors[1]"], parsed.Errors.Select(error => error.Field));
+        Assert.Equal(["spec.ipAddressPools[1]"], parsed.Errors.Select(error => error.Field));
         Assert.All(parsed.Errors, error => Assert.Equal(ValidationReason.Duplicate, error.GetReason()));
     }
 

@@ -154,7 +154,7 @@ public sealed class PoolParserTests
         Assert.Equal(["a", "b"], parsed.Value.Allocation.Namespaces);
         Assert.Equal("app in (web)", Assert.Single(parsed.Value.Allocation.NamespaceSelectors).ToString());
         Assert.Equal(
-            ["spec.serviceAllocation.namespaces[2]", "spec.serviceAllocation.serviceSelectors[1]"],
+            ["spec.serviceAllocation.namespaces[2]"],
             parsed.Errors.Select(error => error.Field));
         Assert.All(parsed.Errors, error => Assert.Equal(ValidationReason.Duplicate, error.GetReason()));
     }

@@ -37,6 +37,16 @@ public sealed class SelectorParserTests
     }
 
     [Fact]
+    public void Expression_may_repeat_a_value()
+    {
+        var expression = new LabelSelectorRequirement() { Key = "app", Operator = "In", Values = ["web", "web"] };
+        var parsed = Parse(new LabelSelector() { MatchExpressions = [expression] }, Source, "spec.s");
+
+        Assert.True(parsed.IsValid);
+        Assert.True(parsed.Value.Matches(CreateLabels(("app", "web"))));
+    }
+
+    [Fact]
     public void An_empty_selector_matches_everything() =>
         Assert.True(Parse(new(), Source, "spec.s").Value.Matches(LabelSet.Empty));
 
@@ -46,7 +56,6 @@ public sealed class SelectorParserTests
     [InlineData("app", "In", 0, "spec.s.matchExpressions[0].values", ValidationReason.InvalidSelector)]
     [InlineData("app", "NotIn", 0, "spec.s.matchExpressions[0].values", ValidationReason.InvalidSelector)]
     [InlineData("app", "Exists", 1, "spec.s.matchExpressions[0].values", ValidationReason.InvalidSelector)]
-    [InlineData("app", "In", 2, "spec.s.matchExpressions[0].values[1]", ValidationReason.Duplicate)]
     [InlineData("", "Exists", 0, "spec.s.matchExpressions[0].key", ValidationReason.InvalidSelector)]
     [InlineData("a b", "Exists", 0, "spec.s.matchExpressions[0].key", ValidationReason.InvalidSelector)]
     [InlineData("-a", "Exists", 0, "spec.s.matchExpressions[0].key", ValidationReason.InvalidSelector)]
