@@ -14,6 +14,7 @@ ignored:
      prometheus.speakerMetricsTLSSecret, prometheus.podMonitor.tlsConfig]
   the webhook's TLS settings are fixed: [controller.tlsMinVersion, controller.tlsCipherSuites]
   speakers discover each other automatically: [speaker.memberlist.mlBindAddrOverride, speaker.memberlist.mlSecretKeyPath]
+  the default of speaker.failoverTime suits slow links: [speaker.wanConfig]
   Kubernetes 1.25 removed PodSecurityPolicy: [psp]
 
 # Values that request behavior that Clarion lacks. A setting that is neither empty nor harmless causes a warning.
@@ -51,7 +52,7 @@ known:
      updateStrategy, logLevel, extraArgs, extraContainers, resources, securityContext, priorityClassName,
      runtimeClassName, nodeSelector, affinity, tolerations, labels, podAnnotations, bgpDebounceTimeout, enabled,
      command, frr, frrMetrics, image, initContainers, livenessProbe, readinessProbe, reloader, secretName,
-     serviceAccount, startupProbe, wanConfig]
+     serviceAccount, startupProbe, wanConfig, failoverTime]
   speaker.memberlist: [mlBindPort, enabled, mlBindAddrOverride, mlSecretKeyPath]
   speaker.excludeInterfaces: [enabled]
   speaker.updateStrategy: *strategy

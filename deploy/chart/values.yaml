@@ -93,8 +93,9 @@ vip:
 speaker:
   # Run the speakers. Without them, Clarion announces no IPs.
   enabled: true
-  # Pass `--wan` to the speakers, for nodes that are connected by slow links.
-  wanConfig: false
+  # Time within which a failed node's IPs move, from `500ms` to `10s`. The default tolerates a pause of 2 s, as during
+  # the snapshot of a virtual machine. Use `500ms` on physical machines.
+  failoverTime: 3s
   # Also run speakers on control plane nodes.
   tolerateMaster: true
   # Gossip between the speakers.

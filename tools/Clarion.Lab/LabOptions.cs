@@ -22,6 +22,9 @@ public sealed record LabOptions(string Name, int NodeCount, string? RecordDirect
     /// </summary>
     public const int MaxNodes = 9;
 
+    /// <summary>The speakers' failover time, which is the recommended setting for physical machines.</summary>
+    public const string FailoverTime = "500ms";
+
     /// <summary>The minimum number of nodes, because failover needs two.</summary>
     public const int MinNodes = 2;
 

@@ -194,11 +194,11 @@ spec:
             - speaker
             - --snapshot-file=/run/clarion/snapshot
             - --ml-bindport={{ .Values.speaker.memberlist.mlBindPort }}
+            {{- with .Values.speaker.failoverTime }}
+            - --failover-time={{ . }}
+            {{- end }}
             {{- with .Values.speaker.announceRate }}
             - --announce-rate={{ . }}
-            {{- end }}
-            {{- if and .Values.speaker.wanConfig (not (has "--wan" .Values.speaker.extraArgs)) }}
-            - --wan
             {{- end }}
             {{- if .Values.speaker.ignoreExcludeLB }}
             - --ignore-exclude-lb

@@ -76,6 +76,7 @@ internal sealed class GossipMessageHandler(
     private void Revive(Peer peer, Instant now, Outbox<Transmission> outbox)
     {
         peer.Revive();
+        peer.Pings.RecordRecovery(now);
         detector.MarkMembershipChanged();
         peer.ClaimSync.ReconnectedAt = now;
         if (local.Sync is null)

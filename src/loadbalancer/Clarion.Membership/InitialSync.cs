@@ -10,10 +10,12 @@ internal sealed class InitialSync(
     ClaimExchange claims, Peers peers, MembershipTiming timing, NonceSource nonces, Instant startedAt)
 {
     /// <summary>
-    /// The number of additional peers that are queried per round in a large cluster. At this rate, claims spread from
+    /// The number of additional peers that are queried per second in a large cluster. At this rate, claims spread from
     /// one node to all nodes of a 1,000-node cluster in half a second.
     /// </summary>
-    private const int FanOut = 4;
+    private const int PullsPerSecond = 80;
+
+    private static readonly TimeSpan PullRetryInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
     /// After this time, one peer's response is enough, because each peer's table holds the claims of all nodes.
@@ -42,7 +44,7 @@ internal sealed class InitialSync(
         {
             if (!peer.IsWatched || peer.ClaimSync.IsComplete || now < peer.ClaimSync.NextPullAt)
                 continue;
-            peer.ClaimSync.NextPullAt = now + (timing.PingInterval * 2);
+            peer.ClaimSync.NextPullAt = now + PullRetryInterval;
             claims.SendPull(peer, Nonce, outbox);
         }
 
@@ -50,7 +52,7 @@ internal sealed class InitialSync(
             return;
 
         // Nonces count up from a random seed, so each node walks the member list from a different position.
-        for (var i = 0; i < FanOut; i++)
+        for (var i = 0; i < PullsPerSecond * timing.PingInterval.TotalSeconds; i++)
             claims.SendPull(peers.All[nonces.Next() % (ulong)peers.All.Length], Nonce, outbox);
     }
 

@@ -11,9 +11,6 @@ namespace Clarion.Membership;
 internal sealed class LocalMember(
     NodeName self, Peers peers, MembershipTiming timing, NonceSource nonces, Subprotocols subprotocols)
 {
-    /// <summary>Shorter carrier losses are ignored, because no peer declares a node dead that quickly.</summary>
-    public static readonly TimeSpan CarrierLossDelay = TimeSpan.FromMilliseconds(200);
-
     /// <summary>
     /// The maximum duration of speaker discovery. A speaker that joined without reaching another speaker, for example
     /// alongside MetalLB, discovers the others one at a time. Its view of their claims is incomplete during discovery,
@@ -158,7 +155,7 @@ internal sealed class LocalMember(
         State = paths.AddObservations(State, hasMembershipChanged, now);
     }
 
-    private bool IsLinkDown(Instant now) => now - carrierLostAt >= CarrierLossDelay;
+    private bool IsLinkDown(Instant now) => now - carrierLostAt >= timing.LinkLossDelay;
 
     /// <summary>
     /// Returns whether other nodes may have claimed this node's addresses during its isolation. Nodes that were dead

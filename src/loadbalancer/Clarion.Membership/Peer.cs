@@ -190,9 +190,7 @@ internal sealed class Peer(Member member)
 
         // Suspect and dead peers also get probes between rounds. The send time of those probes is not tracked, so their
         // acks yield no latency sample.
-        if (IsDead)
-            Pings.RecordRecovery(now);
-        else if (Suspicion is null)
+        if (!IsDead && Suspicion is null)
             Pings.RecordAck(receivedAt - sentAt, now);
 
         if (Suspicion?.Subject == SuspicionSubject.Node)

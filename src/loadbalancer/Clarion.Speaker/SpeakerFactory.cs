@@ -122,7 +122,7 @@ public static class SpeakerFactory
             GetExtraCondition = () => flows?.Condition,
         };
         speaker.AddLoop(new Hosting.Loops.HostedLoop("configuration state", stateWriter.RunAsync));
-        var healthMonitor = new NodeHealthMonitor(layer2, gossip, speaker.SetHealth, time, logger);
+        var healthMonitor = new NodeHealthMonitor(layer2, gossip, options.Timing, speaker.SetHealth, time, logger);
         speaker.GetKubeProxyState = () => healthMonitor.KubeProxyState;
         speaker.AddLoop("node health", healthMonitor.RunAsync);
         var membershipSection = new MembershipSectionBuilder(gossip, options);
@@ -133,6 +133,7 @@ public static class SpeakerFactory
         };
         speaker.Host = layer2.Host;
         speaker.OnMembershipChanged = reportWriter.Signal;
+        speaker.OnMembershipChanged += new ShortOutageReporter(gossip, informers, events, options, logger).Report;
         speaker.AddLoop("speaker report", reportWriter.RunAsync);
         if (options.SnapshotFile is { } file)
         {

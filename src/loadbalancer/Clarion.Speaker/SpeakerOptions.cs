@@ -74,11 +74,8 @@ public sealed record SpeakerOptions(NodeName Node, string Pod, string Namespace)
     /// <summary>The gossip port (<c>--ml-bindport</c>). It must be the same on all nodes.</summary>
     public ushort GossipPort { get; init; } = 7946;
 
-    /// <summary>
-    /// The failure detector's timing (<c>--ping-interval</c>, <c>--ping-misses</c> and <c>--wan</c>). It must be the
-    /// same on all nodes.
-    /// </summary>
-    public MembershipTiming Timing { get; init; } = new();
+    /// <summary>The failure detector's timing (<c>--failover-time</c>).</summary>
+    public MembershipTiming Timing { get; init; } = MembershipTiming.Default;
 
     /// <summary>
     /// The port on which to accept BGP connections from routers, or null to not listen (<c>--bgp-listen</c>).

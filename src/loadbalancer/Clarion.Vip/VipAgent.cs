@@ -75,7 +75,11 @@ public sealed class VipAgent
         var settings = $"--address {string.Join(" --address ", options.Addresses)} --api-port {options.ApiPort} "
             + $"--gossip-port {options.GossipPort}";
         var endpoint = new GossipEndpoint(local.Address, options.GossipPort);
-        protocol = new VipProtocol(endpoint, seed, holder.IsHolding, settings) { Checks = DescribeChecks() };
+        protocol = new VipProtocol(endpoint, seed, holder.IsHolding, settings)
+        {
+            Checks = DescribeChecks(),
+            Timing = options.Timing,
+        };
     }
 
     /// <summary>Checks the options against this node, without changing anything on it.</summary>
@@ -166,7 +170,7 @@ public sealed class VipAgent
     {
         var node = VipProtocol.GetNodeName(local.Address);
         using var gossip = new GossipLoop(
-            new GossipOptions(node, options.GossipPort, new MembershipTiming()), new GossipStatistics(node, logger),
+            new GossipOptions(node, options.GossipPort, options.Timing), new GossipStatistics(node, logger),
             poller, KernelAddressTable.Read, time, logger)
         {
             GetLinks = () => links.Current,

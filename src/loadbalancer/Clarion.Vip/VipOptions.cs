@@ -1,3 +1,5 @@
+using Clarion.Membership;
+
 namespace Clarion.Vip;
 
 /// <summary>The settings of the agent, which are the same on all control-plane nodes.</summary>
@@ -17,6 +19,9 @@ public sealed record VipOptions(
 
     /// <summary>The TCP port for probes, metrics and the <see cref="VipReport"/>.</summary>
     public int StatusPort { get; init; } = DefaultPort;
+
+    /// <summary>The failure detector's timing, which may differ between nodes during an update.</summary>
+    public MembershipTiming Timing { get; init; } = MembershipTiming.Fast;
 
     /// <summary>The further TCP ports on which the node must listen. Otherwise, it is Down.</summary>
     public ImmutableArray<int> RequiredPorts { get; init; } = [];

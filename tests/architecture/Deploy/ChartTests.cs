@@ -18,6 +18,7 @@ public sealed class ChartTests
     [Theory]
     [InlineData("ingress.enable=true", "at '/ingress': additional properties 'enable' not allowed")]
     [InlineData("gateway.proxy.label.a=b", "'label' not allowed")]
+    [InlineData("speaker.failoverTime=500", "failoverTime")]
     [InlineData("speaker.stableFlows.enable=true", "'enable' not allowed")]
     [InlineData("gateway.enabled=true,gateway.namespace=metallb-system", "Choose another namespace.")]
     public void Chart_rejects_an_unsupported_value_and_names_it(string value, params string[] expectedFragments)
@@ -27,7 +28,7 @@ public sealed class ChartTests
     }
 
     [Theory]
-    [InlineData("speaker.wanConfig=true", "- --wan")]
+    [InlineData("speaker.failoverTime=500ms", "- --failover-time=500ms")]
     [InlineData("speaker.labels.rack=1", "rack: \"1\"")]
     [InlineData("prometheus.podMonitor.enabled=true,prometheus.podMonitor.interval=30", "interval: 30s")]
     [InlineData("controller.replicas=2", "replicas: 2")]
@@ -53,6 +54,14 @@ public sealed class ChartTests
         Assert.DoesNotContain(line, File.ReadLines(Repository.GetPath("deploy/manifests/clarion.yaml"))
             .Select(manifestLine => manifestLine.Trim()));
         Assert.Contains(line, GetTrimmedLines(Chart.Render($"--set={value}")));
+    }
+
+    [Fact]
+    public void Values_for_high_availability_enable_fast_failover_a_standby_and_dead_endpoint_removal()
+    {
+        var lines = GetTrimmedLines(Chart.Render($"--values={Repository.GetPath("deploy/chart/values-ha.yaml")}"));
+        string[] expected = ["- --failover-time=500ms", "replicas: 2", "- --remove-dead-endpoints"];
+        Assert.Empty(expected.Except(lines));
     }
 
     [Theory]

@@ -43,6 +43,9 @@ internal sealed class VirtualNode(VirtualCluster cluster, int number)
 
     public MacAddress Mac { get; } = new((ulong)(0x0200_0000_0000 + number));
 
+    /// <summary>The timing of the next speaker that starts.</summary>
+    public MembershipTiming Timing { get; set; } = MembershipTiming.Fast;
+
     public bool HasPower { get; private set; } = true;
 
     /// <summary>Whether the node's firewall drops ICMP echo requests.</summary>
@@ -102,8 +105,7 @@ internal sealed class VirtualNode(VirtualCluster cluster, int number)
         HasPower = true;
         inbox.Clear();
         pendingInputs.Clear();
-        var timing = new MembershipTiming();
-        protocol = new MembershipProtocol(Name, timing, (ulong)cluster.Random.NextInt64(), UnixMillis);
+        protocol = new MembershipProtocol(Name, Timing, (ulong)cluster.Random.NextInt64(), UnixMillis);
         hasClusterFacts = false;
         wakesAt = null;
         conflictDetector = new ConflictDetector(new ConflictContext
@@ -112,7 +114,7 @@ internal sealed class VirtualNode(VirtualCluster cluster, int number)
             FindPoolRange = address => IpRange.FromPrefix(Prefix.Create(address, 16)),
         });
         desiredAddresses = [];
-        ownership = new IpOwnership(Name, timing, TimeSpan.FromSeconds(10), cluster.IsRebalancingEnabled);
+        ownership = new IpOwnership(Name, Timing, TimeSpan.FromSeconds(10), cluster.IsRebalancingEnabled);
         Post(now => protocol.Handle(new MembershipInput.MembersChanged(
             [
                 .. cluster.Nodes.Where(node => node != this)

@@ -55,7 +55,8 @@ class LossyLanTests(ImpairedLinkTests, ClusterTestCase):
 
 
 class WanTests(ImpairedLinkTests, ClusterTestCase):
-    """The timers of --wan face round trips of up to 200 ms, of which 2% are lost."""
+    """The default failover time faces round trips of up to 200 ms, of which 2% are lost."""
 
-    speaker_options = ("--stable-flows", "--wan")
+    speaker_options = ("--stable-flows",)
+    failover_time = "3s"
     impairment = "delay 90ms 10ms loss 1%"

@@ -19,7 +19,7 @@ internal sealed class LabView(RunningLab lab)
         $"  control {LabAddresses.Control}     n1 to {LabNetwork.GetNodeName(options.NodeCount)}             "
             + $"client {LabAddresses.Client}",
         "  API server,          each: speaker, web server, simulated kube-proxy",
-        "  controller",
+        $"  controller           speaker.failoverTime: {LabOptions.FailoverTime} (the default is 3s)",
     ];
 
     /// <summary>

@@ -46,7 +46,7 @@ internal sealed class LabPrograms(LabFolder folder)
         string[] stableFlowsOptions = UserNamespace.IsRootless ? [] : ["--stable-flows"];
         return Start(node.Machine, name, Executables.Clarion, [
             "speaker", "--node-name", node.Name, "--host", LabAddresses.Node(node.Number), .. stableFlowsOptions,
-            .. GetComponentOptions(name, LabUser.Speaker),
+            "--failover-time", LabOptions.FailoverTime, .. GetComponentOptions(name, LabUser.Speaker),
         ]);
     }
 

@@ -94,30 +94,14 @@ internal sealed class SpeakerCommand : ComponentCommand
         HelpName = "PORT",
     };
 
-    private readonly Setting<TimeSpan> pingInterval = new(
-        "--ping-interval", null,
-        "Interval between failure detection pings to other nodes, from 10ms to 1s. Use the same setting on all "
-        + "nodes. Default: 50ms, or 250ms with --wan.",
-        TimeSpan.Zero, OptionParsers.CreateDurationParser(TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(1)))
+    private readonly Setting<TimeSpan> failoverTime = new(
+        "--failover-time", null,
+        "Time within which a failed node's IPs move, from 500ms to 10s. Use 500ms on physical machines. Default: 3s, "
+        + "which tolerates a pause of 2s.",
+        MembershipTiming.Default.FailoverTime,
+        OptionParsers.CreateDurationParser(MembershipTiming.Fast.FailoverTime, MembershipTiming.MaxFailoverTime))
     {
         HelpName = "DURATION",
-    };
-
-    private readonly Setting<int> pingMisses = new(
-        "--ping-misses", null,
-        "Number of consecutive missed pings after which a node's IPs can fail over, from 3 to 100. Use the same "
-        + "setting on all nodes. Default: 7.",
-        new MembershipTiming().MaxMissedProbes, OptionParsers.CreateIntegerParser(3, 100))
-    {
-        HelpName = "NUMBER",
-    };
-
-    private readonly Setting<bool> wan = new(
-        "--wan", null,
-        "Tune failure detection for up to 200ms of latency between nodes. Failover then takes 2.2s.",
-        false, OptionParsers.ParseFlag)
-    {
-        Aliases = { "--ml-wan-config" },
     };
 
     private readonly Setting<int> bgpPort = new(
@@ -155,7 +139,7 @@ internal sealed class SpeakerCommand : ComponentCommand
             [
                 ("--pprof-bind-address", null),
                 ("--ml-bindaddr", "METALLB_ML_BIND_ADDR"), ("--ml-labels", "METALLB_ML_LABELS"),
-                ("--ml-secret-key-path", "METALLB_ML_SECRET_KEY_PATH"),
+                ("--ml-secret-key-path", "METALLB_ML_SECRET_KEY_PATH"), ("--ml-wan-config", null),
                 ("--bgp-debounce-timeout", "METALLB_BGP_DEBOUNCE_TIMEOUT"),
                 ("--frrk8s-namespace", "FRRK8S_NAMESPACE"), ("--frrk8s-secret-passthrough", null),
                 ("--tls-min-version", null), ("--tls-cipher-suites", null), ("--tls-curve-preferences", null),
@@ -165,7 +149,7 @@ internal sealed class SpeakerCommand : ComponentCommand
         Option[] speakerOptions =
         [
             nodeName, ignoreExcludeLabel, drainOnCordon, rebalance, announceRate, gratuitousArpInterval, gossipPort,
-            pingInterval, pingMisses, wan, bgpPort, dropUnserved, stableFlows, flowInterfaces,
+            failoverTime, bgpPort, dropUnserved, stableFlows, flowInterfaces,
             drainDelay, frrK8sMetrics, host, snapshotFile,
         ];
         AddServiceOptions();
@@ -211,18 +195,7 @@ internal sealed class SpeakerCommand : ComponentCommand
             await speaker.RunAsync(cancellationToken);
     }
 
-    /// <summary>
-    /// Returns the failure detection timing: the default or <c>--wan</c> preset, overridden by the ping options.
-    /// </summary>
-    internal MembershipTiming GetTiming(ParseResult parsed)
-    {
-        var preset = parsed.GetValue(wan) ? MembershipTiming.Wan : new MembershipTiming();
-        return preset with
-        {
-            PingInterval = parsed.GetValue(pingInterval) is { Ticks: > 0 } interval ? interval : preset.PingInterval,
-            MaxMissedProbes = parsed.GetValue(pingMisses),
-        };
-    }
+    internal MembershipTiming GetTiming(ParseResult parsed) => new(parsed.GetValue(failoverTime));
 
     private SpeakerOptions CreateOptions(ParseResult parsed)
     {

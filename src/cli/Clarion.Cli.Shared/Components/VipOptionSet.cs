@@ -1,5 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Clarion.CommandLine;
+using Clarion.Membership;
+using Clarion.Membership.ControlPlane;
 using Clarion.Vip;
 using Microsoft.Extensions.Logging;
 
@@ -46,12 +48,22 @@ internal sealed class VipOptionSet
         "Take the virtual IP even if another host replies for it, as a router with proxy ARP does.", false,
         OptionParsers.ParseFlag);
 
+    private readonly Setting<TimeSpan> failoverTime = new(
+        "--failover-time", null,
+        "Time within which the virtual IP moves from a failed node, from 500ms to 5s. Use 3s to tolerate a pause of "
+        + "2s. Default: 500ms.",
+        MembershipTiming.Fast.FailoverTime,
+        OptionParsers.CreateDurationParser(MembershipTiming.Fast.FailoverTime, VipOwnership.AddressLifetime))
+    {
+        HelpName = "DURATION",
+    };
+
     public Setting<LogLevel> LogLevel { get; } = Logging.CreateLevelSetting();
 
     private Option[] All =>
     [
         addresses, keyFile, apiPort, gossipPort, statusPort, requiredPorts, clientCertificate, clientKey,
-        ignoreConflicts, LogLevel,
+        ignoreConflicts, failoverTime, LogLevel,
     ];
 
     public static Setting<int> CreateStatusPortSetting() =>
@@ -84,6 +96,7 @@ internal sealed class VipOptionSet
             parsed.GetValue(apiPort), (ushort)parsed.GetValue(gossipPort), parsed.GetValue(ignoreConflicts))
         {
             StatusPort = parsed.GetValue(statusPort),
+            Timing = new MembershipTiming(parsed.GetValue(failoverTime)),
             RequiredPorts = [.. ports],
             ClientCertificateFile = parsed.GetValue(clientCertificate),
             ClientKeyFile = parsed.GetValue(clientKey),

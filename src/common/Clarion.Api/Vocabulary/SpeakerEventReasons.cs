@@ -15,6 +15,9 @@ public static class SpeakerEventReasons
     /// <summary>A Warning event on the speaker's pod: the node has no interface to announce on.</summary>
     public const string NoUsableInterface = "noUsableInterface";
 
+    /// <summary>A Warning event on a Node: the node returned shortly after its IPs had moved.</summary>
+    public const string ShortOutage = "shortOutage";
+
     /// <summary>A Warning event on a BGPPeer: a node has lost its session or cannot establish one.</summary>
     public const string SessionDown = "sessionDown";
 

@@ -17,6 +17,9 @@ internal sealed class Takeovers
     /// </summary>
     public TimeSpan LastFailoverDuration => new(Volatile.Read(ref lastFailoverTicks));
 
+    /// <summary>The dead nodes from which this node has taken addresses. Only the speaker loop may read it.</summary>
+    public HashSet<NodeName> DeadOwners { get; } = [];
+
     /// <summary>The number of addresses claimed with the given cause.</summary>
     public long this[TakeoverCause cause] => Volatile.Read(ref counts[(int)cause]);
 

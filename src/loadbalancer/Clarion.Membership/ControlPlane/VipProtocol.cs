@@ -47,6 +47,9 @@ public sealed class VipProtocol(GossipEndpoint local, ulong seed, bool isOwner, 
         init => field = value is null ? null : Truncate(value);
     }
 
+    /// <summary>The timing of the agent's failure detector.</summary>
+    public MembershipTiming Timing { get; init; } = MembershipTiming.Fast;
+
     /// <summary>Whether this agent has listened for long enough to have discovered the other agents.</summary>
     public bool HasListened { get; private set; }
 
@@ -121,7 +124,7 @@ public sealed class VipProtocol(GossipEndpoint local, ulong seed, bool isOwner, 
         HasListened |= !Ownership.IsListening(now);
         if (hasCarrier)
             carrierSeenAt = now;
-        var hasLink = now - carrierSeenAt < LocalMember.CarrierLossDelay;
+        var hasLink = now - carrierSeenAt < Timing.LinkLossDelay;
 
         discovery.Update(membership, now);
         var peers = discovery.GetPeers(now);

@@ -20,7 +20,7 @@ internal sealed class NodeInterfaceMonitor(MembershipTiming timing)
     private static readonly TimeSpan SilenceBeforeConfirmation = TimeSpan.FromSeconds(3);
 
     private readonly int roundsBeforeConfirmation =
-        Math.Max(timing.MaxMissedProbes, (int)(SilenceBeforeConfirmation / timing.PingInterval));
+        Math.Max(timing.MaxMissedProbes + 1, (int)(SilenceBeforeConfirmation / timing.PingInterval));
 
     /// <summary>The interfaces on which a gateway has ever replied. A node has only a few default routes.</summary>
     private readonly HashSet<string> gatewayInterfaces = new(StringComparer.Ordinal);
@@ -47,9 +47,13 @@ internal sealed class NodeInterfaceMonitor(MembershipTiming timing)
     public bool IsDisconnected => evidence switch
     {
         Evidence.ConfirmedByPeer => true,
-        Evidence.PeerIsAlive => hasGateway && isGatewaySilent && silentRounds >= timing.MaxMissedProbes,
+        Evidence.PeerIsAlive => hasGateway && isGatewaySilent && HasTimedOut,
         _ => false,
     };
+
+    /// <summary>Whether the silence is longer than a tolerated outage. The last round has only just begun.</summary>
+    private bool HasTimedOut =>
+        silentRounds >= timing.MaxMissedProbes && timing.PingInterval * (silentRounds - 1) >= timing.LinkLossDelay;
 
     public void SetInterfaces(ImmutableArray<ServedInterface> interfaces)
     {

@@ -25,8 +25,8 @@ internal sealed class ExpectedClaims(NodeName self, MembershipTiming timing)
     private static readonly TimeSpan OverloadGracePeriod = TimeSpan.FromSeconds(8);
 
     /// <summary>
-    /// The claim timeout in a failover, 250 ms by default. All nodes detect a failure within one probe round, and the
-    /// rest of the time covers one retransmission of the claim.
+    /// The claim timeout in a failover. All nodes detect a failure within one probe round, and the rest of the time
+    /// covers one retransmission of the claim.
     /// </summary>
     private readonly TimeSpan failoverClaimTimeout = timing.PingInterval * 5;
 

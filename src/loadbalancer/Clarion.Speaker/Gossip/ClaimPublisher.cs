@@ -66,7 +66,11 @@ internal sealed class ClaimPublisher(IGossip gossip, ILogger logger)
 
         var status = membership.Members.GetValueOrDefault(previousOwner);
         statistics.Takeovers.Increment(Takeovers.GetCause(status));
-        if (status == MemberStatus.Gone)
-            failoverStartedAt ??= statistics.Pings.GetValueOrDefault(previousOwner)?.LastContactBeforeFailure;
+        if (status != MemberStatus.Gone)
+            return;
+
+        failoverStartedAt ??= statistics.Pings.GetValueOrDefault(previousOwner)?.LastContactBeforeFailure;
+        if (membership.Phase == MembershipPhase.Connected)
+            statistics.Takeovers.DeadOwners.Add(previousOwner);
     }
 }

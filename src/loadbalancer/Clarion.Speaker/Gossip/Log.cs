@@ -9,7 +9,7 @@ internal static partial class Log
 {
     [LoggerMessage(1309, LogLevel.Warning,
         "No other node or gateway is reachable. This node keeps announcing its IPs, and takes over the IPs of another "
-        + "node that stays silent for 6s. If other nodes are running, check this node's network connection")]
+        + "node that stays silent. If other nodes are running, check this node's network connection")]
     public static partial void Isolated(ILogger logger);
 
     [LoggerMessage(1310, LogLevel.Warning,
@@ -28,17 +28,15 @@ internal static partial class Log
 
     [LoggerMessage(1320, LogLevel.Warning,
         "ICMP echo from node {LocalNode} to node {Node} gets no reply although the speaker on {Node} is reachable, so "
-        + "a failover from that node takes 6s instead of 0.5s. Allow ICMP echo between nodes in the firewall")]
+        + "a failover from that node takes at least 6s. Allow ICMP echo between nodes in the firewall")]
     public static partial void IcmpBlocked(ILogger logger, NodeName localNode, NodeName node);
 
     [LoggerMessage(1321, LogLevel.Warning,
         "Node {Node} replies to pings, but its speaker is unreachable. Check the speaker pod on that node")]
     public static partial void SpeakerDead(ILogger logger, NodeName node);
 
-    [LoggerMessage(1328, LogLevel.Warning,
-        "Node {Node} is reachable again after {Seconds:0.0}s, during which other nodes took over its IPs. If it was "
-        + "paused, for example for a VM snapshot, increase --ping-misses. Otherwise, check its network connection")]
-    public static partial void NodeRecoveredAfterShortOutage(ILogger logger, NodeName node, double seconds);
+    [LoggerMessage(1328, LogLevel.Warning, "{Message}")]
+    public static partial void ShortOutage(ILogger logger, string message);
 
     [LoggerMessage(1329, LogLevel.Warning,
         "No other node has replied to pings or gossip since this speaker started, so failover happens only when "

@@ -10,9 +10,6 @@ namespace Clarion.Speaker.Gossip;
 /// </summary>
 internal sealed class MembershipLogger(GossipStatistics statistics, SpeakerOptions options, ILogger logger)
 {
-    /// <summary>A node that returns within this time did not reboot. It was paused or disconnected.</summary>
-    private static readonly TimeSpan ShortOutageThreshold = TimeSpan.FromSeconds(10);
-
     private MembershipState previous = MembershipState.Initial;
     private bool hasLoggedNoPeers;
 
@@ -42,7 +39,7 @@ internal sealed class MembershipLogger(GossipStatistics statistics, SpeakerOptio
         if (after == MemberStatus.Gone)
             Log.NodeDead(logger, node);
         else if (before == MemberStatus.Gone)
-            LogRecovery(node);
+            Log.NodeRecovered(logger, node);
         if (after is MemberStatus.SpeakerGone or MemberStatus.SpeakerUnheard)
             Log.SpeakerDead(logger, node);
 
@@ -51,15 +48,6 @@ internal sealed class MembershipLogger(GossipStatistics statistics, SpeakerOptio
             hasLoggedNoPeers = true;
             Log.NoPeerEverReached(logger, options.GossipPort);
         }
-    }
-
-    private void LogRecovery(NodeName node)
-    {
-        var outage = statistics.Pings.GetValueOrDefault(node)?.LastOutageDuration ?? TimeSpan.Zero;
-        if (outage > TimeSpan.Zero && outage < ShortOutageThreshold)
-            Log.NodeRecoveredAfterShortOutage(logger, node, outage.TotalSeconds);
-        else
-            Log.NodeRecovered(logger, node);
     }
 
     private void LogFirewallProblems(MembershipState state)

@@ -16,6 +16,7 @@ namespace Clarion.Speaker.Observers;
 internal sealed class NodeHealthMonitor(
     Layer2Protocol layer2,
     IGossip gossip,
+    MembershipTiming timing,
     Action<PlacementInput.HealthUpdated> onChange,
     TimeProvider time,
     ILogger logger)
@@ -30,8 +31,8 @@ internal sealed class NodeHealthMonitor(
 
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(2);
 
-    /// <summary>The debounce time for link changes. A shorter loss of carrier moves no addresses.</summary>
-    private static readonly TimeSpan CarrierDebounceInterval = TimeSpan.FromMilliseconds(200);
+    /// <summary>The debounce time for all changes except the loss of an interface.</summary>
+    private static readonly TimeSpan DebounceInterval = TimeSpan.FromMilliseconds(200);
 
     /// <summary>How long kube-proxy may be unreachable before it counts as stopped. A restart is faster.</summary>
     private static readonly TimeSpan KubeProxyStoppedAfter = TimeSpan.FromSeconds(30);
@@ -68,7 +69,8 @@ internal sealed class NodeHealthMonitor(
                 continue;
             }
 
-            await Task.Delay(CarrierDebounceInterval, time, cancellationToken);
+            var hasLostInterface = reportedHealth?.Interfaces.Except(names).Any() == true;
+            await Task.Delay(hasLostInterface ? timing.LinkLossDelay : DebounceInterval, time, cancellationToken);
             if (!names.SequenceEqual(layer2.AnnouncerView.Interfaces))
                 continue;
             if (FindInterfaces(names) is { } current)

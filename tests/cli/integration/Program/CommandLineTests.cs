@@ -8,9 +8,8 @@ public sealed class CommandLineTests
 {
     [Theory]
     [InlineData("--announce-rate", "100001", "Use an integer from 0 to 100000.")]
-    [InlineData("--ping-interval", "5ms", "Use a duration from 10ms to 1s.")]
-    [InlineData("--ping-interval", "1m", "Use a duration from 10ms to 1s.")]
-    [InlineData("--ping-misses", "2", "Use an integer from 3 to 100.")]
+    [InlineData("--failover-time", "499ms", "Use a duration from 500ms to 10s.")]
+    [InlineData("--failover-time", "1m", "Use a duration from 500ms to 10s.")]
     [InlineData("--orphan-grace", "soon", "Use a duration such as 500ms, 10s or 1m30s.")]
     [InlineData("--orphan-grace", "NaNs", "Use a duration such as 500ms, 10s or 1m30s.")]
     [InlineData("--orphan-grace", "8760h1s", "Use a duration of at most 8760h.")]
@@ -102,17 +101,21 @@ public sealed class CommandLineTests
         Assert.Empty(CommandTree.CreateDefault().Parse(commandLine).Errors);
 
     [Theory]
-    [InlineData("", 50, 7)]
-    [InlineData("--wan", 250, 7)]
-    [InlineData("--ml-wan-config --ping-misses 10", 250, 10)]
-    [InlineData("--wan --ping-interval 100ms", 100, 7)]
-    public void Wan_preset_sets_the_probe_timing_unless_an_option_overrides_it(
-        string commandLine, int intervalMillis, int misses)
+    [InlineData("", 3_000, 500)]
+    [InlineData("--failover-time=1.5s", 1_500, 1_500)]
+    public void Failover_time_is_fast_by_default_only_for_the_VIP(string option, int speakerMillis, int vipMillis)
     {
-        var command = new SpeakerCommand();
-        var timing = command.GetTiming(command.Parse($"--node-name n1 {commandLine}"));
-        Assert.Equal(
-            (TimeSpan.FromMilliseconds(intervalMillis), misses), (timing.PingInterval, timing.MaxMissedProbes));
+        var speaker = new SpeakerCommand();
+        var timing = speaker.GetTiming(speaker.Parse($"--node-name n1 {option}"));
+        Assert.Equal(speakerMillis, timing.FailoverTime.TotalMilliseconds);
+
+        var vip = new System.CommandLine.Command("vip");
+        var optionSet = new VipOptionSet();
+        optionSet.AddTo(vip);
+        var commandLine = $"--address=192.0.2.5 {option}".Trim();
+        Assert.True(optionSet.TryRead(vip.Parse(commandLine), out var options, out _));
+        Assert.Equal(vipMillis, options.Timing.FailoverTime.TotalMilliseconds);
+        Assert.Equal(commandLine.Split(' '), optionSet.GetArguments(vip.Parse(commandLine)));
     }
 
     [Theory]

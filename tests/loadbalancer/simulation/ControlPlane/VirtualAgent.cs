@@ -44,7 +44,7 @@ internal sealed class VirtualAgent(VirtualControlPlane network, int number)
     {
         var seed = (ulong)network.Random.NextInt64();
         protocol = new VipProtocol(Endpoint, seed, HasAddress, "--address 10.0.0.100");
-        membership = new MembershipProtocol(VipProtocol.GetNodeName(Endpoint.Address), new MembershipTiming(), seed, 0);
+        membership = new MembershipProtocol(VipProtocol.GetNodeName(Endpoint.Address), MembershipTiming.Fast, seed, 0);
         tracker = new ApiServerHealthTracker();
         nextCheckAt = network.Now;
         inbox.Clear();

@@ -15,7 +15,7 @@ public sealed class CorruptedMessageTests
 
     private readonly System.Random random = new(11);
     private readonly Outbox<Transmission> outbox = new();
-    private readonly MembershipProtocol protocol = new(Names[0], new MembershipTiming(), seed: 1, unixMillisAtZero: 0);
+    private readonly MembershipProtocol protocol = new(Names[0], MembershipTiming.Fast, seed: 1, unixMillisAtZero: 0);
 
     [Fact]
     public void Protocol_never_throws_and_sends_few_datagrams_for_corrupted_messages()

@@ -6,7 +6,7 @@ namespace Clarion.Tests.Unit.Membership;
 /// <summary>Tests the probe rounds of a <see cref="FailureDetector"/> with one peer.</summary>
 public sealed class FailureDetectorTests
 {
-    private static readonly MembershipTiming Timing = new();
+    private static readonly MembershipTiming Timing = MembershipTiming.Fast;
 
     private readonly Outbox<Transmission> outbox = new();
     private readonly FailureDetector detector;

@@ -7,7 +7,7 @@ namespace Clarion.Tests.Unit.Membership;
 /// <summary>Tests the state transitions of <see cref="Peer"/>.</summary>
 public sealed class PeerLivenessTests
 {
-    private static readonly MembershipTiming Timing = new();
+    private static readonly MembershipTiming Timing = MembershipTiming.Fast;
     private static readonly Instant Now = Instant.Zero + TimeSpan.FromSeconds(100);
 
     private readonly Peer peer = new(new Member(new NodeName("node-b"), default));

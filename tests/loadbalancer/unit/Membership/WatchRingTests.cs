@@ -32,7 +32,7 @@ public sealed class WatchRingTests
     private static void DeclareDead(Peer peer)
     {
         peer.BeginSuspicion(new Suspicion(Nonce: 1, SuspicionSubject.Node, SuspicionOrigin.Local, Instant.Zero));
-        peer.ConfirmSuspicion(new MembershipTiming());
+        peer.ConfirmSuspicion(MembershipTiming.Fast);
     }
 
     private static ImmutableDictionary<NodeName, HashSet<NodeName>> GetProbeTargets(int count) =>

@@ -117,7 +117,7 @@ public sealed class LoadTests
         var members = Nodes.ToImmutableSortedDictionary(node => new NodeName(node), _ => MemberStatus.Present);
         foreach (var self in Nodes)
         {
-            var ownership = new IpOwnership(new NodeName(self), new MembershipTiming(), TimeSpan.Zero);
+            var ownership = new IpOwnership(new NodeName(self), MembershipTiming.Fast, TimeSpan.Zero);
             List<PlacementInput> inputs =
             [
                 Observed(DefaultConfiguration),
@@ -340,7 +340,7 @@ public sealed class LoadTests
     public void Update_reports_progress_for_each_group()
     {
         var progressCount = 0;
-        var ownership = new IpOwnership(new NodeName("a"), new MembershipTiming(), TimeSpan.Zero)
+        var ownership = new IpOwnership(new NodeName("a"), MembershipTiming.Fast, TimeSpan.Zero)
         {
             OnProgress = () => progressCount++,
         };

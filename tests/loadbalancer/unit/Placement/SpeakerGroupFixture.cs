@@ -25,7 +25,7 @@ internal sealed class SpeakerGroupFixture
     {
         foreach (var node in nodes)
             ownerships[new NodeName(node)] = new IpOwnership(
-                new NodeName(node), new MembershipTiming(), TimeSpan.Zero, rebalance);
+                new NodeName(node), MembershipTiming.Fast, TimeSpan.Zero, rebalance);
         Members = ownerships.Keys.ToImmutableSortedDictionary(node => node, _ => MemberStatus.Present);
         membership = new MembershipState(MembershipPhase.Connected, Members, hasGossip) { IsReceivingClaims = true };
         var nodeInputs = nodes.SelectMany(node => new[] { Observed(Node(node)), ReadyPod(node) });

@@ -9,9 +9,9 @@ namespace Clarion.Tests.E2E.Failures;
 public sealed class CableCutTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     /// <summary>
-    /// A failover loses about 50 connections. Waiting for Kubernetes to detect the failure would lose 1,500.
+    /// A failover loses about 270 connections. Waiting for Kubernetes to detect the failure would lose 1,500.
     /// </summary>
-    private const int MaxLostConnections = 700;
+    private const int MaxLostConnections = 900;
 
     /// <summary>
     /// The number of ARP requests that two nodes may both reply to. The client sends a request every 2 ms, and a

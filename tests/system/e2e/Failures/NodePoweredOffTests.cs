@@ -11,9 +11,9 @@ namespace Clarion.Tests.E2E.Failures;
 public sealed class NodePoweredOffTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     /// <summary>
-    /// A failover loses about 50 connections. Waiting for Kubernetes to detect the failure would lose 1,500.
+    /// A failover loses about 270 connections. Waiting for Kubernetes to detect the failure would lose 1,500.
     /// </summary>
-    private const int MaxLostConnections = 500;
+    private const int MaxLostConnections = 750;
 
     /// <summary>
     /// The client sends an ARP request every 2 ms and opens a connection every 10 ms, so it loses five requests per

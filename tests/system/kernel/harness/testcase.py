@@ -25,6 +25,7 @@ class ClusterTestCase(unittest.TestCase):
 
     node_count = 2
     speaker_options = ()
+    failover_time = "500ms"
 
     @classmethod
     def connect(cls, node):
@@ -50,7 +51,7 @@ class ClusterTestCase(unittest.TestCase):
         cls.cluster = Cluster(cls.__name__, nodes)
         cls.addClassCleanup(cls.cluster.delete)
         cls.configure()
-        cls.cluster.start_speakers(cls.speaker_options)
+        cls.cluster.start_speakers((*cls.speaker_options, f"--failover-time={cls.failover_time}"))
         cls.service = cls.cluster.create_service(NODE_VLAN)
 
     def get_repliers(self, service, address):

@@ -17,7 +17,7 @@ public sealed partial class TourTests
                |                     |                    |
           control N.N.N.N     nN to nN             client N.N.N.N
           API server,          each: speaker, web server, simulated kube-proxy
-          controller
+          controller           speaker.failoverTime: Nms (the default is Ns)
 
           ok    first response: after N ms, from nN (target: N ms)
                   load balancer IPs N.N.N.N and fdN:N::N:N, announced by nN

@@ -61,7 +61,7 @@ internal sealed class TwoNodeCluster : IAsyncDisposable
             speakers.Add(Track(GetNode(number).Start(
                 $"env DOTNET_EnableDiagnostics=0 DOTNET_TieredPGO=0 {SourceTree.Program} speaker --node-name n{number} "
                 + $"--pod-name speaker-n{number} --namespace {Namespace} --kubeconfig {kubeconfig} "
-                + "--ping-interval 100ms")));
+                + "--failover-time 1s")));
         }
 
         for (var number = 1; number <= 2; number++)

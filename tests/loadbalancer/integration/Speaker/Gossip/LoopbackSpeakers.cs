@@ -34,7 +34,11 @@ internal sealed class LoopbackSpeakers : IDisposable
         {
             Assert.True(SocketPoller.TryOpen(out var poller, out _));
             pollers.Add(poller!);
-            var options = new SpeakerOptions(GetNodeName(i), $"speaker-{i}", "test") { GossipPort = (ushort)ports[i] };
+            var options = new SpeakerOptions(GetNodeName(i), $"speaker-{i}", "test")
+            {
+                GossipPort = (ushort)ports[i],
+                Timing = MembershipTiming.Fast,
+            };
             Statistics.Add(new GossipStatistics(options.Node, Log));
             Loops.Add(new GossipLoop(options.Gossip, Statistics[i], poller!, () => [], Time, Log));
             var peerIndexes = Enumerable.Range(0, count).Except([i]);
