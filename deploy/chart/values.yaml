@@ -132,7 +132,7 @@ speaker:
       # Maximum number of nodes that run the old and the new speaker at the same time.
       maxSurge: 1
       # Maximum number of nodes without a ready speaker during an update. A value other than 0 disables the default
-      # surge, so each speaker stops before its replacement starts.
+      # surge, so each speaker hands its layer 2 IPs over and stops before its replacement starts.
       maxUnavailable: 0
   # Log level of the speaker: `all`, `debug`, `info`, `warn`, `error` or `none`.
   logLevel: info

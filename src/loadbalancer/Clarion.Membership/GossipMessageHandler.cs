@@ -53,7 +53,6 @@ internal sealed class GossipMessageHandler(
                 break;
             case GossipMessage.Digest digest when sender is not null:
                 sender.IsReportStale = digest.IsReportStale;
-                sender.Silence.IsRestarting = digest.IsRestarting;
                 sender.Silence.OnHeartbeat(now);
                 OnDigest(sender, digest.Value, now, outbox);
                 break;
@@ -105,8 +104,7 @@ internal sealed class GossipMessageHandler(
             return false;
         if (isAboutNode)
             return detector.IsNodeReachable(query.Node, now);
-        return peers.Find(query.Node) is { } peer
-            && (peer.IsSpeakerReachable(now) || peer.Silence.IsAwaitingRestart(now));
+        return peers.Find(query.Node) is { } peer && peer.IsSpeakerReachable(now);
     }
 
     private void OnRefutation(Peer? sender, ulong nonce, Instant now, Outbox<Transmission> outbox)

@@ -36,9 +36,6 @@ internal sealed class Heartbeats(
     /// <inheritdoc cref="GossipMessage.Digest.IsReportStale"/>
     public bool IsReportStale { get; set; }
 
-    /// <inheritdoc cref="GossipMessage.Digest.IsRestarting"/>
-    public bool IsRestarting { get; set; }
-
     public void OnDigestReceived(Instant now) => lastDigestReceivedAt = now;
 
     /// <summary>Returns whether digests arrive, which shows that unsolicited messages reach this speaker.</summary>
@@ -77,8 +74,8 @@ internal sealed class Heartbeats(
     {
         NextDeadline = now + DigestInterval;
         var digest = interfaces.AddHash(claims.Digest, sendNextDigestToAll);
-        if (IsReportStale || IsRestarting)
-            digest = digest with { IsReportStale = IsReportStale, IsRestarting = IsRestarting };
+        if (IsReportStale)
+            digest = digest with { IsReportStale = true };
         if (sendNextDigestToAll)
             interfaces.OnBroadcast();
         else if (interfaces.GetNextUnwatchedPeer() is { } unwatchedPeer)

@@ -52,12 +52,9 @@ public abstract record MembershipInput
     public sealed record ReleaseAddresses(ImmutableArray<IpAddress> Addresses) : MembershipInput;
 
     /// <summary>
-    /// Reports that this speaker is about to stop for longer than a restart takes, so other nodes must take over first.
+    /// Reports that this speaker is about to stop without a running successor, so other nodes must take over first.
     /// </summary>
     public sealed record Leave : MembershipInput;
-
-    /// <summary>Reports that another speaker is about to replace this one, so peers must wait longer for it.</summary>
-    public sealed record AnnounceRestart : MembershipInput;
 
     /// <summary>
     /// Reports whether a loop that announcements depend on makes no progress. The speaker sends no heartbeats

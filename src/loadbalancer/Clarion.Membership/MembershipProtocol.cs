@@ -111,10 +111,6 @@ public sealed class MembershipProtocol
                 local.IsLeaving = true;
                 heartbeats.ScheduleNow(now);
                 break;
-            case MembershipInput.AnnounceRestart:
-                heartbeats.IsRestarting = true;
-                heartbeats.ScheduleNow(now);
-                break;
             case MembershipInput.LoopStallChanged { IsStalled: var isStalled }:
                 detector.Health.IsLoopStalled = isStalled;
                 break;

@@ -25,16 +25,9 @@ internal sealed class SpeakerSilence
     /// </summary>
     public bool HasGossiped { get; set; }
 
-    /// <summary>Whether the speaker's last digest announced a restart.</summary>
-    public bool IsRestarting { get; set; }
-
-    public TimeSpan GetTimeout(MembershipTiming timing) =>
-        HasGossiped && !IsRestarting ? timing.SpeakerTimeout : StartTimeout;
+    public TimeSpan GetTimeout(MembershipTiming timing) => HasGossiped ? timing.SpeakerTimeout : StartTimeout;
 
     public bool HasRecentHeartbeat(Instant now) => now - lastHeartbeatAt < Peer.DigestTimeout;
-
-    /// <summary>Returns whether the speaker has announced a restart and still has time to complete it.</summary>
-    public bool IsAwaitingRestart(Instant now) => IsRestarting && now - lastHeartbeatAt < StartTimeout;
 
     public void Advance(TimeSpan elapsed)
     {

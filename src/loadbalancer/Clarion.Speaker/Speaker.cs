@@ -64,7 +64,7 @@ public sealed class Speaker : IDisposable
         this.logger = logger;
         Ports = new PortMonitor(time);
         protocols = [.. planConsumers.OfType<IAnnouncementProtocol>()];
-        handover = new ShutdownHandover(gossip, options, time, logger);
+        handover = new ShutdownHandover(gossip, informers.SpeakerPods, options, time, logger);
         probes = new ProbeEndpoint(
             () => informers.Services.Store.Objects.Where(service => service.Spec.Type == "LoadBalancer"
                 && ServiceParser.IsManaged(service, options.LoadBalancerClass)),
@@ -195,9 +195,11 @@ public sealed class Speaker : IDisposable
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var reason = await StopReasons.DetermineAsync(
             client, new Api.Meta.ObjectKey(options.Namespace, options.Pod), options.Node, time);
+        var mustHandOver = await handover.IsNeededAsync(reason);
         foreach (var protocol in protocols)
             protocol.PrepareStop(reason);
-        await handover.RunAsync(reason, () => Volatile.Read(ref planningLoop)?.Owned.Placements.Count ?? 0);
+        if (mustHandOver)
+            await handover.RunAsync(() => Volatile.Read(ref planningLoop)?.Owned.Placements.Count ?? 0);
         await stopPlanning.CancelAsync();
         await planningLoops;
         await stopResponding.CancelAsync();

@@ -98,22 +98,6 @@ public sealed class HungSpeakerTests
         AssertOthersAnnounceEverything(cluster, owner);
     }
 
-    [Theory]
-    [MemberData(nameof(NodeCounts))]
-    public void Speaker_that_announces_a_restart_has_15_s_to_return(int nodeCount)
-    {
-        var (cluster, owner) = Start(nodeCount);
-        var startTime = cluster.Now;
-        owner.Handle(new MembershipInput.AnnounceRestart());
-        cluster.Run(0.001);
-        owner.Kill();
-        cluster.Run(14);
-        Assert.Equal(0, cluster.History.CountMoves(startTime));
-
-        cluster.Run(3);
-        AssertOthersAnnounceEverything(cluster, owner);
-    }
-
     [Fact]
     public void Speaker_that_restarts_without_its_gossip_port_is_not_declared_dead()
     {

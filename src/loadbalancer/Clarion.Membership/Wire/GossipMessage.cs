@@ -81,7 +81,6 @@ public abstract record GossipMessage(NodeName Sender)
     {
         internal const byte BroadcastFlag = 1;
         internal const byte StaleReportFlag = 2;
-        internal const byte RestartFlag = 4;
 
         /// <summary>
         /// The sender's <see cref="NodeInterfaces.Hash"/>, or 0 if it is unknown. Older speakers do not send it.
@@ -94,22 +93,17 @@ public abstract record GossipMessage(NodeName Sender)
         /// <summary>Whether the sender cannot write its SpeakerReport to the API server.</summary>
         public bool IsReportStale { get; init; }
 
-        /// <summary>Whether the sender is about to stop, and another speaker replaces it on the same node.</summary>
-        public bool IsRestarting { get; init; }
-
         internal override GossipKind Kind => GossipKind.Digest;
 
         internal override void WriteBody(ref GossipWriter writer)
         {
             writer.WriteUInt64(Value);
-            if (InterfacesHash == 0 && !IsReportStale && !IsRestarting)
+            if (InterfacesHash == 0 && !IsReportStale)
                 return;
             writer.WriteUInt64(InterfacesHash);
             var flags = IsBroadcast ? BroadcastFlag : 0;
             if (IsReportStale)
                 flags |= StaleReportFlag;
-            if (IsRestarting)
-                flags |= RestartFlag;
             writer.WriteByte((byte)flags);
         }
     }

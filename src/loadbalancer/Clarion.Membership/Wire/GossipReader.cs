@@ -98,7 +98,6 @@ public ref struct GossipReader
             InterfacesHash = interfacesHash,
             IsBroadcast = (flags & GossipMessage.Digest.BroadcastFlag) != 0,
             IsReportStale = (flags & GossipMessage.Digest.StaleReportFlag) != 0,
-            IsRestarting = (flags & GossipMessage.Digest.RestartFlag) != 0,
         };
     }
 

@@ -89,7 +89,7 @@ internal sealed class GossipThread(
             poller.Wait(gossip.MillisecondsUntilDeadline);
         }
 
-        // The announcement of a restart is posted just before the cancellation.
+        // A speaker without addresses posts its leave message just before the cancellation.
         gossip.RunIteration(readKeys(), hasCarrier(), inputs);
     }
 

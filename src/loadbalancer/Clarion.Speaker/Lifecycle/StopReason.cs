@@ -6,8 +6,8 @@ using Clarion.Kubernetes.Client;
 namespace Clarion.Speaker.Lifecycle;
 
 /// <summary>
-/// The reason why a speaker received SIGTERM. If the node keeps forwarding traffic, its announcements stay in place for
-/// every protocol. If the node is leaving, the speaker first hands them over to other nodes.
+/// The reason why a speaker received SIGTERM. It decides how the BGP sessions end, and whether layer 2 addresses may
+/// stay on the node (<see cref="ShutdownHandover"/>).
 /// </summary>
 public enum StopReason
 {

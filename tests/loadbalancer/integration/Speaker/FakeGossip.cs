@@ -40,16 +40,12 @@ internal sealed class FakeGossip : IGossip
     /// <summary>Whether the speaker has sent a leave message.</summary>
     public bool HasLeft { get; private set; }
 
-    /// <summary>Whether the speaker has announced a restart.</summary>
-    public bool HasAnnouncedRestart { get; private set; }
-
     /// <summary>Called on the posting thread for each input.</summary>
     public Action<MembershipInput>? OnPost { get; set; }
 
     public void Post(MembershipInput input)
     {
         OnPost?.Invoke(input);
-        HasAnnouncedRestart |= input is MembershipInput.AnnounceRestart;
         HasLeft |= input is MembershipInput.Leave;
         if (input is MembershipInput.MembersChanged { OtherMembers: var members })
             PostedMemberLists.Enqueue(members);

@@ -68,27 +68,49 @@ public abstract class GossipTests(ServerFixture api)
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Stopping_speaker_hands_over_its_IPs_unless_it_is_being_replaced(bool isReplaced)
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public async Task Stopping_speaker_without_a_ready_successor_hands_over_its_IPs(bool isDeleted, bool hasNewPod)
     {
         await using var cluster = await StartAsync();
         var (owner, standby) = GetOwnerAndStandby(cluster);
+        if (hasNewPod)
+        {
+            await cluster.AddPodAsync(owner, suffix: "-new");
+            await cluster.SetPodReadyAsync($"{owner}-new", false);
+        }
+
         var speaker = cluster.StartSpeaker(owner);
         speaker.Gossip.SetMemberStatus(cluster.GetNodeName(standby), MemberStatus.Present);
         await speaker.WaitForAnnouncedAsync(Address, Cancellation);
-
-        if (isReplaced)
-        {
+        if (isDeleted)
             await cluster.DeletePodAsync(owner);
-            // Freeze the timers. Otherwise the speaker would wait only two seconds for the API server to report the
-            // pod's deletion.
-            speaker.Time.Freeze();
-        }
 
         await speaker.StopAsync();
-        Assert.Equal(isReplaced, !speaker.Gossip.HasLeft);
-        Assert.Equal(isReplaced, speaker.Gossip.HasAnnouncedRestart);
+        Assert.True(speaker.Gossip.HasLeft);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Deleted_speaker_keeps_its_IPs_if_it_has_a_successor_or_all_speakers_stop(bool hasSuccessor)
+    {
+        await using var cluster = await StartAsync();
+        var (owner, standby) = GetOwnerAndStandby(cluster);
+        if (hasSuccessor)
+            await cluster.AddPodAsync(owner, suffix: "-new");
+        else
+            await cluster.DeletePodAsync(standby);
+        var speaker = cluster.StartSpeaker(owner);
+        speaker.Gossip.SetMemberStatus(cluster.GetNodeName(standby), MemberStatus.Present);
+        await speaker.WaitForAnnouncedAsync(Address, Cancellation);
+        await cluster.DeletePodAsync(owner);
+
+        // The lookup of the pod must not time out on a busy machine.
+        speaker.Time.Freeze();
+        await speaker.StopAsync();
+        Assert.False(speaker.Gossip.HasLeft);
     }
 
     [Fact]

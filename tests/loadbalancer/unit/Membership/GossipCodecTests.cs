@@ -39,10 +39,8 @@ public sealed class GossipCodecTests
     }
 
     [Fact]
-    public void Restart_flag_and_bucket_hashes_round_trip()
+    public void Bucket_hashes_round_trip()
     {
-        Message_round_trips(new GossipMessage.Digest(Sender, 1) { IsRestarting = true });
-
         var claims = new SharedClaims();
         claims.Set(new Claim(IpAddress.ParseOrThrow("10.0.0.1"), Sender, 1));
         var longestName = new NodeName(new string('n', 253));

@@ -57,13 +57,16 @@ public sealed class RollingRestartTests(ClusterFixture fixture) : InstalledClust
         Assert.Equal(announcersBefore, await GetAnnouncers(addresses));
     }
 
-    [Fact]
-    public async Task Speaker_on_a_cordoned_node_hands_over_its_IPs_before_it_exits()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Deleted_speaker_hands_over_its_IPs_before_it_exits(bool isCordoned)
     {
         var node = await GetAnnouncer(FirstAddress);
         await MoveWebServerTo(Cluster.Nodes.First(candidate => candidate != node));
         var speaker = await Clarion.GetSpeakerAsync(node, Cancellation);
-        await RunShell($"kubectl cordon {node.Name}");
+        if (isCordoned)
+            await RunShell($"kubectl cordon {node.Name}");
         try
         {
             var replies = await CollectArpRepliesDuring(FirstAddress, async () =>
