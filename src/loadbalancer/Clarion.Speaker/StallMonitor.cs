@@ -1,3 +1,4 @@
+using Clarion.Hosting.Loops;
 using Clarion.Membership;
 using Clarion.Speaker.Gossip;
 using Clarion.Speaker.Layer2;
@@ -15,8 +16,6 @@ internal sealed class StallMonitor(
     /// <summary>Each of the loops iterates or reports progress at least once per second.</summary>
     private static readonly TimeSpan StallTimeout = TimeSpan.FromMilliseconds(2_500);
 
-    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
-
     /// <summary>Returns whether any of the loops is stalled. Any thread may call it.</summary>
     public bool IsStalled() =>
         Instant.Now(time) - Instant.Earliest(getLastPlanIteration(), layer2.LastIteration) > StallTimeout;
@@ -27,7 +26,7 @@ internal sealed class StallMonitor(
         var wasStalled = false;
         while (true)
         {
-            await Task.Delay(PollInterval, time, cancellationToken);
+            await Task.Delay(LoopSignal.GetTimeUntilTick(time), time, cancellationToken);
             var isStalled = IsStalled();
             if (isStalled || wasStalled)
                 layer2.AnnounceExcept(address => isStalled && IsClaimedByOtherNode(address));

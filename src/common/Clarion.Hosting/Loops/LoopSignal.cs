@@ -3,12 +3,15 @@ using System.Threading.Channels;
 namespace Clarion.Hosting.Loops;
 
 /// <summary>
-/// Suspends a loop until it is signaled, its deadline arrives or <see cref="IterationInterval"/> elapses. Each wake-up
-/// updates the heartbeat that liveness checks use. One loop owns the instance, and any thread may signal it.
+/// Suspends a loop until it is signaled, its deadline arrives or the next tick occurs. Each wake-up updates the
+/// heartbeat that liveness checks use. One loop owns the instance, and any thread may signal it.
 /// </summary>
 public sealed class LoopSignal : IDisposable
 {
     public static readonly TimeSpan IterationInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>Timers follow a coarse clock, so they can fire this much too early.</summary>
+    private static readonly TimeSpan TimerResolution = TimeSpan.FromMilliseconds(10);
 
     private readonly TimeProvider time;
     private readonly ITimer timer;
@@ -28,13 +31,24 @@ public sealed class LoopSignal : IDisposable
 
     public Instant LastIteration => new(Volatile.Read(ref lastIteration));
 
+    /// <summary>
+    /// Returns the time until the clock's next multiple of <see cref="IterationInterval"/>. Waking the thread pool
+    /// costs more than an idle iteration, so all periodic loops share these ticks.
+    /// </summary>
+    public static TimeSpan GetTimeUntilTick(TimeProvider time)
+    {
+        var sinceTick = new TimeSpan((Instant.Now(time) - Instant.Zero).Ticks % IterationInterval.Ticks);
+        var remaining = IterationInterval - sinceTick;
+        return remaining > TimerResolution ? remaining : IterationInterval;
+    }
+
     public void Set() => signals.Writer.TryWrite(true);
 
-    /// <summary>Waits for a signal, the deadline or the iteration interval, whichever comes first.</summary>
+    /// <summary>Waits for a signal, the deadline or the next tick, whichever comes first.</summary>
     public async Task WaitAsync(Instant? deadline, CancellationToken cancellationToken)
     {
         var now = Instant.Now(time);
-        var delay = Instant.Earliest(deadline, now + IterationInterval)!.Value - now;
+        var delay = Instant.Earliest(deadline, now + GetTimeUntilTick(time))!.Value - now;
         // Timers have millisecond resolution. Rounding down would fire early and make the loop spin.
         timer.Change(
             delay <= TimeSpan.Zero ? TimeSpan.Zero : TimeSpan.FromMilliseconds(Math.Ceiling(delay.TotalMilliseconds)),

@@ -34,9 +34,6 @@ public sealed class ConfigurationStateWriter(
     /// <summary>Keeps the error summary short enough to read in a table.</summary>
     private const int MaxSummaryLength = 1_000;
 
-    /// <summary>How often the stored status is compared with the desired status.</summary>
-    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
-
     /// <summary>The retry delays. The first delay also gives the watch time to deliver a successful write.</summary>
     private static readonly Backoff Backoff = new(TimeSpan.FromSeconds(2), TimeSpan.FromMinutes(1));
 
@@ -60,7 +57,7 @@ public sealed class ConfigurationStateWriter(
         var failureCount = 0;
         while (true)
         {
-            var delay = PollInterval;
+            var delay = LoopSignal.GetTimeUntilTick(time);
             var stored = states.Store.Objects.FirstOrDefault();
             if (getConfiguration() is { } configuration && CreateStatus(configuration) is var status
                 && !IsUpToDate(stored, status))

@@ -32,9 +32,9 @@ internal sealed class FlowRuleReconciler(
 
     /// <summary>
     /// The interval of the cheaper check for a changed subnet or data plane. Either change loses packets until the
-    /// rules follow it.
+    /// rules follow it. The interval is shorter than a tick of the loop, so that every tick has a check.
     /// </summary>
-    private static readonly TimeSpan NetworkCheckInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan NetworkCheckInterval = TimeSpan.FromMilliseconds(900);
 
     private readonly FlowParticipants participants = new(options.Node);
     private readonly CarrierPaths paths = new(probes, logger);

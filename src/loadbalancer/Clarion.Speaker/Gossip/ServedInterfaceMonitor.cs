@@ -1,4 +1,5 @@
 using Clarion.Api.Meta;
+using Clarion.Hosting.Loops;
 using Clarion.Linux.Links;
 using Clarion.Membership;
 using Clarion.Model.Tracking;
@@ -25,8 +26,6 @@ internal sealed class ServedInterfaceMonitor(
     /// <summary>The poll interval while the speaker syncs, which may depend on the served networks.</summary>
     private static readonly TimeSpan SyncingPollInterval = TimeSpan.FromMilliseconds(50);
 
-    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
-
     /// <summary>How often the addresses and routes are read if nothing else changes.</summary>
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(30);
 
@@ -41,7 +40,7 @@ internal sealed class ServedInterfaceMonitor(
         while (true)
         {
             Update(Instant.Now(time));
-            var interval = gossip.State.MustNotAnnounce ? SyncingPollInterval : PollInterval;
+            var interval = gossip.State.MustNotAnnounce ? SyncingPollInterval : LoopSignal.GetTimeUntilTick(time);
             await Task.Delay(interval, time, cancellationToken);
         }
     }

@@ -94,7 +94,8 @@ internal sealed class SpeakerReportWriter(
             }
 
             SetStale(Instant.Now(time) - unwrittenSince >= StaleAfter);
-            await loopSignal.WaitAsync(null, cancellationToken);
+            var nextWriteAt = written?.Time + MinWriteInterval;
+            await loopSignal.WaitAsync(nextWriteAt > now ? nextWriteAt : null, cancellationToken);
         }
     }
 

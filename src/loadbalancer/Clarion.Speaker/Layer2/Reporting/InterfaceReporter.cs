@@ -24,12 +24,11 @@ internal sealed class InterfaceReporter(
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using var timer = new PeriodicTimer(LoopSignal.IterationInterval, time);
-        do
+        while (true)
         {
             ReportIfChanged(announcer.View.NoInterfaceMessage);
+            await Task.Delay(LoopSignal.GetTimeUntilTick(time), time, cancellationToken);
         }
-        while (await timer.WaitForNextTickAsync(cancellationToken));
     }
 
     private void ReportIfChanged(string? problem)
