@@ -1,14 +1,18 @@
 """Runs a three-node test cluster with Kubernetes' default timers, a load balancer and the Service "web"."""
 
+import contextlib
 import os
 import re
+import signal
+import time
+from pathlib import Path
 
 from largecluster import api
 from largecluster.cluster import run_kubectl
 from largecluster.products import CLARION, METALLB
 from testcluster import images
-from testcluster.layout import ADMIN_KUBECONFIG, STATE, TOOLS, lan_ipv4
-from testcluster.system import enter_host, run, wait_until
+from testcluster.layout import ADMIN_KUBECONFIG, STATE, TOOLS, lan_ipv4, network_namespace
+from testcluster.system import ClusterError, enter_host, run, wait_until
 
 NODES = ["n1", "n2", "n3"]
 SPARED_NODE = "n3"
@@ -59,9 +63,9 @@ def enable_bfd_and_graceful_restart():
     _create_peer(enableGracefulRestart=True, bfdProfile="bench")
 
 
-def enable_stable_flows():
-    install_chart("speaker.stableFlows.enabled=true")
-    run_kubectl("annotate", "service/web", "clarion-lb.dev/stable-flows=true")
+def enable_stable_flows(*values):
+    install_chart("speaker.stableFlows.enabled=true", *values)
+    run_kubectl("annotate", "--overwrite", "service/web", "clarion-lb.dev/stable-flows=true")
     run_kubectl("wait", "service/web", "--for=condition=clarion-lb.dev/StableFlows", f"--timeout={TIMEOUT_SECONDS}s")
 
 
@@ -69,6 +73,25 @@ def find_layer2_owner():
     neighbor = run(*enter_host("client"), "ip", "neighbor", "show", LAYER2_IP)
     return next(node for node in NODES
                 if run(*enter_host(node), "ip", "-brief", "link", "show", "eth0").split()[2] in neighbor)
+
+
+def find_speaker_process(node):
+    for pid in run("ip", "netns", "pids", network_namespace(node)).split():
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+            if {"speaker", "/speaker"}.intersection(Path(f"/proc/{pid}/cmdline").read_text().split("\0")[:2]):
+                return int(pid)
+    raise ClusterError(f"No speaker runs on {node}. Check its logs.")
+
+
+def pause(node, seconds):
+    """Imitates a paused virtual machine: the node keeps its carrier, exchanges no frames, and its speaker stops."""
+    speaker = find_speaker_process(node)
+    set_port_state = [*enter_host("lan"), "bridge", "link", "set", "dev", network_namespace(node), "state"]
+    run(*set_port_state, "disabled")
+    os.kill(speaker, signal.SIGSTOP)
+    time.sleep(seconds)
+    run(*set_port_state, "forwarding")
+    os.kill(speaker, signal.SIGCONT)
 
 
 def boot(node):

@@ -1,16 +1,20 @@
 """Defines the scenarios. Each runs once per product, in a new cluster."""
 
+import time
 from collections.abc import Callable
 from contextlib import closing
 from dataclasses import dataclass, replace
 
-from largecluster.products import CLARION, PRODUCTS, add_metallb_version
+from harness.processes import read_cpu_seconds
+from largecluster.products import CLARION, FAST_CLARION, PRODUCTS, add_metallb_version
 from testcluster.node import power_off
 from testcluster.system import ClusterError
 
 from . import cluster
 from .clients import STREAM_COUNT, Prober, Streams
 from .cluster import NODES, SPARED_NODE
+
+FAST = f"speaker.failoverTime={FAST_CLARION.failover_time}"
 
 
 @dataclass(frozen=True)
@@ -29,13 +33,41 @@ BGP_WITH_BFD = replace(BGP, waits=[cluster.wait_for_bfd, *BGP.waits])
 
 
 def run_layer2(recorder):
+    def measure(column):
+        _measure_power_losses(recorder, column, LAYER2, rounds=3)
+        _measure_upgrades(recorder, column, LAYER2, rounds=2)
+        _measure_idle_usage(recorder, column)
+
     add_metallb_version(recorder)
     for product in PRODUCTS:
         with recorder.cluster_scope(product.name):
             cluster.start(product, web_nodes=[SPARED_NODE])
             cluster.announce_on_lan(node for node in NODES if node != SPARED_NODE)
-            _measure_power_losses(recorder, product.name, LAYER2, rounds=3)
-            _measure_upgrades(recorder, product.name, LAYER2, rounds=2)
+            measure(product.name)
+            if product is CLARION:
+                cluster.install_chart(FAST)
+                measure(FAST_CLARION.name)
+
+
+def run_pauses(recorder):
+    add_metallb_version(recorder)
+    for product in PRODUCTS:
+        with recorder.cluster_scope(product.name):
+            cluster.start(product, web_nodes=NODES)
+            cluster.announce_on_lan(NODES)
+            _measure_pauses(recorder, product.name, LAYER2)
+            if product is CLARION:
+                cluster.install_chart(FAST)
+                _measure_pauses(recorder, FAST_CLARION.name, LAYER2)
+                cluster.enable_stable_flows(FAST)
+                _measure_pauses(recorder, f"{FAST_CLARION.name}, stable flows", LAYER2)
+    with recorder.cluster_scope("BGP"):
+        cluster.start(CLARION, web_nodes=NODES)
+        cluster.advertise_to_router()
+        cluster.enable_stable_flows()
+        _measure_pauses(recorder, f"{CLARION.name}, BGP and stable flows", BGP)
+        cluster.enable_stable_flows(FAST)
+        _measure_pauses(recorder, f"{FAST_CLARION.name}, BGP and stable flows", BGP)
 
 
 def run_node_failure(recorder):
@@ -49,6 +81,8 @@ def run_node_failure(recorder):
             if product is CLARION:
                 cluster.install_chart("controller.removeDeadEndpoints=true")
                 _measure_power_losses(recorder, "Clarion, dead endpoint removal", LAYER2, rounds=3)
+                cluster.install_chart("controller.removeDeadEndpoints=true", FAST)
+                _measure_power_losses(recorder, f"{FAST_CLARION.name}, dead endpoint removal", LAYER2, rounds=3)
 
 
 def run_bgp(recorder):
@@ -70,11 +104,31 @@ def run_bgp(recorder):
                 measure("Clarion, BFD and stable flows", BGP_WITH_BFD)
 
 
-def _measure_power_losses(recorder, column, mode, rounds):
+def _wait_until_serving(mode):
     for wait in mode.waits:
         wait()
     with closing(Prober(mode.client, mode.ip)) as prober:
         prober.wait_for_recovery()
+
+
+def _measure_idle_usage(recorder, column):
+    seconds = recorder.choose(20, quick=1)
+    # The speakers first finish their start-up work.
+    time.sleep(seconds)
+    before = {pid: read_cpu_seconds(pid) for pid in map(cluster.find_speaker_process, NODES)}
+    time.sleep(seconds)
+    for pid, start in before.items():
+        recorder.add("Idle speaker: CPU usage", column, 100 * (read_cpu_seconds(pid) - start) / seconds, "%")
+
+
+def _measure_pauses(recorder, column, mode):
+    _wait_until_serving(mode)
+    for seconds in recorder.choose([1, 2] * 3, quick=[2]):
+        _observe(recorder, column, mode, f"Pause of {seconds} s", lambda: cluster.pause(mode.find_victim(), seconds))
+
+
+def _measure_power_losses(recorder, column, mode, rounds):
+    _wait_until_serving(mode)
     for _ in range(recorder.choose(rounds, quick=1)):
         victim = mode.find_victim()
         if _observe(recorder, column, mode, "Power loss", lambda: power_off(victim)) == 0:

@@ -13,6 +13,7 @@ class Scenario:
 
 SCENARIOS = {
     "layer2": Scenario("failover.scenarios:run_layer2", chart_filter="Power loss: outage"),
+    "pauses": Scenario("failover.scenarios:run_pauses"),
     "node-failure": Scenario("failover.scenarios:run_node_failure"),
     "bgp": Scenario("failover.scenarios:run_bgp"),
     "many-nodes": Scenario("largecluster.scenarios:run_many_nodes"),

@@ -8,7 +8,7 @@ from .samples import format_samples
 # All sizes are in pixels.
 MARGIN = 20
 WIDTH = 760
-BAR_LEFT = 110
+BAR_LEFT = 120
 MAX_BAR_WIDTH = 470
 BAR_HEIGHT = 16
 ROW_HEIGHT = 22

@@ -86,10 +86,13 @@ class Cluster:
             environment.update(
                 PATH=os.environ["PATH"], KUBECONFIG=control_plane.get_kubeconfig_path(component),
                 METALLB_NAMESPACE=api.NAMESPACE)
-            arguments = [item for item in container["args"] if not item.startswith(("--log-level", "--webhook-mode"))]
+            replaced_options = ("--log-level", "--webhook-mode", "--failover-time")
+            arguments = [item for item in container["args"] if not item.startswith(replaced_options)]
             arguments.append("--log-level=warn")
             if name == CONTROLLER:
                 arguments.append("--webhook-mode=disabled")
+            elif self.product.failover_time:
+                arguments.append(f"--failover-time={self.product.failover_time}")
             host = "cp" if name == CONTROLLER else name
             with open(layout.LOGS / f"{name}.log", "ab") as log:
                 self._processes[name] = subprocess.Popen(

@@ -1,7 +1,7 @@
 """Describes the load balancers that the scenarios compare."""
 
 import os
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from testcluster.layout import REPOSITORY, TOOLS
 
@@ -13,12 +13,14 @@ class Product:
     name: str
     manifests: list
     executables: dict
+    failover_time: str = ""
 
 
 CLARION = Product(
     "Clarion",
     [REPOSITORY / "deploy/manifests/namespace.yaml", REPOSITORY / "deploy/manifests/clarion.yaml"],
     dict.fromkeys(["controller", "speaker"], os.environ["CLARION_EXECUTABLE"]))
+FAST_CLARION = replace(CLARION, name="Clarion, 500ms", failover_time="500ms")
 METALLB = Product(
     "MetalLB",
     [TOOLS / "metallb-native.yaml"],

@@ -4,7 +4,7 @@ from contextlib import closing
 
 from . import growth, steps
 from .cluster import CONTROLLER, Cluster
-from .products import PRODUCTS, add_metallb_version
+from .products import CLARION, FAST_CLARION, METALLB, PRODUCTS, add_metallb_version
 
 SETTLE_SECONDS = 10
 
@@ -17,7 +17,7 @@ def run_many_nodes(recorder):
     node_count = recorder.choose(20, quick=4)
     service_count = recorder.choose(500, quick=20)
     add_metallb_version(recorder)
-    for product in PRODUCTS:
+    for product in (CLARION, FAST_CLARION, METALLB):
         with recorder.cluster_scope(product.name), closing(Cluster(product, node_count, endpoint_count=1)) as cluster:
             _start_with_one_service(cluster)
             record = _create_stage(recorder, cluster, service_count)
