@@ -93,8 +93,9 @@ vip:
 speaker:
   # Run the speakers. Without them, Clarion announces no IPs.
   enabled: true
-  # Pass `--wan` to the speakers, for nodes that are connected by slow links.
-  wanConfig: false
+  # Time within which a failed node's IPs move, from `500ms` to `10s`. The default tolerates a pause of 2 s, as during
+  # the snapshot of a virtual machine. Use `500ms` on physical machines.
+  failoverTime: 3s
   # Also run speakers on control plane nodes.
   tolerateMaster: true
   # Gossip between the speakers.
@@ -131,7 +132,7 @@ speaker:
       # Maximum number of nodes that run the old and the new speaker at the same time.
       maxSurge: 1
       # Maximum number of nodes without a ready speaker during an update. A value other than 0 disables the default
-      # surge, so each speaker stops before its replacement starts.
+      # surge, so each speaker hands its layer 2 IPs over and stops before its replacement starts.
       maxUnavailable: 0
   # Log level of the speaker: `all`, `debug`, `info`, `warn`, `error` or `none`.
   logLevel: info
