@@ -14,7 +14,6 @@ using Clarion.Linux.Interop;
 using Clarion.Linux.Links;
 using Clarion.Model.Services;
 using Clarion.Model.Tracking;
-using Clarion.Placement.Cluster;
 using Clarion.Speaker.Gossip;
 using Clarion.Speaker.Lifecycle;
 using Clarion.Speaker.Observers;
@@ -44,7 +43,6 @@ public sealed class Speaker : IDisposable
     private readonly ProbeEndpoint probes;
     private readonly List<HostedLoop> loops = [];
     private SpeakerLoop? planningLoop;
-    private PlacementInput.HealthUpdated? health;
 
     internal Speaker(
         ClusterInformers informers,
@@ -102,9 +100,6 @@ public sealed class Speaker : IDisposable
 
     /// <summary>When the planning loop last iterated, or null if it has not started.</summary>
     internal Instant? LastPlanIteration => Volatile.Read(ref planningLoop)?.LastIteration;
-
-    /// <summary>Whether this node's kube-proxy reports that its rules are out of date.</summary>
-    internal bool IsKubeProxyUnhealthy => Volatile.Read(ref health)?.IsKubeProxyUnhealthy == true;
 
     /// <summary>Returns <see cref="NodeHealthMonitor.KubeProxyState"/>.</summary>
     internal Func<string?> GetKubeProxyState { get; set; } = () => null;
@@ -234,13 +229,6 @@ public sealed class Speaker : IDisposable
         return Ports.GetUnavailablePorts();
     }
 
-    /// <summary>Updates this node's health. Safe to call from any thread.</summary>
-    internal void SetHealth(PlacementInput.HealthUpdated newHealth)
-    {
-        Volatile.Write(ref health, newHealth);
-        Volatile.Read(ref planningLoop)?.Signal();
-    }
-
     /// <summary>
     /// Runs the planning loop and replaces it whenever it returns. Each instance starts with empty state, and existing
     /// announcements stay in place until it has synced.
@@ -252,7 +240,6 @@ public sealed class Speaker : IDisposable
             using var speakerLoop = new SpeakerLoop(
                 informers, configurations, planConsumers, gossip, options, time, logger)
             {
-                GetHealth = () => Volatile.Read(ref health),
                 OnMembershipChanged = OnMembershipChanged,
             };
             Volatile.Write(ref planningLoop, speakerLoop);

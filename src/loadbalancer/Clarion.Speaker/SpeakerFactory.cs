@@ -122,7 +122,7 @@ public static class SpeakerFactory
             GetExtraCondition = () => flows?.Condition,
         };
         speaker.AddLoop(new Hosting.Loops.HostedLoop("configuration state", stateWriter.RunAsync));
-        var healthMonitor = new NodeHealthMonitor(layer2, gossip, speaker.SetHealth, time, logger);
+        var healthMonitor = new NodeHealthMonitor(layer2, gossip, time, logger);
         speaker.GetKubeProxyState = () => healthMonitor.KubeProxyState;
         speaker.AddLoop("node health", healthMonitor.RunAsync);
         var membershipSection = new MembershipSectionBuilder(gossip, options);
@@ -173,7 +173,6 @@ public static class SpeakerFactory
             Speaker = new SpeakerSection
             {
                 NotReadyReason = speaker.NotReadyReason,
-                IsKubeProxyUnhealthy = speaker.IsKubeProxyUnhealthy,
                 KubeProxy = speaker.GetKubeProxyState(),
                 UnavailablePorts = speaker.FindUnavailablePorts(bgp.ListenError),
                 IsDroppingRequests = layer2.Host.IsDroppingRequests,

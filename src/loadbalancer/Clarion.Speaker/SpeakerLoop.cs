@@ -53,7 +53,6 @@ internal sealed class SpeakerLoop : IDisposable
     private LocalAnnouncements owned = LocalAnnouncements.None;
     private NodePlan? publishedPlan;
     private Configuration configuration = Configuration.Empty;
-    private PlacementInput.HealthUpdated? health;
     private bool hasInitialPlan;
     private bool isSuspended;
     private Instant? syncedSince;
@@ -88,9 +87,6 @@ internal sealed class SpeakerLoop : IDisposable
         };
         decisions = new DecisionLog(time);
     }
-
-    /// <summary>Returns this node's current health, or null if it is not known yet.</summary>
-    public Func<PlacementInput.HealthUpdated?> GetHealth { get; init; } = () => null;
 
     /// <summary>Called after a new membership snapshot has been applied. It must not block.</summary>
     public Action? OnMembershipChanged { get; init; }
@@ -189,11 +185,6 @@ internal sealed class SpeakerLoop : IDisposable
         if (!HasInitialPlan)
             previousAnnouncers.Restore(inputs, ownership.Membership.HasDiscoveredSpeakers, now);
         previousAnnouncers.Expire(inputs, ownership.Membership.HasDiscoveredSpeakers, now);
-        if (GetHealth() is { } current && !ReferenceEquals(current, health))
-        {
-            health = current;
-            inputs.Add(current);
-        }
         var ownershipChanges = ownership.Update(inputs, now, changes);
         ownership.RecordUpdateDuration(Instant.Now(time) - now);
         inputs.Clear();

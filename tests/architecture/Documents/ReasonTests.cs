@@ -34,7 +34,6 @@ public sealed partial class ReasonTests
         ["SampleFailure"] = "Only the comparison of proxies uses it. Users see the error of the connection.",
         ["SessionCloseCause"] = "Only the code uses it. Users see a detail text that quotes the peer or the kernel.",
         ["StopReason"] = "It is not a problem, so it has no fix.",
-        ["TransferCause"] = "It only selects a log message, which explains the cause.",
     };
 
     [Fact]

@@ -1,6 +1,6 @@
-using Clarion.Membership.Wire;
+using Clarion.Membership.Interfaces;
 using Clarion.Model.Advertisements;
-using Clarion.Placement.Cluster;
+using Clarion.Placement.Readiness;
 using static Clarion.Tests.Unit.Placement.PlacementTestData;
 
 namespace Clarion.Tests.Simulation;
@@ -8,20 +8,17 @@ namespace Clarion.Tests.Simulation;
 /// <summary>Verifies failover from nodes that are reachable by their peers but cannot serve clients.</summary>
 public sealed class HealthTests
 {
-    private static readonly PlacementInput.HealthUpdated Healthy = new(["eth0", "eth1"], false);
-    private static readonly PlacementInput.HealthUpdated Unplugged = new(["eth0"], false);
-
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Addresses_move_to_the_only_healthy_node_and_stay_there(bool isKubeProxyFailure)
+    [InlineData("eth0", KubeProxyStatus.Running)]
+    [InlineData("eth1", KubeProxyStatus.Unhealthy)]
+    public void Addresses_move_to_the_only_healthy_node_and_stay_there(string usable, KubeProxyStatus status)
     {
         for (var seed = 0; seed < 10; seed++)
         {
             var cluster = StartCluster(seed, nodeCount: 4);
             var startTime = cluster.Now;
             foreach (var node in cluster.Nodes.SkipLast(1))
-                node.Handle(isKubeProxyFailure ? Healthy with { IsKubeProxyUnhealthy = true } : Unplugged);
+                Publish(node, status, usable);
             cluster.Run(0.5);
             Assert.All(cluster.Addresses, address => Assert.Equal(cluster.Nodes[^1], cluster.GetOwner(address)));
             Assert.InRange(cluster.History.GetLongestGap(startTime, cluster.Now).TotalMilliseconds, 0, 150);
@@ -34,40 +31,72 @@ public sealed class HealthTests
     }
 
     [Theory]
-    [InlineData(3)]
-    [InlineData(12)]
-    public void Addresses_stop_moving_when_no_node_is_healthy_and_are_retried_later(int nodeCount)
+    [InlineData(2, 20, false)]
+    [InlineData(12, 20, false)]
+    [InlineData(2, 40, true)]
+    [InlineData(12, 40, true)]
+    public void Failing_check_moves_addresses_only_if_other_nodes_keep_passing(
+        int nodeCount, int secondsAlone, bool shouldMove)
     {
         var cluster = StartCluster(seed: 1, nodeCount);
-        foreach (var node in cluster.Nodes)
-            node.Handle(Unplugged);
-        cluster.Run(75);
-        var claimCount = 0;
-        cluster.OnMessageSent = (_, _, message) =>
-            claimCount += message is GossipMessage.ClaimUpdate { Nonce: 0 } ? 1 : 0;
-        cluster.Run(60);
-        Assert.Equal(0, claimCount);
+        cluster.Run(40);
+        var trackers = cluster.Nodes.ToDictionary(node => node, _ => new KubeProxyTracker());
+        var startTime = cluster.Now;
 
-        var owner = cluster.GetOwner(cluster.Addresses[0]);
-        foreach (var node in cluster.Nodes.Except([owner]))
-            node.Handle(Healthy);
-        cluster.Run(60);
-        Assert.NotEqual(owner, cluster.GetOwner(cluster.Addresses[0]));
+        // The owner of all addresses fails first and recovers last.
+        for (var second = 0; second < 180; second++)
+        {
+            foreach (var (node, tracker) in trackers)
+            {
+                var margin = node == cluster.Nodes[0] ? 0 : secondsAlone;
+                var isFailing = second > margin && second < 140 - margin;
+                var result = isFailing ? KubeProxyStatus.Unhealthy : KubeProxyStatus.Running;
+                Publish(node, tracker.Update(result, cluster.Now));
+            }
+
+            cluster.Run(1);
+        }
+
+        Assert.Equal(shouldMove, cluster.History.CountMoves(startTime) > 0);
+    }
+
+    [Theory]
+    [InlineData(KubeProxyStatus.Unknown)]
+    [InlineData(KubeProxyStatus.Stopped)]
+    [InlineData(KubeProxyStatus.Unhealthy)]
+    public void Node_that_does_not_pass_the_check_takes_over_only_from_a_dead_owner(KubeProxyStatus status)
+    {
+        var cluster = StartCluster(seed: 1, nodeCount: 2);
+        cluster.Run(40);
+        var startTime = cluster.Now;
+        Publish(cluster.Nodes[1], status);
+        cluster.Run(1);
+        Publish(cluster.Nodes[0], KubeProxyStatus.Unhealthy);
+        cluster.Run(75);
+        Assert.Equal(0, cluster.History.CountMoves(startTime));
+
+        cluster.Nodes[0].PowerOff();
+        cluster.Run(5);
+        Assert.Equal(cluster.Addresses.Count, cluster.Nodes[1].Announced.Count);
     }
 
     [Fact]
-    public void Returning_node_takes_over_from_unhealthy_nodes_before_the_next_retry()
+    public void Preferred_node_takes_nothing_back_while_its_check_fails()
     {
-        var cluster = StartCluster(seed: 1, nodeCount: 3);
-        cluster.Nodes[2].PowerOff();
+        var cluster = StartCluster(seed: 1, nodeCount: 2);
+        Publish(cluster.Nodes[0], KubeProxyStatus.Unhealthy);
         cluster.Run(1);
-        foreach (var node in cluster.Nodes)
-            node.Handle(Unplugged);
+        Publish(cluster.Nodes[1], KubeProxyStatus.Unhealthy);
         cluster.Run(75);
-        cluster.Nodes[2].Start();
-        cluster.Run(15);
-        Assert.All(cluster.Addresses, address => Assert.Equal(cluster.Nodes[2], cluster.GetOwner(address)));
+        Assert.Empty(cluster.Nodes[0].Announced);
+
+        Publish(cluster.Nodes[0], KubeProxyStatus.Running);
+        cluster.Run(1);
+        Assert.Empty(cluster.Nodes[1].Announced);
     }
+
+    private static void Publish(VirtualNode node, KubeProxyStatus status, string usable = "eth1") =>
+        node.Interfaces = new NodeInterfaces([new UsableInterface(usable, [])], status);
 
     /// <summary>Starts a cluster that announces on eth1 and prefers the first node for all addresses.</summary>
     private static VirtualCluster StartCluster(int seed, int nodeCount)
@@ -80,7 +109,7 @@ public sealed class HealthTests
         };
         foreach (var node in cluster.Nodes)
         {
-            node.Handle(Healthy);
+            Publish(node, KubeProxyStatus.Running);
             node.Handle(Observed(Node(cluster.Nodes[0].Name.Value, "rack", "a")));
             node.Handle(Observed(DefaultConfiguration with { L2Rules = [rule] }));
         }

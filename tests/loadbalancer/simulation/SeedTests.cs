@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
 using Clarion.Membership.Wire;
 using Clarion.Placement.Cluster;
+using Clarion.Tests.Unit.Placement;
 
 namespace Clarion.Tests.Simulation;
 
@@ -98,8 +99,9 @@ public sealed class SeedTests
         cluster.HealPartitions();
         cluster.Run(2);
         cluster.Nodes[0].PowerOff();
-        cluster.Nodes[2].Handle(new PlacementInput.HealthUpdated([], IsKubeProxyUnhealthy: true));
-        cluster.Run(2);
+        var drained = PlacementTestData.Node(cluster.Nodes[2].Name.Value) with { IsReady = true, IsExcluded = true };
+        cluster.Nodes[2].Handle(new PlacementInput.NodeUpdated(drained));
+        cluster.Run(3);
         return sent;
     }
 }

@@ -163,8 +163,7 @@ internal sealed class DryRun
     /// <summary>Returns the nodes that cannot take over an IP, even if Kubernetes lists them as Ready.</summary>
     public IEnumerable<NodeName> GetFailedNodes() =>
         from node in Health.Nodes.Values
-        where node.State is ReportState.NodeDead or ReportState.SpeakerStopped
-            || node.IsCutOff || node.Report?.Speaker.IsKubeProxyUnhealthy == true
+        where node.State is ReportState.NodeDead or ReportState.SpeakerStopped || node.IsCutOff
         orderby node.Name
         select node.Name;
 

@@ -35,9 +35,6 @@ public sealed record SpeakerReport() : ApiObject("clarion-lb.dev/v1alpha1", "Spe
 /// <summary>The identity and readiness of the speaker that wrote a report.</summary>
 public sealed record SpeakerSection
 {
-    public const string KubeProxyRunning = "Running";
-    public const string KubeProxyStopped = "Stopped";
-
     /// <summary>The name of the speaker's pod. The report is outdated once that pod no longer exists.</summary>
     public string Pod { get; init => field = value ?? ""; } = "";
 
@@ -50,12 +47,9 @@ public sealed record SpeakerSection
     /// <summary>Why the speaker is not ready. It is absent if the speaker is ready.</summary>
     public string? NotReadyReason { get; init; }
 
-    /// <summary>Whether the health endpoint of the node's kube-proxy reports that its rules are out of date.</summary>
-    public bool IsKubeProxyUnhealthy { get; init; }
-
     /// <summary>
-    /// Running if the health endpoint of the node's kube-proxy responds, or Stopped if it has not responded for 30
-    /// seconds or longer. It is absent if the endpoint has never responded to this speaker.
+    /// The result of the node's health check on port 10256: Running, Unhealthy (503) or Stopped (no response). It is
+    /// absent if the port has never responded to this speaker, and for 30 seconds after the result changes.
     /// </summary>
     public string? KubeProxy { get; init; }
 

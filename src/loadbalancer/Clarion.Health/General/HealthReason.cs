@@ -56,11 +56,11 @@ public static class HealthReasons
             "Check the speaker log and the node's connection to the API server."),
         HealthReason.KubeProxyStopped => (
             "kube-proxy has stopped responding on a node, so changes to Services and endpoints have no effect there.",
-            "Start kube-proxy, or restart the speaker if you have removed kube-proxy on purpose."),
+            "Start kube-proxy on that node."),
         HealthReason.KubeProxyUnhealthy => (
             "kube-proxy reports that its rules are out of date, so traffic that arrives at the node may be "
             + "dropped.",
-            "Check the log of kube-proxy on that node."),
+            "Check the log of kube-proxy or its replacement on that node."),
         HealthReason.PortUnavailable => (
             "A speaker cannot open its port for gossip, BGP, metrics or status queries.",
             "Stop the program that holds the port, or select another port for all speakers."),

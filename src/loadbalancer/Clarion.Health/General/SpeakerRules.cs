@@ -1,5 +1,5 @@
-using Clarion.Api.Reports;
 using Clarion.Health.Facts;
+using Clarion.Membership.Interfaces;
 
 namespace Clarion.Health.General;
 
@@ -7,7 +7,7 @@ namespace Clarion.Health.General;
 internal sealed class SpeakerRules : HealthRules
 {
     public override IEnumerable<HealthFinding> CheckCluster(ObservedCluster cluster) =>
-        ListUncheckedNodes(cluster).Concat(cluster.Nodes.SelectMany(CheckNode)).Concat(CheckKubeProxies(cluster));
+        ListUncheckedNodes(cluster).Concat(cluster.Nodes.SelectMany(CheckNode));
 
     /// <summary>Creates the finding for an IP whose announcement may be in a report that is missing or stale.</summary>
     public static HealthFinding CreateDataMissing(AddressFacts address, ObservedNode node, ObservedCluster cluster)
@@ -79,16 +79,10 @@ internal sealed class SpeakerRules : HealthRules
             yield return finding.WithCause($"The speaker {Problem}") with { Node = node.Name };
         }
 
-        if (node.Report?.Speaker.IsKubeProxyUnhealthy == true)
-        {
-            var finding = HealthReason.KubeProxyUnhealthy.ToFinding(DiagnosticEffect.Degraded, CauseRank.Forwarding,
-                $"The health check of kube-proxy fails on node {node.Name}, so its rules may be out of date");
-            yield return finding.WithCause("The health check of kube-proxy fails, so its rules may be out of date") with
-            {
-                Node = node.Name,
-                Affects = address => address.IsAnnouncedBy(node.Name),
-            };
-        }
+        if (node.Report?.Speaker.KubeProxy == nameof(KubeProxyStatus.Unhealthy))
+            yield return DescribeKubeProxy(node.Name, HealthReason.KubeProxyUnhealthy, "returns 503");
+        if (node.Report?.Speaker.KubeProxy == nameof(KubeProxyStatus.Stopped))
+            yield return DescribeKubeProxy(node.Name, HealthReason.KubeProxyStopped, "no longer responds");
     }
 
     /// <summary>Returns whether the peers report a failure that neither the pod nor the speaker explains.</summary>
@@ -97,25 +91,16 @@ internal sealed class SpeakerRules : HealthRules
         && node.Pod is { Metadata.DeletionTimestamp: null } pod
         && NodeObserver.IsReady(pod.Status.Conditions);
 
-    /// <summary>
-    /// Reports the nodes on which kube-proxy has stopped. If it runs on no other node either, the cluster may have
-    /// switched to a replacement such as Cilium, so the finding is only a notice.
-    /// </summary>
-    private static IEnumerable<HealthFinding> CheckKubeProxies(ObservedCluster cluster)
+    /// <summary>Creates only a warning, because the node's existing rules keep forwarding traffic.</summary>
+    private static HealthFinding DescribeKubeProxy(NodeName node, HealthReason reason, string result)
     {
-        var nodes = cluster.Reporting.ToLookup(entry => entry.Report.Speaker.KubeProxy, entry => entry.Node.Name);
-        if (nodes[SpeakerSection.KubeProxyStopped].ToList() is not [var first, ..] stopped)
-            yield break;
-        var effect = nodes.Contains(SpeakerSection.KubeProxyRunning)
-            ? DiagnosticEffect.Degraded
-            : DiagnosticEffect.None;
-        var finding = HealthReason.KubeProxyStopped.ToFinding(effect, CauseRank.Forwarding,
-            $"kube-proxy no longer responds on {NameList.FormatNodes(stopped)}, so its rules are not updated");
-        yield return finding with
+        const string Consequence = "so the forwarding rules may be out of date";
+        var finding = reason.ToFinding(DiagnosticEffect.None, CauseRank.Forwarding,
+            $"The health check on port 10256 of node {node} {result}, {Consequence}");
+        return finding.WithCause($"The health check on port 10256 {result}, {Consequence}") with
         {
-            Subject = new ObjectId("Node", first.Value),
-            Node = stopped.Count == 1 ? first : null,
-            Affects = address => stopped.Exists(address.IsAnnouncedBy),
+            Node = node,
+            Affects = address => address.IsAnnouncedBy(node),
         };
     }
 

@@ -42,8 +42,10 @@ public sealed class ReportedNetwork
             if (!network.IsKnown)
                 continue;
             var usable = network.Interfaces.Where(item => item.IsUsable);
+            if (!Enum.TryParse<KubeProxyStatus>(report.Speaker.KubeProxy, out var kubeProxy))
+                kubeProxy = KubeProxyStatus.Unknown;
             nodes[new NodeName(report.Metadata.Name)] =
-                new NodeInterfaces(usable.Select(item => new UsableInterface(item.Name, item.Subnets)));
+                new NodeInterfaces(usable.Select(item => new UsableInterface(item.Name, item.Subnets)), kubeProxy);
         }
 
         return new PlacementInput.InterfacesUpdated(nodes.ToImmutable());

@@ -180,7 +180,10 @@ internal sealed class InterfaceExchange(NodeName self, Peers peers, MembershipTi
         var parts = InterfaceParts.Split(local);
         for (var i = 0; i < parts.Length; i++)
         {
-            var report = new GossipMessage.InterfaceReport(self, nonce, local.Hash, i, parts.Length, parts[i]);
+            var report = new GossipMessage.InterfaceReport(self, nonce, local.Hash, i, parts.Length, parts[i])
+            {
+                KubeProxy = local.KubeProxy,
+            };
             outbox.Add(Transmission.CreateMessage(from, report));
         }
     }
@@ -218,7 +221,9 @@ internal sealed class InterfaceExchange(NodeName self, Peers peers, MembershipTi
                 parts.Clear();
             hashOfParts = report.InterfacesHash;
             parts[report.Part] = report.Interfaces;
-            return parts.Count < report.PartCount ? null : new NodeInterfaces(parts.Values.SelectMany(part => part));
+            return parts.Count < report.PartCount
+                ? null
+                : new NodeInterfaces(parts.Values.SelectMany(part => part), report.KubeProxy);
         }
     }
 }

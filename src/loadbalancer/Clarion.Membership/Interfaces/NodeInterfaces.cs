@@ -5,21 +5,25 @@ using System.Text;
 namespace Clarion.Membership.Interfaces;
 
 /// <summary>
-/// The interfaces on which a node can announce addresses. Two instances with the same content are equal, regardless of
-/// the order in which the interfaces and subnets were listed.
+/// The interfaces on which a node can announce addresses, and the status of its kube-proxy. Two instances with the same
+/// content are equal, regardless of the order in which the interfaces and subnets were listed.
 /// </summary>
 public sealed class NodeInterfaces : IEquatable<NodeInterfaces>
 {
     /// <param name="interfaces">The usable interfaces, in any order.</param>
-    public NodeInterfaces(IEnumerable<UsableInterface> interfaces)
+    /// <param name="kubeProxy">The status of the node's kube-proxy.</param>
+    public NodeInterfaces(IEnumerable<UsableInterface> interfaces, KubeProxyStatus kubeProxy = KubeProxyStatus.Unknown)
     {
+        KubeProxy = kubeProxy;
         Items = [.. interfaces.Select(Normalize).OrderBy(item => item.Name, StringComparer.Ordinal)];
         var digest = SHA256.HashData(Encoding.UTF8.GetBytes(ToString()));
-        Hash = Math.Max(1, BinaryPrimitives.ReadUInt64BigEndian(digest));
+        Hash = Math.Max(1, BinaryPrimitives.ReadUInt64BigEndian(digest) ^ (ulong)kubeProxy);
     }
 
     /// <summary>The interfaces, sorted by name.</summary>
     public ImmutableArray<UsableInterface> Items { get; }
+
+    public KubeProxyStatus KubeProxy { get; }
 
     /// <summary>A hash of the content. It is never 0, because 0 means "unknown" on the wire.</summary>
     public ulong Hash { get; }

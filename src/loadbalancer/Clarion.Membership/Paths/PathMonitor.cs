@@ -55,8 +55,9 @@ internal sealed class PathMonitor(NodeName self, Peers peers, MembershipTiming t
         if (usableInterfaces is null || ReferenceEquals(markedInterfaces, beacons.DisconnectedInterfaces))
             return null;
         markedInterfaces = beacons.DisconnectedInterfaces;
-        return new NodeInterfaces(usableInterfaces.Items.Select(
-            item => item with { IsDisconnected = markedInterfaces.Contains(item.Name) }));
+        return new NodeInterfaces(
+            usableInterfaces.Items.Select(item => item with { IsDisconnected = markedInterfaces.Contains(item.Name) }),
+            usableInterfaces.KubeProxy);
     }
 
     public void OnKeysChanged() => beacons.Reset();

@@ -144,6 +144,9 @@ public abstract record GossipMessage(NodeName Sender)
         int PartCount,
         ImmutableArray<UsableInterface> Interfaces) : GossipMessage(Sender)
     {
+        /// <summary>The status of the sender's kube-proxy. It is sent only if it is known.</summary>
+        public KubeProxyStatus KubeProxy { get; init; }
+
         internal override GossipKind Kind => GossipKind.InterfaceReport;
 
         internal override void WriteBody(ref GossipWriter writer)
@@ -153,6 +156,8 @@ public abstract record GossipMessage(NodeName Sender)
             writer.WriteByte((byte)Part);
             writer.WriteByte((byte)PartCount);
             writer.WriteInterfaces(Interfaces);
+            if (KubeProxy != KubeProxyStatus.Unknown)
+                writer.WriteByte((byte)KubeProxy);
         }
     }
 

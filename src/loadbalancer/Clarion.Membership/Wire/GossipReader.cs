@@ -165,7 +165,10 @@ public ref struct GossipReader
 
         if (part >= partCount)
             return null;
-        return new GossipMessage.InterfaceReport(sender, nonce, hash, part, partCount, interfaces.DrainToImmutable());
+        return new GossipMessage.InterfaceReport(sender, nonce, hash, part, partCount, interfaces.DrainToImmutable())
+        {
+            KubeProxy = reader.Remaining.IsEmpty ? KubeProxyStatus.Unknown : (KubeProxyStatus)reader.ReadByte(),
+        };
     }
 
     private UsableInterface? ReadInterface()

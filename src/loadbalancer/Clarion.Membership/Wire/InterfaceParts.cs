@@ -10,10 +10,10 @@ internal static class InterfaceParts
     private const int MaxParts = byte.MaxValue;
 
     /// <summary>
-    /// The combined length of the version, kind, longest sender name, nonce, hash, part index, part count and interface
-    /// count.
+    /// The combined length of the version, kind, longest sender name, nonce, hash, part index, part count, interface
+    /// count and kube-proxy status.
     /// </summary>
-    private const int MaxHeaderLength = 2 + 1 + byte.MaxValue + sizeof(ulong) + sizeof(ulong) + 2 + sizeof(ushort);
+    private const int MaxHeaderLength = 2 + 1 + byte.MaxValue + sizeof(ulong) + sizeof(ulong) + 2 + sizeof(ushort) + 1;
 
     /// <summary>Returns parts that each fit in one message. A node without interfaces yields one empty part.</summary>
     public static ImmutableArray<ImmutableArray<UsableInterface>> Split(NodeInterfaces interfaces)

@@ -66,14 +66,6 @@ public abstract record PlacementInput
     /// </summary>
     public sealed record InterfacesUpdated(ImmutableDictionary<NodeName, NodeInterfaces> Interfaces) : PlacementInput;
 
-    /// <summary>This node's local health changed.</summary>
-    /// <param name="Interfaces">
-    /// The interfaces that the node can announce on. Empty if they are unknown or if none is usable. Gossip already
-    /// detects a node without a usable interface.
-    /// </param>
-    /// <param name="IsKubeProxyUnhealthy">Whether the node's kube-proxy reports that its rules are out of date.</param>
-    public sealed record HealthUpdated(ImmutableArray<string> Interfaces, bool IsKubeProxyUnhealthy) : PlacementInput;
-
     /// <summary>The pools, advertisements or peers changed.</summary>
     public sealed record ConfigurationUpdated(Configuration Configuration) : PlacementInput;
 

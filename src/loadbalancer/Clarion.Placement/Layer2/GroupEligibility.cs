@@ -32,6 +32,9 @@ internal sealed class GroupEligibility
     /// <summary>The nodes that are eligible for all included Services if their subnets are disregarded.</summary>
     public ImmutableArray<NodeFacts> CommonNodes { get; private set; } = [];
 
+    /// <summary>The common nodes that are best attached to the group's networks, whatever their health.</summary>
+    public ImmutableArray<NodeFacts> AttachedNodes { get; private set; } = [];
+
     /// <summary>
     /// The eligible node that has an address of the group as its InternalIP or ExternalIP, or null. It takes
     /// precedence, because any other owner would attract the node's own traffic.
@@ -72,17 +75,18 @@ internal sealed class GroupEligibility
         var commonNodes = nodes;
         foreach (var service in facts)
             commonNodes = result.AddService(cluster, service, nodes, commonNodes);
+        result.Owner = result.FindOwner(cluster);
         if (result.included.Count > 0)
         {
             result.CommonNodes = commonNodes;
             result.HostNode = FindHostNode(cluster, facts, commonNodes);
-            var bestNodes = result.HostNode is { } hostNode
+            result.AttachedNodes = result.HostNode is { } hostNode
                 ? [hostNode]
                 : InterfaceEligibility.KeepNodesOnSubnet(result.included, commonNodes, cluster.Candidates);
+            var bestNodes = InterfaceEligibility.KeepHealthyNodes(cluster, result.AttachedNodes, result.Owner);
             result.Group = result.Group with { Eligible = result.ApplyPreferenceWeights(bestNodes) };
         }
 
-        result.Owner = result.FindOwner(cluster);
         result.IsUnclaimed = result.Owner is null && result.included.TrueForAll(
             eligibility => !eligibility.Service.Addresses.Any(cluster.HasHadOwner));
         result.IsOwnerDraining = result.Owner is { } owner

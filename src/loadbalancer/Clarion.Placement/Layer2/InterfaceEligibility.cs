@@ -50,6 +50,27 @@ internal static class InterfaceEligibility
             node => node.Interfaces is not null && GetScore(services, node) < bestScore);
     }
 
+    /// <summary>
+    /// Avoids the nodes whose kube-proxy is unhealthy, if there is an alternative. Such a node usually still forwards
+    /// traffic and a move resets connections, so an unhealthy owner gives way only to a node that passes the check.
+    /// </summary>
+    public static ImmutableArray<NodeFacts> KeepHealthyNodes(
+        ClusterState cluster, ImmutableArray<NodeFacts> nodes, NodeName? owner)
+    {
+        var isOwnerUnhealthy = owner is { } name
+            && cluster.Nodes.GetValueOrDefault(name)?.Interfaces?.KubeProxy == KubeProxyStatus.Unhealthy;
+        var healthyNodes = isOwnerUnhealthy
+            ? nodes.RemoveAll(node => node.Interfaces?.KubeProxy != KubeProxyStatus.Running)
+            : nodes.RemoveAll(node => node.Interfaces?.KubeProxy == KubeProxyStatus.Unhealthy);
+        foreach (var node in healthyNodes)
+        {
+            if (cluster.Candidates.Contains(node.Name))
+                return healthyNodes;
+        }
+
+        return nodes;
+    }
+
     /// <summary>Rejects a node that has none of the interfaces in <c>spec.interfaces</c>.</summary>
     private static PlacementReason? CheckListedInterfaces(ImmutableArray<L2Rule> rules, NodeFacts node)
     {

@@ -148,6 +148,7 @@ public sealed class NodeClasses
                 matches.Append(preference.NodeSelector.Matches(node.Labels));
         }
 
+        matches.Append(node.Interfaces?.KubeProxy.ToString());
         var interfaces = node.Interfaces is { } all ? string.Join(';', all.Items.Select(Describe).Distinct()) : null;
         var state = node with
         {
@@ -164,7 +165,7 @@ public sealed class NodeClasses
         return $"{item with { Name = name, Subnets = [] }} {string.Join(',', subnets)}";
     }
 
-    private sealed record ClassTraits(NodeFacts State, bool IsCandidate, string SelectorMatches, string? Interfaces);
+    private sealed record ClassTraits(NodeFacts State, bool IsCandidate, string Matches, string? Interfaces);
 
     private sealed class NodeClass(ClassTraits traits)
     {

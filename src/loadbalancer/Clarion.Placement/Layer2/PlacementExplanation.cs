@@ -46,11 +46,14 @@ public sealed record PlacementExplanation(
         var orderedNodes = failoverOrder.Select(ordered => ordered.Node).ToHashSet();
         var eligibleNodes = group.Group.Eligible.Select(eligible => eligible.Node).ToHashSet();
         var commonNodes = group.CommonNodes.Select(common => common.Name).ToHashSet();
+        var attachedNodes = group.AttachedNodes.Select(attached => attached.Name).ToHashSet();
         foreach (var node in nodes.Where(node => !orderedNodes.Contains(node.Name)))
         {
             var isEligibleForGroup = isIncluded && eligibleNodes.Contains(node.Name);
             var reason = isEligibleForGroup ? NodeReason.SpeakerNotReady : NodeReason.SharedIpIneligible;
-            if (isIncluded && !isEligibleForGroup && commonNodes.Contains(node.Name))
+            if (isIncluded && !isEligibleForGroup && attachedNodes.Contains(node.Name))
+                reason = NodeReason.KubeProxyNotHealthy;
+            else if (isIncluded && !isEligibleForGroup && commonNodes.Contains(node.Name))
                 reason = group.HostNode is null ? NodeReason.NotOnSubnet : NodeReason.AddressOfOtherNode;
             if (eligibility.FindIneligibilityReason(node) is { } ineligibilityReason)
                 reason = NodeReasons.FromPlacementReason(ineligibilityReason);

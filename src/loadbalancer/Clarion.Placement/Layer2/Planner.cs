@@ -205,7 +205,7 @@ public sealed class Planner
             var placement = placements[name];
             var isClaimed = placement.Reason == PlacementReason.Claimed;
             var isOwnerUnchanged = placement.Owner is { } owner && !dirty.Nodes.Contains(owner);
-            if (isClaimed && isOwnerUnchanged && !mayAffectAll && !DependsOnDirtyNodes(service, placement))
+            if (isClaimed && isOwnerUnchanged && !mayAffectAll && !DependsOnDirtyNodes(service))
                 continue;
 
             var group = ClusterState.GetGroup(name);
@@ -216,11 +216,8 @@ public sealed class Planner
     }
 
     /// <summary>Returns whether a changed node may matter to a claimed Service individually.</summary>
-    private bool DependsOnDirtyNodes(ServiceFacts service, ServicePlacement placement)
+    private bool DependsOnDirtyNodes(ServiceFacts service)
     {
-        // This node may be waiting for a node to which it can transfer the Service.
-        if (placement.Owner == policy?.Self)
-            return true;
         foreach (var address in service.Addresses)
         {
             if (ClusterState.Configuration.FindHost(address) is not null)

@@ -1,4 +1,3 @@
-using Clarion.Model.Advertisements;
 using Clarion.Model.Services;
 using Clarion.Placement.Cluster;
 using Clarion.Placement.Layer2;
@@ -6,68 +5,40 @@ using Clarion.Placement.Layer2;
 namespace Clarion.Placement.Ownership;
 
 /// <summary>
-/// Transfers the groups that this node must give up for a reason that the other nodes do not know: it cannot serve
-/// them, or it has become ineligible and the other nodes have not received that change. This node claims such a group
-/// on behalf of the next node in rank. The ranked nodes form a ring. If no node can serve the group, the group travels
-/// around the ring and returns. It then stays on this node until the next attempt, with exponential backoff
-/// (docs/decisions/0403).
+/// Transfers the groups for which this node has become ineligible if the other nodes have not received that change.
+/// This node claims such a group on behalf of the next node in rank. If the group returns, the next attempt goes to
+/// the following node, with exponential backoff (docs/decisions/0403).
 /// </summary>
 internal sealed class ClaimTransfers(NodeName self)
 {
-    /// <summary>
-    /// The maximum number of nodes to try. Every transfer is broadcast, so a problem that affects all nodes, such as a
-    /// misspelled interface name, must not cause a transfer to every node.
-    /// </summary>
+    /// <summary>The maximum number of nodes to try.</summary>
     private const int MaxRingSize = 8;
 
-    /// <summary>A group that returns within this time is assumed to have been rejected by the whole ring.</summary>
-    private static readonly TimeSpan RingTraversalTime = TimeSpan.FromSeconds(5);
+    /// <summary>A group that returns within this time is assumed to have been rejected.</summary>
+    private static readonly TimeSpan RejectionTime = TimeSpan.FromSeconds(5);
 
-    private static readonly Backoff RetryBackoff = new(RingTraversalTime * 2, TimeSpan.FromHours(1));
+    private static readonly Backoff RetryBackoff = new(RejectionTime * 2, TimeSpan.FromHours(1));
 
     /// <summary>The last attempt for each group, keyed by the group's first Service.</summary>
     private readonly Dictionary<ServiceName, TransferAttempt> attempts = [];
 
-    private readonly List<(IpAddress Address, NodeName Destination, TransferCause Cause)> pending = [];
-
-    /// <summary>This node's usable interfaces and the health of its kube-proxy.</summary>
-    public PlacementInput.HealthUpdated Health { get; set; } = new([], IsKubeProxyUnhealthy: false);
+    private readonly List<(IpAddress Address, NodeName Destination)> pending = [];
 
     /// <summary>When <see cref="Expire"/> is due, or null if no retry is scheduled.</summary>
     public Instant? NextDeadline { get; private set; }
 
-    /// <summary>Returns whether traffic that is sent to this node would reach any Service of a group.</summary>
-    public bool CanServe(ClusterState cluster, GroupEligibility eligibility)
-    {
-        if (Health.IsKubeProxyUnhealthy)
-            return false;
-        if (Health.Interfaces.IsEmpty || !cluster.Nodes.TryGetValue(self, out var node))
-            return true;
-
-        foreach (var included in eligibility.Included)
-        {
-            var selectedInterfaces = L2Rule.GetInterfaces(included.Rules, node.Labels);
-            if (selectedInterfaces.IsEmpty || selectedInterfaces.Any(Health.Interfaces.Contains))
-                return true;
-        }
-
-        return false;
-    }
-
-    /// <summary>Transfers a group if it is placed on this node, claimed by it, and cannot be served.</summary>
-    public void OnGroupPlaced(ClusterState cluster, GroupEligibility eligibility, NodeName? chosenNode, Instant now)
+    /// <summary>Records that a group has moved, or forgets its attempts if this node may keep it.</summary>
+    public void OnGroupPlaced(ClusterState cluster, GroupEligibility eligibility, NodeName? chosenNode)
     {
         if (eligibility.Included.Count == 0)
             return;
 
         var service = eligibility.Included[0].Service;
         var isOwner = chosenNode == self && cluster.Owners.GetValueOrDefault(service.Addresses[0]) == self;
-        if (!isOwner)
-            attempts.GetValueOrDefault(service.Name)?.IsOnOtherNode = true;
-        else if (CanServe(cluster, eligibility))
+        if (isOwner)
             Remove(service.Name);
         else
-            TransferIfDue(cluster, service.Name, TransferCause.Unhealthy, now);
+            attempts.GetValueOrDefault(service.Name)?.IsOnOtherNode = true;
     }
 
     /// <summary>
@@ -78,7 +49,7 @@ internal sealed class ClaimTransfers(NodeName self)
     {
         if (eligibility.Included is [{ Service: var service }, ..]
             && cluster.Owners.GetValueOrDefault(service.Addresses[0]) == self)
-            TransferIfDue(cluster, service.Name, TransferCause.HandoverTimeout, now);
+            TransferIfDue(cluster, service.Name, now);
     }
 
     public void Remove(ServiceName service) => attempts.Remove(service);
@@ -96,22 +67,22 @@ internal sealed class ClaimTransfers(NodeName self)
         return [.. dueAttempts.Select(entry => entry.Key)];
     }
 
-    /// <summary>Removes and returns the pending transfers, grouped and sorted by destination and cause.</summary>
+    /// <summary>Removes and returns the pending transfers, grouped and sorted by destination.</summary>
     public ImmutableArray<ClaimTransfer> TakeRequests()
     {
         if (pending.Count == 0)
             return [];
 
         var requests = pending
-            .GroupBy(transfer => (transfer.Destination, transfer.Cause), transfer => transfer.Address)
+            .GroupBy(transfer => transfer.Destination, transfer => transfer.Address)
             .OrderBy(addresses => addresses.Key)
-            .Select(addresses => new ClaimTransfer([.. addresses], addresses.Key.Destination, addresses.Key.Cause))
+            .Select(addresses => new ClaimTransfer([.. addresses], addresses.Key))
             .ToImmutableArray();
         pending.Clear();
         return requests;
     }
 
-    private void TransferIfDue(ClusterState cluster, ServiceName service, TransferCause cause, Instant now)
+    private void TransferIfDue(ClusterState cluster, ServiceName service, Instant now)
     {
         // The planner may have considered only a subset of the nodes, but the ring needs all of them.
         var eligibility = GroupEligibility.Compute(cluster, cluster.GetGroup(service), [.. cluster.Nodes.Values]);
@@ -122,11 +93,11 @@ internal sealed class ClaimTransfers(NodeName self)
         if (ring.TrueForAll(node => node == self))
             return;
 
-        // A different ring may contain a healthy node, so it resets the backoff.
+        // A different ring may contain a node that accepts the group, so it resets the backoff.
         var retryCount = 0;
         if (attempts.TryGetValue(service, out var lastAttempt) && lastAttempt.Ring.SequenceEqual(ring))
         {
-            var notBefore = lastAttempt.IsOnOtherNode ? lastAttempt.StartedAt + RingTraversalTime : lastAttempt.RetryAt;
+            var notBefore = lastAttempt.IsOnOtherNode ? lastAttempt.StartedAt + RejectionTime : lastAttempt.RetryAt;
             if (now < notBefore)
             {
                 lastAttempt.IsOnOtherNode = false;
@@ -139,14 +110,14 @@ internal sealed class ClaimTransfers(NodeName self)
 
         // An ineligible node is not in the ring. Its attempts go to one node after another, because a node with an
         // outdated view returns the group instead of passing it on.
-        var predecessor = ring.Contains(self) ? self : lastAttempt?.Destination ?? self;
+        var predecessor = lastAttempt?.Destination ?? self;
         var destination = ring[(ring.IndexOf(predecessor) + 1) % ring.Count];
         var retryAt = now + RetryBackoff.GetDelay(retryCount);
         attempts[service] = new TransferAttempt(now, retryAt, retryCount, ring, destination);
         NextDeadline = Instant.Earliest(NextDeadline, retryAt);
 
         foreach (var address in eligibility.Included.SelectMany(included => included.Service.Addresses).Distinct())
-            pending.Add((address, destination, cause));
+            pending.Add((address, destination));
     }
 
     private sealed record TransferAttempt(

@@ -27,8 +27,8 @@ namespace Clarion.Placement.Ownership;
 /// <item>Every address that is placed on this node is either claimed by it already or claimed in the same update.
 /// </item>
 /// <item>A ready and eligible owner keeps its addresses, so there is no automatic failback. The exceptions are
-/// preferred nodes, rebalancing and transfers by an owner that cannot serve traffic. An owner outside the
-/// subnet of an address stops being eligible when a node in that subnet is available.</item>
+/// preferred nodes and rebalancing. An owner that is outside the subnet of an address, or whose kube-proxy is
+/// unhealthy, stops being eligible when a better node is available.</item>
 /// <item>An ineligible owner transfers the addresses that no other node claims during the handover.</item>
 /// <item>Every wait for another node has a timeout, and <see cref="NextDeadline"/> covers all of them.</item>
 /// <item>This type does no I/O, reads no clock and is not thread-safe.</item>
@@ -126,7 +126,7 @@ public sealed class IpOwnership
     public OwnershipChanges Update(
         IReadOnlyCollection<PlacementInput> inputs, Instant now, Outbox<ServicePlacement> changedPlacements)
     {
-        policy.BeginUpdate(inputs, now);
+        policy.BeginUpdate(Membership.Interfaces.GetValueOrDefault(self), now);
         var result = planner.Update(inputs, now, changedPlacements);
         if (rebalancing is not null)
         {
@@ -172,13 +172,12 @@ public sealed class IpOwnership
         }
 
         timer.ScheduleNext(nextMove, now);
-        if (nextMove is not { } move || move.To != self)
+        if (nextMove is not { } move || move.To != self || !policy.MayPreempt)
             return;
 
         var eligibility = GroupEligibility.Compute(
             ClusterState, [.. move.Group.Services], [.. ClusterState.Nodes.Values]);
-        if (policy.CanServe(ClusterState, eligibility))
-            planner.CommitPlacement(
-                eligibility, new PlacementDecision(self, PlacementReason.Rebalanced), now, changedPlacements);
+        planner.CommitPlacement(
+            eligibility, new PlacementDecision(self, PlacementReason.Rebalanced), now, changedPlacements);
     }
 }

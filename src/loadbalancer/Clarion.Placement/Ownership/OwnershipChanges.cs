@@ -32,17 +32,7 @@ public sealed record OwnershipChanges(
 }
 
 /// <summary>A set of this node's addresses that it claims on behalf of another node.</summary>
-public sealed record ClaimTransfer(ImmutableArray<IpAddress> Addresses, NodeName Destination, TransferCause Cause);
-
-/// <summary>The reason for a <see cref="ClaimTransfer"/>.</summary>
-public enum TransferCause
-{
-    /// <summary>This node's kube-proxy is unhealthy, or none of the listed interfaces is usable.</summary>
-    Unhealthy,
-
-    /// <summary>This node is no longer eligible, and no other node claimed the addresses during the handover.</summary>
-    HandoverTimeout,
-}
+public sealed record ClaimTransfer(ImmutableArray<IpAddress> Addresses, NodeName Destination);
 
 /// <summary>An address that this node claims.</summary>
 /// <param name="Address">The load balancer IP.</param>

@@ -1,4 +1,5 @@
 using Clarion.Membership;
+using Clarion.Membership.Interfaces;
 using Clarion.Model.Services;
 using Clarion.Placement.Cluster;
 using Clarion.Placement.Layer2;
@@ -8,7 +9,7 @@ namespace Clarion.Placement.Ownership;
 
 /// <summary>
 /// The rules that <see cref="IpOwnership"/> applies on top of the plan. The <see cref="Planner"/> computes the same
-/// plan on every node. These rules cover what depends on this node's identity, health and history.
+/// plan on every node. These rules cover what depends on this node's identity and history.
 /// </summary>
 internal sealed class OwnershipPolicy(NodeName self, MembershipTiming timing)
 {
@@ -25,6 +26,7 @@ internal sealed class OwnershipPolicy(NodeName self, MembershipTiming timing)
     private readonly List<ClaimedAddress> claimed = [];
     private readonly List<IpAddress> released = [];
     private Instant? preferenceDelayEnd;
+    private NodeInterfaces? lastInterfaces;
     private bool hasStarted;
     private bool needsFullReplan;
 
@@ -43,6 +45,9 @@ internal sealed class OwnershipPolicy(NodeName self, MembershipTiming timing)
 
     /// <inheritdoc cref="IpOwnership.OnProgress"/>
     public Action? OnProgress { get; set; }
+
+    /// <summary>Whether this node may take a group from an eligible owner, by preference or to rebalance.</summary>
+    public bool MayPreempt => lastInterfaces?.KubeProxy != KubeProxyStatus.Unhealthy;
 
     public bool HasHandovers => !handovers.IsEmpty;
 
@@ -70,22 +75,14 @@ internal sealed class OwnershipPolicy(NodeName self, MembershipTiming timing)
             needsFullReplan = true;
     }
 
-    /// <summary>Starts an update and reads this node's health from the inputs.</summary>
-    public void BeginUpdate(IEnumerable<PlacementInput> inputs, Instant now)
+    /// <summary>Starts an update, and restarts the preference delay if this node's interfaces have changed.</summary>
+    public void BeginUpdate(NodeInterfaces? interfaces, Instant now)
     {
         expectedClaims.BeginUpdate();
-        if (!hasStarted)
-        {
-            hasStarted = true;
+        if (!hasStarted || !Equals(interfaces, lastInterfaces))
             RestartPreferenceDelay(now);
-        }
-
-        foreach (var health in inputs.OfType<PlacementInput.HealthUpdated>())
-        {
-            transfers.Health = health;
-            needsFullReplan = true;
-            RestartPreferenceDelay(now);
-        }
+        hasStarted = true;
+        lastInterfaces = interfaces;
     }
 
     /// <summary>Ends an update and returns the changes that were collected during it.</summary>
@@ -193,7 +190,7 @@ internal sealed class OwnershipPolicy(NodeName self, MembershipTiming timing)
         ClusterState cluster, GroupEligibility eligibility, PlacementDecision decision)
     {
         var isClaimedByOtherNode = decision.Reason == PlacementReason.Claimed && decision.Owner != self;
-        if (!isClaimedByOtherNode || preferenceDelayEnd is not null)
+        if (!isClaimedByOtherNode || preferenceDelayEnd is not null || !MayPreempt)
             return decision;
 
         var group = eligibility.Group;
@@ -201,16 +198,12 @@ internal sealed class OwnershipPolicy(NodeName self, MembershipTiming timing)
             return decision;
 
         var best = OwnerSelector.SelectOwner(group, cluster.Candidates, owner: null);
-        return best.Owner == self && CanServe(cluster, eligibility) ? best : decision;
+        return best.Owner == self ? best : decision;
     }
-
-    /// <inheritdoc cref="ClaimTransfers.CanServe"/>
-    public bool CanServe(ClusterState cluster, GroupEligibility eligibility) =>
-        transfers.CanServe(cluster, eligibility);
 
     /// <summary>
     /// Acts on the final placement of a group. If another node was chosen, this node waits for its claim. If this node
-    /// was chosen, it claims the addresses, or transfers them if it already owns them and cannot serve them.
+    /// was chosen, it claims the addresses.
     /// It also transfers a group that no other node has claimed by the end of a handover.
     /// </summary>
     public void OnGroupPlaced(ClusterState cluster, GroupEligibility eligibility, NodeName? chosenNode, Instant now)
@@ -220,7 +213,7 @@ internal sealed class OwnershipPolicy(NodeName self, MembershipTiming timing)
         if (IsReceivingClaims && handovers.HasTimedOut(eligibility.Group.RankAddress, now))
             transfers.OnHandoverTimeout(cluster, eligibility, now);
         else if (IsReceivingClaims)
-            transfers.OnGroupPlaced(cluster, eligibility, chosenNode, now);
+            transfers.OnGroupPlaced(cluster, eligibility, chosenNode);
         if (chosenNode != self)
             return;
 

@@ -44,6 +44,9 @@ public enum NodeReason
 
     /// <summary>The IP is the InternalIP or ExternalIP of another eligible node.</summary>
     AddressOfOtherNode,
+
+    /// <summary>The node does not pass the health check on port 10256, and another node is available.</summary>
+    KubeProxyNotHealthy,
 }
 
 /// <summary>The messages for <see cref="NodeReason"/>.</summary>
@@ -108,6 +111,9 @@ public static class NodeReasons
         NodeReason.AddressOfOtherNode => (
             "The IP is an address of another node, so that node takes precedence.",
             "No action needed."),
+        NodeReason.KubeProxyNotHealthy => (
+            "The node does not pass the health check on port 10256, so other nodes take precedence.",
+            "Check the log of kube-proxy or its replacement on that node."),
         NodeReason.NotOnSubnet => (
             "The node has no usable interface in the IP's subnet, so nodes that have one take precedence.",
             "To use this node, connect it to that network and give the interface an address in the subnet."),

@@ -35,13 +35,8 @@ internal sealed class ClaimPublisher(IGossip gossip, ILogger logger)
         }
 
         pendingClaims.RemoveWhere(claim => GetOwner(owners, claim.Address) != claim.PreviousOwner);
-        foreach (var (addresses, destination, cause) in changes.Transferred)
-        {
-            if (cause == TransferCause.HandoverTimeout)
-                Log.TransferringAfterHandoverTimeout(logger, addresses.Length, addresses[0], destination);
-            else
-                Log.Transferring(logger, addresses.Length, addresses[0], destination);
-        }
+        foreach (var (addresses, destination) in changes.Transferred)
+            Log.TransferringAfterHandoverTimeout(logger, addresses.Length, addresses[0], destination);
     }
 
     /// <summary>Ends the failover measurement, if any. Call this after passing the new plan to the announcer.</summary>

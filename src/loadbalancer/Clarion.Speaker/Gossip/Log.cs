@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 namespace Clarion.Speaker.Gossip;
 
 /// <summary>
-/// Log messages about membership and gossip. Event IDs are 1309 to 1314, 1320 to 1329, 1340 and 1342 to 1347.
+/// Log messages about membership and gossip. Event IDs are 1309 to 1314, 1320 to 1329 and 1342 to 1347.
 /// </summary>
 internal static partial class Log
 {
@@ -45,11 +45,6 @@ internal static partial class Log
         + "Kubernetes marks a node NotReady. If other nodes are running, allow ICMP echo and UDP port {Port} between "
         + "nodes in the firewall")]
     public static partial void NoPeerEverReached(ILogger logger, ushort port);
-
-    [LoggerMessage(1340, LogLevel.Warning,
-        "Transferring {Count} IPs, including {First}, to node {Node} because this node's kube-proxy is unhealthy or "
-        + "none of the interfaces in their L2Advertisement is usable")]
-    public static partial void Transferring(ILogger logger, int count, IpAddress first, NodeName node);
 
     [LoggerMessage(1342, LogLevel.Warning,
         "Transferring {Count} IPs, including {First}, to node {Node} because this node is no longer eligible and no "

@@ -3,7 +3,7 @@ using Clarion.Api.Reports;
 using Clarion.Hosting.Loops;
 using Clarion.Membership;
 using Clarion.Membership.Interfaces;
-using Clarion.Placement.Cluster;
+using Clarion.Placement.Readiness;
 using Clarion.Speaker.Gossip;
 using Clarion.Speaker.Layer2;
 using Microsoft.Extensions.Logging;
@@ -11,21 +11,9 @@ using Microsoft.Extensions.Logging;
 namespace Clarion.Speaker.Observers;
 
 /// <summary>Monitors this node's local health: its usable interfaces and the health of its kube-proxy.</summary>
-/// <param name="gossip">Publishes the usable interfaces and their subnets to the other speakers.</param>
-/// <param name="onChange">Called with each change.</param>
-internal sealed class NodeHealthMonitor(
-    Layer2Protocol layer2,
-    IGossip gossip,
-    Action<PlacementInput.HealthUpdated> onChange,
-    TimeProvider time,
-    ILogger logger)
+/// <param name="gossip">Publishes both to the other speakers.</param>
+internal sealed class NodeHealthMonitor(Layer2Protocol layer2, IGossip gossip, TimeProvider time, ILogger logger)
 {
-    /// <summary>
-    /// The number of consecutive 503 responses that mark kube-proxy as unhealthy. A single 503 is not enough, because
-    /// kube-proxy may return it briefly during startup.
-    /// </summary>
-    private const int UnhealthyThreshold = 3;
-
     private static readonly Uri KubeProxyHealthUrl = new("http://127.0.0.1:10256/healthz");
 
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(2);
@@ -33,18 +21,10 @@ internal sealed class NodeHealthMonitor(
     /// <summary>The debounce time for link changes. A shorter loss of carrier moves no addresses.</summary>
     private static readonly TimeSpan CarrierDebounceInterval = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>How long kube-proxy may be unreachable before it counts as stopped. A restart is faster.</summary>
-    private static readonly TimeSpan KubeProxyStoppedAfter = TimeSpan.FromSeconds(30);
+    private volatile KubeProxyStatus kubeProxy;
 
-    private volatile bool isKubeProxyUnhealthy;
-    private Instant? lastKubeProxyResponseAt;
-
-    /// <summary>The value for <see cref="SpeakerSection.KubeProxy"/>. It moves no IP. Any thread may read it.</summary>
-    public string? KubeProxyState
-    {
-        get => Volatile.Read(ref field);
-        private set => Volatile.Write(ref field, value);
-    }
+    /// <summary>The value for <see cref="SpeakerSection.KubeProxy"/>. Any thread may read it.</summary>
+    public string? KubeProxyState => kubeProxy == KubeProxyStatus.Unknown ? null : kubeProxy.ToString();
 
     public Task RunAsync(CancellationToken cancellationToken) =>
         Supervisor.RunTogetherAsync(cancellationToken, ReportChangesAsync, ProbeKubeProxyAsync);
@@ -54,15 +34,12 @@ internal sealed class NodeHealthMonitor(
         using var signal = new LoopSignal(time);
         layer2.OnChange = signal.Set;
         layer2.Host.OnChecked = signal.Set;
-        PlacementInput.HealthUpdated? reportedHealth = null;
         NodeInterfaces? published = null;
         while (true)
         {
             var names = layer2.AnnouncerView.Interfaces;
             var interfaces = FindInterfaces(names) ?? published;
-            var hasHealthChanged = reportedHealth?.IsKubeProxyUnhealthy != isKubeProxyUnhealthy
-                || !reportedHealth.Interfaces.SequenceEqual(names);
-            if (!hasHealthChanged && Equals(interfaces, published))
+            if (Equals(interfaces, published))
             {
                 await signal.WaitAsync(null, cancellationToken);
                 continue;
@@ -76,12 +53,6 @@ internal sealed class NodeHealthMonitor(
                 published = current;
                 gossip.Post(new MembershipInput.InterfacesChanged(current));
             }
-
-            if (hasHealthChanged)
-            {
-                reportedHealth = new PlacementInput.HealthUpdated(names, isKubeProxyUnhealthy);
-                onChange(reportedHealth);
-            }
         }
     }
 
@@ -93,37 +64,38 @@ internal sealed class NodeHealthMonitor(
     {
         if (names.IsEmpty || layer2.Host.Network is not { } network)
             return null;
-        return new NodeInterfaces(names.Select(name => new UsableInterface(name, [.. network.GetSubnets(name)])));
+        return new NodeInterfaces(
+            names.Select(name => new UsableInterface(name, [.. network.GetSubnets(name)])), kubeProxy);
     }
 
     private async Task ProbeKubeProxyAsync(CancellationToken cancellationToken)
     {
         using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { Timeout = ProbeInterval };
-        var consecutiveFailures = 0;
+        var tracker = new KubeProxyTracker();
         while (true)
         {
-            await Task.Delay(ProbeInterval, time, cancellationToken);
-            try
-            {
-                using var response = await client.GetAsync(KubeProxyHealthUrl, cancellationToken);
-                lastKubeProxyResponseAt = Instant.Now(time);
-                KubeProxyState = SpeakerSection.KubeProxyRunning;
-                consecutiveFailures = response.StatusCode == HttpStatusCode.ServiceUnavailable
-                    ? consecutiveFailures + 1
-                    : 0;
-            }
-            catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException)
-            {
-                // An unreachable kube-proxy does not count as unhealthy. Many clusters run without kube-proxy, and its
-                // rules stay in effect while it restarts.
-                consecutiveFailures = 0;
-                if (Instant.Now(time) - lastKubeProxyResponseAt >= KubeProxyStoppedAfter)
-                    KubeProxyState = SpeakerSection.KubeProxyStopped;
-            }
-
-            if (consecutiveFailures == UnhealthyThreshold)
+            var status = tracker.Update(await CheckKubeProxyAsync(client, cancellationToken), Instant.Now(time));
+            if (status == KubeProxyStatus.Unhealthy && status != kubeProxy)
                 Log.KubeProxyUnhealthy(logger);
-            isKubeProxyUnhealthy = consecutiveFailures >= UnhealthyThreshold;
+            kubeProxy = status;
+            await Task.Delay(ProbeInterval, time, cancellationToken);
+        }
+    }
+
+    private static async Task<KubeProxyStatus> CheckKubeProxyAsync(
+        HttpClient client, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var response = await client.GetAsync(KubeProxyHealthUrl, cancellationToken);
+            return response.StatusCode == HttpStatusCode.ServiceUnavailable
+                ? KubeProxyStatus.Unhealthy
+                : KubeProxyStatus.Running;
+        }
+        catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return KubeProxyStatus.Stopped;
         }
     }
 }

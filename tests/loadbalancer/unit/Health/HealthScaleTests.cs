@@ -98,7 +98,7 @@ public sealed class HealthScaleTests
         var changed = report with
         {
             Bgp = CreateBgpSection(routes),
-            Speaker = report.Speaker with { IsKubeProxyUnhealthy = isKubeProxyUnhealthy },
+            Speaker = report.Speaker with { KubeProxy = isKubeProxyUnhealthy ? "Unhealthy" : null },
         };
 
         Assert.False(tracker.TryUpdateReport(changed, new HashSet<ServiceName>()));

@@ -164,26 +164,17 @@ public sealed class StaleReportTests
         HasCause(cluster.Evaluate(Ip), HealthState.Down, "NoSpeaker");
     }
 
-    [Fact]
-    public void Unhealthy_kube_proxy_degrades_only_the_IPs_of_its_node()
-    {
-        cluster.AddService("other", "192.0.2.101", "c").Reply("b", "192.0.2.101")
-            .ChangeReport("a", report => report with { Speaker = report.Speaker with { IsKubeProxyUnhealthy = true } });
-
-        HasCause(cluster.Evaluate(Ip), HealthState.Degraded, "KubeProxyUnhealthy");
-        IsAnnounced(cluster.Evaluate("192.0.2.101"));
-    }
-
     [Theory]
-    [InlineData(SpeakerSection.KubeProxyRunning, "Degraded KubeProxyStopped")]
-    [InlineData(SpeakerSection.KubeProxyStopped, "Announced KubeProxyStopped")]
-    [InlineData(null, "Announced KubeProxyStopped")]
-    public void Stopped_kube_proxy_degrades_an_IP_only_if_another_node_still_runs_it(string? other, string expected)
+    [InlineData("Unhealthy")]
+    [InlineData("Stopped")]
+    public void Failing_kube_proxy_check_is_a_warning_for_the_IPs_of_its_node(string status)
     {
-        ChangeSpeaker("a", speaker => speaker with { KubeProxy = SpeakerSection.KubeProxyStopped });
-        ChangeSpeaker("b", speaker => speaker with { KubeProxy = other });
+        cluster.AddService("other", "192.0.2.101", "c").Reply("b", "192.0.2.101");
+        ChangeSpeaker("a", speaker => speaker with { KubeProxy = status });
+        ChangeSpeaker("b", speaker => speaker with { KubeProxy = "Running" });
 
-        Assert.Equal(expected, cluster.Summarize(Ip));
+        Assert.Equal($"Announced KubeProxy{status}", cluster.Summarize(Ip));
+        Assert.Equal("Announced", cluster.Summarize("192.0.2.101"));
     }
 
     [Fact]

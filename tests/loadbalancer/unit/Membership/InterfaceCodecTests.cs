@@ -21,13 +21,16 @@ public sealed class InterfaceCodecTests
 
     private static readonly GossipMessage.InterfaceReport Report = new(Sender, 7, 8, 0, 1, Interfaces.Items);
 
-    [Fact]
-    public void Report_round_trips()
+    [Theory]
+    [InlineData(KubeProxyStatus.Unknown)]
+    [InlineData(KubeProxyStatus.Unhealthy)]
+    public void Report_round_trips(KubeProxyStatus kubeProxy)
     {
-        Assert.True(GossipReader.TryRead(Write(Report), out var decoded, out _));
+        var sent = Report with { KubeProxy = kubeProxy };
+        Assert.True(GossipReader.TryRead(Write(sent), out var decoded, out _));
 
         var report = Assert.IsType<GossipMessage.InterfaceReport>(decoded);
-        Assert.Equal(Report with { Interfaces = [] }, report with { Interfaces = [] });
+        Assert.Equal(sent with { Interfaces = [] }, report with { Interfaces = [] });
         Assert.Equal("eth0 10.0.0.0/24 fd00::/64;eth1", new NodeInterfaces(report.Interfaces).ToString());
     }
 

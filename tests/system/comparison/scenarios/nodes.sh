@@ -154,7 +154,7 @@ every_kube_proxy_reports_unhealthy() {
     expect_connection
     taint --all ToBeDeletedByClusterAutoscaler:PreferNoSchedule
     expect_finding KubeProxyUnhealthy
-    expect_working KubeProxyUnhealthy
+    expect_working
 }
 
 # The node becomes NotReady, but still forwards traffic.

@@ -18,7 +18,7 @@ public sealed class KubeProxyUnhealthyTests(ClusterFixture fixture) : InstalledC
         try
         {
             await Eventually.WaitUntilAsync(
-                "another node announces the IP", TimeSpan.FromSeconds(60), _ => GetAnnouncer(FirstAddress),
+                "another node announces the IP", TimeSpan.FromSeconds(90), _ => GetAnnouncer(FirstAddress),
                 owner => owner != node, Cancellation);
             await WaitForResponse(Client, FirstAddress);
         }

@@ -62,7 +62,7 @@ internal sealed class DrainPlan
     private string DescribeFailedNodes() => dryRun.GetFailedNodes().Where(name => name != node).ToList() switch
     {
         [] => "",
-        var names => $" The node, its speaker or kube-proxy has failed on {string.Join(", ", names)}.",
+        var names => $" The node or its speaker has failed on {string.Join(", ", names)}.",
     };
 
     private string? DescribeLayer2Obstacle(PlacedGroup placed, IpAddress address)

@@ -78,14 +78,15 @@ public sealed class DrainTests
     }
 
     [Fact]
-    public async Task Drain_is_rejected_when_one_other_node_is_dead_and_kube_proxy_is_unhealthy_on_the_other()
+    public async Task Node_with_an_unhealthy_kube_proxy_takes_over_unless_it_is_dead()
     {
         const string DeadPeer = "{peers: [{node: n3, status: Gone, isKernelDead: true}]}";
         await using var api = await RecordedApiServer.StartAsync("uneven");
         api.SetReport("n1", "membership", DeadPeer).SetReport("n2", "membership", DeadPeer);
+        api.Modify("SpeakerReport", "n1", report => report["speaker"]!["kubeProxy"] = "Unhealthy");
         Assert.DoesNotContain("192.0.2.5", await GetStrandedAddressesAsync(api, "n2"));
 
-        api.Modify("SpeakerReport", "n1", report => report["speaker"]!["isKubeProxyUnhealthy"] = true);
+        api.SetReport("n2", "membership", "{peers: [{node: n1, status: Gone}, {node: n3, status: Gone}]}");
 
         Assert.Contains("192.0.2.5", await GetStrandedAddressesAsync(api, "n2"));
     }
