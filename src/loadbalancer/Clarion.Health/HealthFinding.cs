@@ -44,6 +44,12 @@ public sealed record HealthFinding(Diagnostic Diagnostic, CauseRank Rank)
     public bool IsTransient { get; init; }
 
     /// <summary>
+    /// Whether the finding explains why Clarion does not assign or announce an IP. That is no guess about the network,
+    /// so an acknowledgment of the same reason code does not hide it.
+    /// </summary>
+    internal bool IsBlocking { get; init; }
+
+    /// <summary>
     /// For a finding of a cluster rule, selects the IPs whose verdicts include it. Null selects no IP.
     /// </summary>
     public Func<AddressFacts, bool>? Affects { get; init; }

@@ -6,12 +6,12 @@ namespace Clarion.Health;
 /// <summary>Applies <see cref="LayoutNotices"/> to the findings of all rules.</summary>
 internal static class PoolAcknowledgments
 {
-    /// <summary>Returns the finding to show, or null for a notice that its pool acknowledges.</summary>
+    /// <summary>Returns the finding to show, or null if its pool acknowledges it.</summary>
     /// <param name="addresses">The IPs that the finding concerns. It is empty for a finding of the cluster.</param>
     public static HealthFinding? Apply(
         HealthFinding finding, Configuration configuration, ImmutableArray<IpAddress> addresses)
     {
-        if (!LayoutNotices.Contains(finding.Diagnostic))
+        if (finding.IsBlocking || !LayoutNotices.Contains(finding.Diagnostic))
             return finding;
         var shown = LayoutNotices.Apply(finding.Diagnostic, FindPools(finding, configuration, addresses));
         return shown is null ? null : finding with { Diagnostic = shown };

@@ -145,8 +145,9 @@ public static class Annotations
     public const string NextHopFrom = ClarionPrefix + "next-hop-from";
 
     /// <summary>
-    /// Hides the notices about an intended layout, such as a routed pool or a full pool. It applies to the pool and its
-    /// IPs, and to the notices about the whole cluster. It never hides a problem that makes an IP Degraded.
+    /// Hides the findings about an intended layout, such as a routed pool or a full pool, whatever their level. It
+    /// applies to the pool and its IPs, and to the findings about nodes and BGP peers. It never hides the reason why an
+    /// IP is not assigned or not announced.
     /// </summary>
     /// <value>
     /// A comma-separated list of reason codes, such as <c>NoNodeOnSubnet,PoolExhausted</c>. A code that cannot be

@@ -16,6 +16,8 @@ public static class NodeEvaluator
     /// <summary>The value of a peer's <c>icmp</c> and <c>gossip</c> fields after a message has arrived.</summary>
     private const string Reachable = "Reachable";
 
+    private const string Blocked = "Blocked";
+
     /// <summary>Evaluates the nodes, and concludes whether the installation works.</summary>
     /// <param name="health">The verdict, with the speakers' reports.</param>
     /// <param name="components">The results of <see cref="CheckStep.Components"/>.</param>
@@ -78,8 +80,11 @@ public static class NodeEvaluator
             return new StepResult(Step, StepStatus.Inconclusive, "No speaker has reported on another node.");
         if (pairs.FindAll(pair => pair.Peer is not { Icmp: Reachable, Gossip: Reachable }) is [var open, ..])
         {
+            // Blocked traffic without a finding has been acknowledged.
+            var areAllKnown = pairs.TrueForAll(
+                pair => pair.Peer is { Icmp: Reachable or Blocked, Gossip: Reachable or Blocked });
             return new StepResult(
-                Step, StepStatus.Inconclusive,
+                Step, areAllKnown ? StepStatus.Notice : StepStatus.Inconclusive,
                 $"Node {open.Reporter.Name} reports ICMP as {open.Peer.Icmp} and gossip as {open.Peer.Gossip} for "
                 + $"node {open.Peer.Node}.");
         }

@@ -41,6 +41,8 @@ internal sealed class BgpRules : HealthRules
         {
             Subject = new ObjectId("BGPPeer", peer),
             Node = nodes is [var node] ? node : null,
+            IsBlocking = problem.Kind is nameof(BgpProblemKind.OtherDaemon) or nameof(BgpProblemKind.NoNextHop)
+                or nameof(BgpProblemKind.AttributesTooLarge),
             Affects = address => address.CanBeAdvertised && AppliesTo(problem, address.Address.Family)
                 && nodes.Exists(name => AnnouncementRules.ShouldAdvertise(address, name, peer, cluster)),
         };

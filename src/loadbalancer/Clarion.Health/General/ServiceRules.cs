@@ -12,7 +12,7 @@ internal sealed class ServiceRules : HealthRules
     public override IEnumerable<HealthFinding> CheckService(ObservedService service, ObservedCluster cluster)
     {
         if (service.Request.AssignedAddresses.IsEmpty)
-            yield return DescribeMissingAddress(service, cluster);
+            yield return DescribeMissingAddress(service, cluster) with { IsBlocking = true };
 
         var request = service.Request;
         if (request.Warning is { } warning)

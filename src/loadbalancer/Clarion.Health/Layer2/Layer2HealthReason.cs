@@ -12,7 +12,6 @@ public enum Layer2HealthReason
     NoNodeOnSubnet,
     OwnerNotOnSubnet,
     SubnetInterfaceDown,
-    SubnetAddressLost,
 }
 
 /// <summary>The messages for <see cref="Layer2HealthReason"/>.</summary>
@@ -56,9 +55,6 @@ public static class Layer2HealthReasons
         Layer2HealthReason.SubnetInterfaceDown => (
             "The announcing node's interface in the IP's subnet is down, and no other node can take over.",
             "Bring the interface up, and check its cable and switch port."),
-        Layer2HealthReason.SubnetAddressLost => (
-            "The announcing node has lost its address in the IP's subnet, and no other node is in that subnet.",
-            "Restore the address, or restart the node's speaker if you have removed the address on purpose."),
         _ => throw new ArgumentOutOfRangeException(nameof(reason), reason, "The reason has no catalog entry."),
     };
 }

@@ -21,7 +21,7 @@ internal sealed class Layer2Rules : HealthRules
                 if (IsNode(conflict, cluster) && !IsBlocking(conflict))
                     continue;
                 var finding = DescribeConflict(address, conflict, silenceEffect, cluster);
-                yield return finding with { Node = owner.Node.Name };
+                yield return finding with { Node = owner.Node.Name, IsBlocking = IsBlocking(conflict) };
             }
 
             if (owner.Entry.UnusableInterfaces.Count > 0)
@@ -84,10 +84,11 @@ internal sealed class Layer2Rules : HealthRules
         AddressFacts address, Layer2Owner owner, DiagnosticEffect silenceEffect)
     {
         var names = NameList.Format(owner.Entry.UnusableInterfaces.Select(entry => $"{entry.Name} ({entry.Reason})"));
-        var effect = owner.Entry.Interfaces.Count == 0 ? silenceEffect : DiagnosticEffect.None;
+        var isSilent = owner.Entry.Interfaces.Count == 0;
+        var effect = isSilent ? silenceEffect : DiagnosticEffect.None;
         var finding = Layer2HealthReason.InterfaceUnusable.ToFinding(
             effect, CauseRank.Node, $"Node {owner.Node.Name} cannot announce {address.Address} on {names}");
         var cause = $"The IPs cannot be announced on {names}";
-        return finding.WithCause(cause, owner.Node.Name) with { Node = owner.Node.Name };
+        return finding.WithCause(cause, owner.Node.Name) with { Node = owner.Node.Name, IsBlocking = isSilent };
     }
 }

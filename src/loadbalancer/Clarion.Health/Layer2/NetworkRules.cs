@@ -79,7 +79,8 @@ internal sealed class NetworkRules : HealthRules
         var list = NameList.Format(states);
         var finding = Layer2HealthReason.InterfaceUnusable.ToFinding(GetOutageEffect(address), CauseRank.Configuration,
             $"No eligible node can announce {address.Address} on a listed interface: {list}");
-        yield return finding.WithCause($"No eligible node can announce on a listed interface: {list}");
+        var cause = $"No eligible node can announce on a listed interface: {list}";
+        yield return finding.WithCause(cause) with { IsBlocking = true };
     }
 
     private static IEnumerable<HealthFinding> CheckOwner(
@@ -121,9 +122,10 @@ internal sealed class NetworkRules : HealthRules
         {
             if (owner.Network.LostSubnets.Where(item => item.Contains(ip)).ToList() is [var lost, ..])
             {
-                return Layer2HealthReason.SubnetAddressLost.ToFinding(DiagnosticEffect.Degraded, CauseRank.Node,
+                return Layer2HealthReason.NoNodeOnSubnet.ToFinding(DiagnosticEffect.Degraded, CauseRank.Node,
                     $"Node {owner.Name} announces {ip}, but has lost its address in subnet {lost}")
-                    .WithCause($"The announcing node has lost its address in subnet {lost}", owner.Name);
+                    .WithCause($"The announcing node has lost its address in subnet {lost}", owner.Name)
+                    .WithFix("Restore the address.");
             }
 
             // A route that was sent to a BGP peer explains how clients reach an IP outside the subnets.

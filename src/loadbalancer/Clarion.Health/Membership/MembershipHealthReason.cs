@@ -37,7 +37,7 @@ public static class MembershipHealthReasons
             "Allow both between the nodes in the firewall, or repair the network or tunnel of the node IPs."),
         MembershipHealthReason.GossipKeyMismatch => (
             "Two speakers use different gossip keys, so they cannot exchange claims.",
-            "Check Secrets memberlist and clarion-gossip, and restart any speaker that has read an older version."),
+            "Check Secrets memberlist and clarion-gossip, and that both speakers can reach the API server."),
         MembershipHealthReason.GossipKeyMissing => (
             "A speaker has no gossip key, so it cannot exchange claims.",
             "Check that the controller is running, or create the Secret memberlist."),
@@ -49,8 +49,7 @@ public static class MembershipHealthReasons
             "Check the other nodes and this node's network. To move the IPs of a failed node now, run clarion drain."),
         MembershipHealthReason.ServedNetworkUnreachable => (
             "A node has lost contact with other nodes on a served network, although its interface has a carrier.",
-            "Check the switch port and the VLAN. If the switch now blocks frames between the nodes on purpose, restart "
-            + "the speakers."),
+            "Check the switch port and the VLAN."),
         _ => throw new ArgumentOutOfRangeException(nameof(reason), reason, "The reason has no catalog entry."),
     };
 }

@@ -5,7 +5,7 @@ using Clarion.Model.Validation;
 namespace Clarion.Model.Pools;
 
 /// <summary>
-/// Handles the notices about layouts that are either a mistake or intended. Only the operator knows which, and states
+/// Handles the findings about layouts that are either a mistake or intended. Only the operator knows which, and states
 /// it with <see cref="Annotations.Acknowledge"/>.
 /// </summary>
 public static class LayoutNotices
@@ -13,14 +13,17 @@ public static class LayoutNotices
     /// <summary>The reason codes that can be acknowledged. docs/concepts/health.md describes their layouts.</summary>
     public static readonly ImmutableArray<string> Codes =
     [
-        "AddressOnInterface", "AddressReservedInSubnet", "BgpPoolOnLink", "ContainsHostAddress", "FamilyMissing",
-        "FamilyNotAdvertised", "GossipBlocked", "IcmpBlocked", "InterfaceUnusable", "NodeNetworkUnreachable",
-        "NoNodeOnSubnet", "OwnerNotOnSubnet", "PoolExhausted", "ReversePathStrict", "ReversePathWithoutAddress",
-        "SharedAddress", "StrictArpDisabled", "UnannouncedPool",
+        "AddressConflict", "AddressOnInterface", "AddressReservedInSubnet", "BgpDaemonConflict", "BgpPoolOnLink",
+        "ContainsHostAddress", "FamilyMissing", "FamilyNotAdvertised", "GossipBlocked", "IcmpBlocked",
+        "InterfaceUnusable", "Ipv4ForwardingDisabled", "Ipv6Disabled", "Ipv6ForwardingDisabled", "KubeProxyStopped",
+        "KubeProxyUnhealthy", "NextHopShared", "NextHopUnusable", "NodeNetworkUnreachable", "NoNodeOnSubnet",
+        "OwnerNotOnSubnet", "PoolExhausted", "ReversePathStrict", "ReversePathWithoutAddress",
+        "ServedNetworkUnreachable", "SessionImpaired", "SharedAddress", "StrictArpDisabled", "SubnetInterfaceDown",
+        "UnannouncedPool", "UnexpectedResponder", "UnlistedInterface",
     ];
 
-    /// <summary>Returns whether a diagnostic is a layout notice. An error is not, even with the same code.</summary>
-    public static bool Contains(Diagnostic diagnostic) => !diagnostic.IsError && Codes.Contains(diagnostic.Code);
+    /// <summary>Returns whether a diagnostic concerns a layout, whatever its severity.</summary>
+    public static bool Contains(Diagnostic diagnostic) => Codes.Contains(diagnostic.Code);
 
     /// <summary>
     /// Returns null for a layout notice that a pool acknowledges, and adds the annotation to the fix of any other
@@ -56,7 +59,8 @@ public static class LayoutNotices
         foreach (var entry in entries.Except(Codes))
         {
             errors.AddWarning($"metadata.annotations[{Annotations.Acknowledge}]", ValidationReason.SettingIgnored,
-                $"\"{entry}\" is not a notice that can be acknowledged", $"Use any of {string.Join(", ", Codes)}.");
+                $"\"{entry}\" is not a reason code that can be acknowledged",
+                $"Use any of {string.Join(", ", Codes)}.");
         }
 
         return [.. entries.Intersect(Codes)];

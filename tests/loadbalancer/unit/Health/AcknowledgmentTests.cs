@@ -1,6 +1,10 @@
 using Clarion.Api;
 using Clarion.Api.Reports;
+using Clarion.Checks.Evaluation;
+using Clarion.Health;
+using Clarion.Model.Pools;
 using Clarion.Model.Tracking;
+using Clarion.Neighbors.Interfaces;
 
 namespace Clarion.Tests.Unit.Health;
 
@@ -39,15 +43,98 @@ public sealed class AcknowledgmentTests
     }
 
     [Fact]
-    public void Acknowledged_notice_returns_when_it_becomes_a_problem()
+    public void Every_health_reason_can_be_acknowledged_unless_it_is_listed_as_a_fact()
     {
-        var cluster = new TestCluster("a", "b")
-            .ReportPeer("a", new MembershipPeer { Node = "b", Icmp = "Blocked", Gossip = "Reachable" });
-        AssertNoticeCanBeHidden(cluster, "IcmpBlocked");
+        string[] facts =
+        [
+            "AddressIsVip", "AnnouncedExternally", "AnnouncedWithoutLocalEndpoint", "AnnouncementMissing", "BfdNotUp",
+            "BgpNodeAnnotationInvalid", "BgpSettingIgnored", "DeadEndpointRemovalNotRedundant", "DuplicateAllocation",
+            "DuplicateBgpSession", "EndpointsOnDeadNode", "EndpointsTerminating", "ForeignAnnotation",
+            "ForeignRequestNotApplied", "FrrConfigurationIgnored", "GossipIncompatible", "GossipKeyMismatch",
+            "GossipKeyMissing", "GracefulRestartNotNegotiated", "HealthDataMissing", "NeighborRequestsDropped",
+            "NodeDead", "NodeIsolated", "PortUnavailable", "RouteNotSent", "SessionDown", "SpeakerReportStale",
+            "SpeakerUnresponsive", "SpeakerWaiting", "SplitBrain", "StatusWriterConflict",
+        ];
+        var codes = typeof(HealthEvaluator).Assembly.GetTypes()
+            .Where(type => type.IsEnum && type.Name.EndsWith("Reason", StringComparison.Ordinal))
+            .Append(typeof(HostProblem))
+            .SelectMany(Enum.GetNames);
 
-        cluster.AddL2Advertisement().AddService("web", LanIp, "a").Reply("a", LanIp);
+        Assert.Equal(facts, codes.Except(LayoutNotices.Codes).Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public void Acknowledged_firewall_neither_degrades_an_IP_nor_fails_the_check()
+    {
+        var cluster = CreateLayer2Cluster(LanIp)
+            .ReportPeer("a", new MembershipPeer { Node = "b", Icmp = "Blocked", Gossip = "Reachable" });
         Assert.Equal("Degraded IcmpBlocked", cluster.Summarize(LanIp));
-        Assert.DoesNotContain(Annotation, cluster.Evaluate(LanIp).Findings[0].Format(), StringComparison.Ordinal);
+
+        Acknowledge(cluster, "IcmpBlocked");
+        Assert.Equal("Announced", cluster.Summarize(LanIp));
+        Assert.Equal(CheckOutcome.Passed, NodeEvaluator.Evaluate(cluster.Evaluate()).Outcome);
+    }
+
+    [Theory]
+    [InlineData(RoutedIp, "ReversePathWithoutAddress")]
+    [InlineData("2001:db8::1", "Ipv6Disabled")]
+    public void Setting_of_a_spare_interface_degrades_a_routed_IP_until_it_is_acknowledged(string ip, string code)
+    {
+        var cluster = new TestCluster("a").AddL2Advertisement().AddService("web", ip, "a")
+            .Own("a", new Layer2Address { Address = ip, Interfaces = ["eth0", "eth1"] });
+        var host = new HostSection
+        {
+            Interfaces = [.. cluster.Reports["a"].Host.Interfaces, new HostInterface { Name = "eth1" }],
+            Problems = [new HostSettingProblem { Reason = code, Interface = "eth1", Detail = "detail" }],
+        };
+        cluster.ChangeReport("a", report => report with { Host = host });
+        Acknowledge(cluster, "NoNodeOnSubnet");
+        Assert.Equal($"Degraded {code}", cluster.Summarize(ip));
+
+        Acknowledge(cluster, $"NoNodeOnSubnet,{code}");
+        Assert.Equal("Announced", cluster.Summarize(ip));
+    }
+
+    [Theory]
+    [InlineData(RoutedIp, "203.0.113.0/24")]
+    [InlineData("2001:db8::1", "2001:db8::/64")]
+    public void Removed_node_address_is_acknowledged_like_a_routed_pool(string ip, string subnet)
+    {
+        var cluster = CreateLayer2Cluster(ip)
+            .ChangeReport("a", report => report with { Host = report.Host with { LostSubnets = [subnet] } });
+        Assert.Equal(HealthState.Degraded, cluster.Evaluate(ip).State);
+
+        AssertNoticeCanBeHidden(cluster, "NoNodeOnSubnet");
+    }
+
+    [Theory]
+    [InlineData(BgpProblemKind.ReversePathFilter, "Announced")]
+    [InlineData(BgpProblemKind.UnsuitableNextHop, "Announced")]
+    [InlineData(BgpProblemKind.NoNextHop, "Degraded NextHopUnusable")]
+    public void BGP_problem_can_be_acknowledged_unless_it_prevents_routes(BgpProblemKind kind, string expected)
+    {
+        var problem = new BgpSessionProblem { Kind = kind.ToString(), Detail = "detail" };
+        var cluster = new TestCluster("a").AddBgpAdvertisement().AddPeer("router").AddService("web", RoutedIp, "a")
+            .AddSession("a", TestCluster.Established("router", $"{RoutedIp}/32") with { Problems = [problem] });
+        Assert.Equal(HealthState.Degraded, cluster.Evaluate(RoutedIp).State);
+
+        Acknowledge(cluster, "SessionImpaired,NextHopUnusable");
+        Assert.Equal(expected, cluster.Summarize(RoutedIp));
+    }
+
+    [Fact]
+    public void Acknowledgment_does_not_hide_why_an_IP_is_not_announced()
+    {
+        var conflict = new Layer2Conflict { Interface = "eth0", Mac = "02:00:00:00:00:99" };
+        var blocked = new TestCluster("a").AddL2Advertisement().AddService("web", LanIp, "a")
+            .Own("a", new Layer2Address { Address = LanIp, Conflicts = [conflict] });
+        var misspelled = new TestCluster("a").AddL2Advertisement("""{"interfaces":["eht0"]}""")
+            .AddService("web", LanIp, "a");
+        Acknowledge(blocked, "AddressConflict");
+        Acknowledge(misspelled, "InterfaceUnusable");
+
+        FindingAssert.HasCause(blocked.Evaluate(LanIp), HealthState.Down, "AddressConflict");
+        FindingAssert.HasCause(misspelled.Evaluate(LanIp), HealthState.Down, "InterfaceUnusable");
     }
 
     [Fact]

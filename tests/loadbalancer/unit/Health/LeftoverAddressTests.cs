@@ -70,7 +70,6 @@ public sealed class LeftoverAddressTests
         pool = pool with { Metadata = pool.Metadata with { Annotations = annotations } };
         cluster.Configuration = cluster.Configuration with { Pools = [pool] };
         Assert.Equal("Announced", cluster.Summarize(Ip));
-        Assert.Equal("Degraded AddressOnInterface", cluster.UseLocalPolicy("web").Summarize(Ip));
     }
 
     [Theory]

@@ -173,7 +173,7 @@ public sealed class NetworkRuleTests
         var cluster = AddInterface(Create(DmzIp), "n1", Addressless).ChangeReport(
             "n1", report => report with { Host = report.Host with { LostSubnets = ["203.0.113.0/24"] } });
 
-        Assert.Equal("Degraded SubnetAddressLost", ReplyOnBoth(cluster, "n1", DmzIp).Summarize(DmzIp));
+        Assert.Equal("Degraded NoNodeOnSubnet", ReplyOnBoth(cluster, "n1", DmzIp).Summarize(DmzIp));
     }
 
     [Theory]

@@ -55,7 +55,7 @@ internal static class SecondLanFaults
             Prepare = "join_dmz n1",
             Inject = "unplug dmz-n1",
         },
-        new Fault("only node on the subnet loses its address", Outage.Both, "Degraded SubnetAddressLost")
+        new Fault("only node on the subnet loses its address", Outage.Both, "Degraded NoNodeOnSubnet")
         {
             Setup = OnEth1,
             Prepare = "join_dmz n1",
@@ -66,7 +66,7 @@ internal static class SecondLanFaults
                 undo on n1 ip address add 192.0.2.11/24 dev eth1
                 undo on n1 ip address add fd92::11/64 dev eth1 nodad
                 on n1 ip address flush dev eth1 scope global
-                retry prints SubnetAddressLost clarion warnings -o json
+                retry prints 'has lost its address' clarion warnings -o json
                 """,
         },
         new Fault("wrong VLAN with three nodes on the subnet", Outage.None, "Neighbor passed : Only the owner n[23] ")
