@@ -110,7 +110,7 @@ public static class SpeakerFactory
         gossip.IsLoopStalled = stallMonitor.IsStalled;
         speaker.AddLoop("stall monitor", stallMonitor.RunAsync);
         var servedInterfaces = new ServedInterfaceMonitor(
-            gossip, informers, () => layer2.AnnouncerView.Interfaces, () => speaker.Configuration, options.Node, time);
+            gossip, informers, layer2, () => speaker.Configuration, options.Node, time);
         speaker.AddLoop("served interfaces", servedInterfaces.RunAsync);
         speaker.AddLoop(new Hosting.Loops.HostedLoop("events", events.RunAsync));
         var stateWriter = new ConfigurationStateWriter(

@@ -184,7 +184,7 @@ internal sealed class SpeakerLoop : IDisposable
     {
         if (!HasInitialPlan)
             previousAnnouncers.Restore(inputs, ownership.Membership.HasDiscoveredSpeakers, now);
-        previousAnnouncers.Expire(inputs, ownership.Membership.HasDiscoveredSpeakers, now);
+        previousAnnouncers.Expire(inputs, ownership.Membership, now);
         var ownershipChanges = ownership.Update(inputs, now, changes);
         ownership.RecordUpdateDuration(Instant.Now(time) - now);
         inputs.Clear();

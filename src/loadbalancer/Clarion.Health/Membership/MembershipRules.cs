@@ -11,13 +11,13 @@ internal sealed class MembershipRules : HealthRules
     public override IEnumerable<HealthFinding> CheckCluster(ObservedCluster cluster)
     {
         if (cluster.Configuration.L2Rules.IsEmpty)
-            return [];
+            return CheckIsolation(cluster);
         return [.. CheckServedNetworks(cluster), .. CheckIsolation(cluster)];
     }
 
     /// <summary>
-    /// Reports an isolated node whose peers still count as running. A peer that has died leaves a report that looks
-    /// current until its speaker times out.
+    /// Reports each isolated node, because clients may not reach the IPs that it announces. While its peers count as
+    /// running, their layer 2 IPs are affected too: a peer that has died leaves a report that looks current.
     /// </summary>
     private static IEnumerable<HealthFinding> CheckIsolation(ObservedCluster cluster)
     {
@@ -25,18 +25,17 @@ internal sealed class MembershipRules : HealthRules
         {
             if (report.Membership.Phase != nameof(MembershipPhase.Isolated))
                 continue;
-            var peers = report.Membership.Peers
-                .Select(peer => new NodeName(peer.Node))
-                .Where(peer => FindReport(peer, cluster) is not null)
-                .ToList();
-            if (peers.Count == 0)
-                continue;
-
-            var detail = $"Node {node.Name} reaches neither {NameList.FormatNodes(peers)} nor a gateway";
+            var hasRunningPeer = report.Membership.Peers.Any(
+                peer => FindReport(new NodeName(peer.Node), cluster) is not null);
+            var detail = $"Node {node.Name} reaches neither another node nor a gateway";
             var finding = MembershipHealthReason.NodeIsolated.ToFinding(
                 DiagnosticEffect.Degraded, CauseRank.Membership, detail);
             var cause = "The node reaches neither another node nor a gateway";
-            yield return finding.WithCause(cause) with { Node = node.Name, Affects = address => address.UsesLayer2 };
+            yield return finding.WithCause(cause) with
+            {
+                Node = node.Name,
+                Affects = address => address.IsAnnouncedBy(node.Name) || (hasRunningPeer && address.UsesLayer2),
+            };
         }
     }
 

@@ -3,6 +3,7 @@ using Clarion.Linux.Links;
 using Clarion.Membership;
 using Clarion.Model.Tracking;
 using Clarion.Primitives.Selectors;
+using Clarion.Speaker.Layer2;
 using Clarion.Speaker.Observers;
 
 namespace Clarion.Speaker.Gossip;
@@ -10,14 +11,14 @@ namespace Clarion.Speaker.Gossip;
 /// <summary>Keeps the gossip thread informed of this node's served interfaces.</summary>
 /// <param name="gossip">The gossip thread.</param>
 /// <param name="informers">The informers, which provide this node's IP through its speaker pod.</param>
-/// <param name="getInterfaces">Returns the names of the interfaces that the announcer uses.</param>
+/// <param name="layer2">Provides the usable interfaces, and receives those that count as a link.</param>
 /// <param name="getConfiguration">Returns the configuration, or null before the initial sync.</param>
 /// <param name="self">This node.</param>
 /// <param name="time">The clock.</param>
 internal sealed class ServedInterfaceMonitor(
     IGossip gossip,
     ClusterInformers informers,
-    Func<ImmutableArray<string>> getInterfaces,
+    Layer2Protocol layer2,
     Func<Configuration?> getConfiguration,
     NodeName self,
     TimeProvider time)
@@ -32,6 +33,7 @@ internal sealed class ServedInterfaceMonitor(
 
     private Configuration? lastConfiguration;
     private ImmutableArray<string> lastInterfaces = [];
+    private ImmutableArray<string> lastOverlays = [];
     private LabelSet lastLabels = LabelSet.Empty;
     private Instant refreshAt;
     private MembershipInput.ServedInterfacesChanged? posted;
@@ -48,23 +50,33 @@ internal sealed class ServedInterfaceMonitor(
 
     private void Update(Instant now)
     {
-        var interfaces = getInterfaces();
+        var view = layer2.AnnouncerView;
+        var interfaces = view.Interfaces;
         if (getConfiguration() is not { } configuration)
             return;
         informers.Nodes.Store.TryGet(new ObjectKey("", self.Value), out var node);
         var labels = LabelSet.From(node?.Metadata.Labels);
+        ImmutableArray<string> overlays =
+            [.. layer2.Host.Section.Interfaces.Where(item => item.IsOverlay).Select(item => item.Name)];
         var isUnchanged = ReferenceEquals(configuration, lastConfiguration) && interfaces.SequenceEqual(lastInterfaces)
-            && labels.Equals(lastLabels);
+            && overlays.SequenceEqual(lastOverlays) && labels.Equals(lastLabels);
         if ((isUnchanged && now < refreshAt) || FindNodeAddress() is not { } nodeAddress)
             return;
 
+        // A new configuration may have retired the interfaces that are down.
+        var isLinkLost = layer2.Links.AreDown(view) && ReferenceEquals(configuration, lastConfiguration);
         lastConfiguration = configuration;
         lastInterfaces = interfaces;
+        lastOverlays = overlays;
         lastLabels = labels;
         refreshAt = now + RefreshInterval;
         var subnets = configuration.L2Rules.IsEmpty ? [] : KernelAddressTable.Read();
-        var served = new ServedInterfaceSelector(interfaces, subnets, name => DefaultGateway.Find(name) is not null)
-            .Select(configuration, nodeAddress, labels);
+        var selector = new ServedInterfaceSelector(interfaces, subnets, name => DefaultGateway.Find(name) is not null)
+        {
+            Overlays = overlays,
+        };
+        var served = selector.Select(configuration, nodeAddress, labels);
+        layer2.Links = selector.SelectLinks(served, nodeAddress, isLinkLost ? layer2.Links : null);
         if (posted?.NodeAddress == nodeAddress && posted.Interfaces.SequenceEqual(served))
             return;
 

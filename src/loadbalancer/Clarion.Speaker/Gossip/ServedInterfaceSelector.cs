@@ -18,6 +18,9 @@ internal sealed class ServedInterfaceSelector(
     /// <summary>The limit on served interfaces, each of which needs a socket and a copy of every frame.</summary>
     private const int MaxInterfaces = 16;
 
+    /// <summary>The VXLAN and Geneve devices. They face no clients merely because they lack an address.</summary>
+    public ImmutableArray<string> Overlays { get; init; } = [];
+
     /// <summary>Returns the served interfaces, sorted by name.</summary>
     public ImmutableArray<ServedInterface> Select(Configuration configuration, IpAddress nodeAddress, LabelSet labels)
     {
@@ -47,6 +50,25 @@ internal sealed class ServedInterfaceSelector(
         return [.. names.Take(MaxInterfaces).Select(name => new ServedInterface(name, HasAddress(name, nodeAddress)))];
     }
 
+    /// <summary>
+    /// Returns the served interfaces and the uplinks to the other nodes. A node that loses only a separate served
+    /// network remains a member, and its published interfaces move the IPs.
+    /// </summary>
+    /// <param name="lost">
+    /// The previous links if they are down. They remain until another uplink appears, because the served interfaces are
+    /// then only a last resort, such as the bridge of the pods.
+    /// </param>
+    public ServedLinks SelectLinks(ImmutableArray<ServedInterface> served, IpAddress nodeAddress, ServedLinks? lost)
+    {
+        var candidates = usable.AddRange(lost?.Names ?? []);
+        var uplinks = candidates.Where(name => HasAddress(name, nodeAddress)).ToList();
+        if (uplinks.Count == 0)
+            uplinks = [.. usable.Where(hasDefaultRoute)];
+        if (lost is not null && !uplinks.Exists(usable.Contains))
+            return lost;
+        return new ServedLinks(served.IsEmpty ? [] : [.. served.Select(item => item.Name).Union(uplinks)]);
+    }
+
     private List<string> FindInterfacesInSubnet(IpRange range) =>
     [
         .. subnets.Where(entry => range.Overlaps(IpRange.FromPrefix(entry.Subnet)))
@@ -60,7 +82,8 @@ internal sealed class ServedInterfaceSelector(
     /// </summary>
     private List<string> FindInterfacesForOtherSubnets()
     {
-        var candidates = usable.Where(name => !HasGlobalAddress(name) || hasDefaultRoute(name)).ToList();
+        var candidates = usable.Except(Overlays).Where(name => !HasGlobalAddress(name) || hasDefaultRoute(name))
+            .ToList();
         return candidates.Count > 0 ? candidates : [.. usable];
     }
 

@@ -7,6 +7,7 @@ using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Events;
 using Clarion.Linux.Links;
 using Clarion.Model.Services;
+using Clarion.Speaker.Gossip;
 using Clarion.Speaker.Layer2.Reporting;
 using Clarion.Speaker.Lifecycle;
 using Clarion.Speaker.Observers;
@@ -72,7 +73,8 @@ internal sealed class Layer2Protocol : IAnnouncementProtocol
 
     public IReadOnlyList<HostedLoop> Loops { get; }
 
-    public string? NotReadyReason => announcer.NotReadyReason;
+    public string? NotReadyReason => announcer.NotReadyReason
+        ?? (Links.AreDown(AnnouncerView) ? $"there is no carrier on {string.Join(", ", Links.Names)}" : null);
 
     public string ViewPath => Layer2View.Path;
 
@@ -90,8 +92,15 @@ internal sealed class Layer2Protocol : IAnnouncementProtocol
     /// <summary>The number of failed writes of ServiceL2Status objects.</summary>
     public long StatusFailureCount => statuses.FailureCount;
 
-    /// <summary>Whether at least one interface is in use, or the announcer has not been created yet.</summary>
-    public bool HasLink => announcer.HasLink;
+    /// <summary>The interfaces that count as a link. Any thread may read them.</summary>
+    public ServedLinks Links
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    } = new([]);
+
+    /// <summary>Whether this node has a link, or the announcer has not been created yet.</summary>
+    public bool HasLink => announcer.HasLink && !Links.AreDown(AnnouncerView);
 
     /// <inheritdoc cref="AnnouncerRunner.LastIteration"/>
     public Instant? LastIteration => announcer.LastIteration;

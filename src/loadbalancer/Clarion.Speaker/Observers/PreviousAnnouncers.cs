@@ -1,4 +1,5 @@
 using Clarion.Inputs;
+using Clarion.Membership;
 using Clarion.Placement.Cluster;
 
 namespace Clarion.Speaker.Observers;
@@ -40,12 +41,20 @@ internal sealed class PreviousAnnouncers(ClusterInformers informers, NodeName se
     /// Discards the previous owners if the timeout has expired and gossip still reaches no other speaker. This node
     /// then chooses owners by rank alone.
     /// </summary>
-    public void Expire(List<PlacementInput> inputs, bool hasDiscoveredSpeakers, Instant now)
+    public void Expire(List<PlacementInput> inputs, MembershipState membership, Instant now)
     {
         if (!(NextDeadline <= now))
             return;
+
+        // A node that does not even reply to pings may be cut off from the clients, so it must not get IPs by rank.
+        if (membership.Members.ContainsValue(MemberStatus.Unheard))
+        {
+            NextDeadline = now + TimeoutWithoutGossip;
+            return;
+        }
+
         NextDeadline = null;
-        if (!hasDiscoveredSpeakers)
+        if (!membership.HasDiscoveredSpeakers)
             inputs.Add(new PlacementInput.AnnouncersUpdated(SnapshotDictionary<IpAddress, NodeName>.Empty));
     }
 

@@ -1,5 +1,11 @@
+using Clarion.Membership;
+using Clarion.Placement.Cluster;
 using Clarion.Placement.Layer2;
+using Clarion.Primitives;
+using Clarion.Speaker;
+using Clarion.Speaker.Observers;
 using Clarion.Tests.Integration.Kubernetes;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Clarion.Tests.Integration.Speaker;
 
@@ -27,6 +33,28 @@ public abstract class AnnouncingTests(ServerFixture api)
         await speaker.WaitForAnnouncedAsync("10.7.0.1 10.7.0.2", Cancellation);
         await cluster.DeleteServiceAsync("web");
         await speaker.WaitForAnnouncedAsync("10.7.0.2", Cancellation);
+    }
+
+    [Fact]
+    public async Task New_speaker_keeps_its_previous_IPs_until_the_other_node_replies()
+    {
+        await using var cluster = await StartAsync("a");
+        var options = new SpeakerOptions(new NodeName("a"), "speaker-a", cluster.Namespace);
+        var informers = new ClusterInformers(cluster.Client, options, TimeProvider.System, NullLoggerFactory.Instance);
+        var previous = new PreviousAnnouncers(informers, options.Node, TimeProvider.System);
+        previous.Restore([], hasDiscoveredSpeakers: false, Instant.Zero);
+
+        Assert.Empty(Expire(MemberStatus.Unheard));
+        Assert.Single(Expire(MemberStatus.SpeakerUnheard));
+
+        List<PlacementInput> Expire(MemberStatus peer)
+        {
+            var inputs = new List<PlacementInput>();
+            var members = MembershipState.Initial.Members.Add(new NodeName("b"), peer);
+            var membership = new MembershipState(MembershipPhase.Connected, members);
+            previous.Expire(inputs, membership, previous.NextDeadline!.Value);
+            return inputs;
+        }
     }
 
     [Fact]

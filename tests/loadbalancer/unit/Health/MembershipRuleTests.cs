@@ -83,6 +83,24 @@ public sealed class MembershipRuleTests
     }
 
     [Theory]
+    [InlineData(Ip, false)]
+    [InlineData("203.0.113.1", true)]
+    public void IP_of_an_isolated_node_is_degraded_although_no_other_speaker_is_ready(string ip, bool usesBgp)
+    {
+        var cluster = new TestCluster("a", "b").AddService("web", ip, "a");
+        if (usesBgp)
+            cluster.AddBgpAdvertisement().AddPeer("tor").AddSession("a", TestCluster.Established("tor", $"{ip}/32"));
+        else
+            cluster.AddL2Advertisement().Reply("a", ip);
+        cluster.ReportPeer("a", CreatePeer("b", "Gone", "NoReply", "Unknown"));
+        cluster.Pods["b"] = cluster.Pods["b"] with { Status = new("Running") };
+        Assert.Equal("Announced", cluster.Summarize(ip));
+
+        Change(cluster, "a", section => section with { Phase = "Isolated" });
+        Assert.Equal("Degraded NodeIsolated", cluster.Summarize(ip));
+    }
+
+    [Theory]
     [InlineData("a", "b", false, "eth0", "Degraded ServedNetworkUnreachable")]
     [InlineData("b", "a", true, "eth0", "Degraded ServedNetworkUnreachable")]
     [InlineData("a", "b", true, "eth0", "Announced")]

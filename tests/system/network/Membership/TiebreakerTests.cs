@@ -1,3 +1,5 @@
+using Clarion.Tests.Network.Topology;
+
 namespace Clarion.Tests.Network.Membership;
 
 /// <summary>Tests a two-node cluster without an IPv4 gateway.</summary>
@@ -16,6 +18,31 @@ public sealed class TiebreakerTests
 
         // Only a node that reaches its gateway declares a kernel dead.
         await cluster.WaitForReportAsync(survivor, section => section.Peers is [{ IsKernelDead: true }]);
+    }
+
+    [Fact]
+    public async Task Node_without_a_cable_stops_announcing_although_an_unserved_interface_has_a_carrier()
+    {
+        await using var cluster = new TwoNodeCluster();
+        await cluster.StartAsync(nodeAddressPrefix: "10.9.0.", gateway: null);
+        var owner = await cluster.WaitForSingleOwnerAsync();
+        await cluster.Hub.RunIpAsync("address add 10.8.0.254/24 dev cluster");
+        Assert.True(await RepliesOnOtherNetworkAsync());
+
+        await cluster.Hub.RunIpAsync($"link set lan{owner} down");
+        await Wait.UntilAsync(
+            async () => !await RepliesOnOtherNetworkAsync(), () => Task.FromResult("the node still announces the IP"));
+        Assert.NotEqual(owner, await cluster.WaitForSingleOwnerAsync());
+
+        await cluster.Hub.RunIpAsync($"link set lan{owner} up");
+        await cluster.WaitForReportAsync(owner == 1 ? 2 : 1, section => section.Peers is [{ Status: "Present" }]);
+
+        async Task<bool> RepliesOnOtherNetworkAsync()
+        {
+            var (_, output) = await cluster.Hub.RunAsync(
+                $"arping -b -c 2 -w 2 -I cluster {TwoNodeCluster.ServiceAddress}");
+            return output.Contains(TwoNodeCluster.GetMac(1, owner), StringComparison.OrdinalIgnoreCase);
+        }
     }
 
     [Fact]

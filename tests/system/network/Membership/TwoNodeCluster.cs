@@ -119,7 +119,7 @@ internal sealed class TwoNodeCluster : IAsyncDisposable
         Directory.Delete(folder, recursive: true);
     }
 
-    private static string GetMac(int network, int number) => $"02:00:00:00:0{network}:0{number}";
+    public static string GetMac(int network, int number) => $"02:00:00:00:0{network}:0{number}";
 
     private T Track<T>(T resource)
         where T : IAsyncDisposable

@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
+using Clarion.Announcing.Layer2;
 using Clarion.Linux.Links;
 using Clarion.Model.Advertisements;
 using Clarion.Model.Pools;
 using Clarion.Model.Tracking;
+using Clarion.Neighbors.Interfaces;
 using Clarion.Primitives;
 using Clarion.Primitives.Selectors;
 using Clarion.Speaker.Gossip;
@@ -56,6 +58,47 @@ public sealed class ServedInterfaceSelectorTests
 
         var selected = selector.Select(configuration, Subnets[0].Address, LabelSet.From([new(label, "")]));
         Assert.Equal(expected, string.Join(' ', selected.Select(served => served.Name)));
+    }
+
+    [Theory]
+    [InlineData("10.0.0.200", "cluster", InterfaceVerdict.NotRunning, true)]
+    [InlineData("203.0.113.1", "cluster", InterfaceVerdict.NotRunning, true)]
+    [InlineData("2001:db8::200", "cluster lan", InterfaceVerdict.Down, true)]
+    [InlineData("2001:db8::200", "cluster", InterfaceVerdict.Down, false)]
+    [InlineData("2001:db8::200", "lan", InterfaceVerdict.Down, false)]
+    [InlineData("10.0.0.200", "cluster", InterfaceVerdict.Enslaved, false)]
+    public void Only_served_interfaces_and_the_uplink_count_as_a_link(
+        string pool, string failed, InterfaceVerdict verdict, bool expected)
+    {
+        var address = IpAddress.ParseOrThrow(pool);
+        var configuration = new Configuration
+        {
+            Pools = [new AddressPool(new PoolName("main"), [new IpRange(address, address)])],
+            L2Rules = [new L2Rule("all")],
+        };
+        var before = AnnouncerView.Empty with { Interfaces = ["cluster", "lan", "storage", "vxlan"] };
+        var after = before with
+        {
+            Interfaces = before.Interfaces.RemoveRange(failed.Split(' ')),
+            UnusableInterfaces = [.. failed.Split(' ').Select(name => new UnusableInterface(name, verdict))],
+        };
+
+        var links = SelectLinks(before, lost: null);
+        Assert.Equal(expected, links.AreDown(after));
+
+        links = SelectLinks(after, expected ? links : null);
+        Assert.Equal(expected, links.AreDown(after));
+        Assert.False(links.AreDown(before));
+
+        ServedLinks SelectLinks(AnnouncerView view, ServedLinks? lost)
+        {
+            var selector = new ServedInterfaceSelector(view.Interfaces, Subnets, name => name == "cluster")
+            {
+                Overlays = ["vxlan"],
+            };
+            var nodeAddress = Subnets[0].Address;
+            return selector.SelectLinks(selector.Select(configuration, nodeAddress, LabelSet.Empty), nodeAddress, lost);
+        }
     }
 
     private static InterfaceSubnet CreateSubnet(string name, string text, int length)
