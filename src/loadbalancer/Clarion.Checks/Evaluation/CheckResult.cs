@@ -14,12 +14,20 @@ public sealed record CheckResult(IReadOnlyList<StepResult> Steps, CheckOutcome O
     /// <param name="verdict">The state of the IP, from <see cref="HealthEvaluator"/>.</param>
     public static CheckResult Conclude(IReadOnlyList<StepResult> steps, HealthState verdict)
     {
-        var hasConnected = steps.Any(step => step is { Step: CheckStep.Client, Status: StepStatus.Passed });
-        List<StepResult> final = [.. hasConnected ? steps.Select(Override) : steps];
+        var client = steps.FirstOrDefault(step => step is { Step: CheckStep.Client, HaveOrdinaryPacketsPassed: true });
+        var hasConnected = client is not null;
+        List<StepResult> final = [.. steps.Select(step => client?.Traffic >= step.Traffic ? Override(step) : step)];
         if (final.Exists(step => step.Status == StepStatus.Failed))
             return new CheckResult(final, CheckOutcome.Failed, DescribeFailure(final));
         if (verdict is HealthState.Down or HealthState.Degraded)
             return new CheckResult(final, CheckOutcome.Failed, $"No step failed, but the verdict is {verdict}.");
+
+        if (final.Exists(step => step.Reason == CheckReason.MtuBlackHole))
+        {
+            return new CheckResult(
+                final, CheckOutcome.Inconclusive,
+                "Full-size probes were lost. Transfer a large file to find out whether clients are affected.");
+        }
 
         var unverified = final.Where(IsUnverified).ToList();
         if (!hasConnected && unverified.Count > 0)
@@ -80,8 +88,8 @@ public sealed record CheckResult(IReadOnlyList<StepResult> Steps, CheckOutcome O
             return "Step 5 failed: this machine can connect, but cannot exchange data.";
 
         // The client's failure shows that an earlier silence was not caused by a policy for node addresses.
-        var silent = steps.Find(
-            step => step is { Status: StepStatus.Inconclusive, Reason: not (null or CheckReason.ProbeUnavailable) });
+        var silent = steps.Find(step => !step.HaveOrdinaryPacketsPassed
+            && step is { Status: StepStatus.Inconclusive, Reason: not (null or CheckReason.ProbeUnavailable) });
         if (silent is not null)
             return $"Step 5 failed, and step {(int)silent.Step} shows where the traffic is lost.";
         var unverified = steps.FindAll(IsUnverified);

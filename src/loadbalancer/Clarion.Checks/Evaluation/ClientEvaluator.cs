@@ -85,11 +85,13 @@ public static class ClientEvaluator
             return passed;
         if (echo is not null && echo.IsBlackHole())
         {
-            return new StepResult(
-                CheckStep.Client, StepStatus.Failed,
-                $"The announcing node {echo.Address} replies to smaller pings from this machine, but not to pings of "
-                + $"{echo.PacketBytes} bytes.",
-                CheckReason.MtuBlackHole);
+            return passed with
+            {
+                Status = StepStatus.Inconclusive,
+                Message = $"The announcing node {echo.Address} replies to smaller pings from this machine, but not to "
+                    + $"pings of {echo.PacketBytes} bytes.",
+                Reason = CheckReason.MtuBlackHole,
+            };
         }
 
         var cause = echo switch
@@ -134,7 +136,16 @@ public static class ClientEvaluator
 
         var gaps = target.TcpPorts
             .Select(port => FindGap(target, port, requests.FirstOrDefault(request => request.Port == port)));
-        return new StepResult(CheckStep.Client, StepStatus.Passed, message) { Gaps = [.. gaps.OfType<CoverageGap>()] };
+        return new StepResult(CheckStep.Client, StepStatus.Passed, message)
+        {
+            Gaps = [.. gaps.OfType<CoverageGap>()],
+            Traffic = requests.Min(request => (RequestOutcome?)request.Outcome) switch
+            {
+                RequestOutcome.FullSizeResponse => ClientTraffic.FullSizeResponse,
+                RequestOutcome.ShortResponse => ClientTraffic.FullSizeRequest,
+                _ => ClientTraffic.Handshake,
+            },
+        };
     }
 
     private static CoverageGap? FindGap(CheckTarget target, int port, RequestResult? request)

@@ -6,7 +6,8 @@ namespace Clarion.Checks.Evaluation;
 /// <summary>Looks for an MTU black hole (RFC 2923, section 2.1) on a path whose ordinary SYNs were accepted.</summary>
 /// <remarks>
 /// Padded SYNs test the direction toward the pods, and padded echo requests test both directions between nodes. Some
-/// firewalls drop SYNs with data or all ICMP, so loss is a failure only if smaller packets of the same kind pass.
+/// firewalls drop SYNs with data or all ICMP, so loss counts only if smaller packets of the same kind pass. Even then
+/// it is inconclusive, because no client sends these packets: direct server return, for example, enlarges only SYNs.
 /// </remarks>
 /// <param name="passed">The result of the ordinary SYNs, to which the result of this test is added.</param>
 /// <param name="echoTargets">The result of <see cref="ProbePlanner.GetEchoTargets"/>.</param>
@@ -50,19 +51,21 @@ public sealed class MtuEvaluator(
         if (fullSize.Ports is not [var port])
             return AddGap($"the speaker on {path.Origin.Node.Name} sent no probe: {fullSize.Error?.TrimEnd('.')}");
 
+        if (fullSize.Echoes.FirstOrDefault(entry => entry.IsBlackHole()) is { } echo)
+        {
+            return DescribeLoss(
+                ClientTraffic.FullSizeResponse,
+                $"Node {GetNode(echo)} ({echo.Address}) replies to smaller pings from {path.Origin.Node.Name}, but "
+                + $"not to pings of {echo.PacketBytes} bytes.");
+        }
+
         var lostCount = CountLostSyns(fullSize);
         if (lostCount > 0 && control?.Ports is [var controlPort] && controlPort.Accepted == controlPort.Sent)
         {
-            return Fail(
+            return DescribeLoss(
+                ClientTraffic.FullSizeRequest,
                 $"{lostCount} of {port.Sent} SYNs of {fullSize.PacketBytes} bytes {path.Description} got no reply, "
                 + $"but all SYNs of {ControlPacketBytes} bytes did.");
-        }
-
-        if (fullSize.Echoes.FirstOrDefault(entry => entry.IsBlackHole()) is { } echo)
-        {
-            return Fail(
-                $"Node {GetNode(echo)} ({echo.Address}) replies to smaller pings from {path.Origin.Node.Name}, but "
-                + $"not to pings of {echo.PacketBytes} bytes.");
         }
 
         var result = EvaluateDelivery(port, fullSize.PacketBytes, control?.Error);
@@ -89,6 +92,6 @@ public sealed class MtuEvaluator(
     private StepResult AddGap(string cause) =>
         passed with { Gaps = [new CoverageGap("The MTU between the nodes", target.Address.ToString(), cause)] };
 
-    private StepResult Fail(string message) =>
-        new StepResult(passed.Step, StepStatus.Failed, message, CheckReason.MtuBlackHole);
+    private StepResult DescribeLoss(ClientTraffic refutation, string message) =>
+        new(passed.Step, StepStatus.Inconclusive, message, CheckReason.MtuBlackHole) { Traffic = refutation };
 }

@@ -18,12 +18,30 @@ public sealed record StepResult(CheckStep Step, StepStatus Status, string Messag
 
     /// <summary>
     /// Whether a failure may affect only probes from nodes, so that a client's successful connections override it.
-    /// Inconclusive results are always overridden.
+    /// Inconclusive results are overridden too.
     /// </summary>
     public bool MayAffectOnlyNodes { get; init; }
 
+    /// <summary>
+    /// The real traffic that has passed in step 5. For a probe of another step, it is the traffic that must pass to
+    /// override the result.
+    /// </summary>
+    public ClientTraffic Traffic { get; init; }
+
+    /// <summary>Whether the step's ordinary packets passed, even if padded SYNs or pings were lost.</summary>
+    internal bool HaveOrdinaryPacketsPassed =>
+        this is { Status: StepStatus.Passed } or { Status: StepStatus.Inconclusive, Reason: CheckReason.MtuBlackHole };
+
     /// <summary>The aspects that the step could not test. Gaps do not change the outcome.</summary>
     public IReadOnlyList<CoverageGap> Gaps { get; init; } = [];
+}
+
+/// <summary>The traffic of a real client. Each value includes the previous ones.</summary>
+public enum ClientTraffic
+{
+    Handshake,
+    FullSizeRequest,
+    FullSizeResponse,
 }
 
 /// <summary>The steps of <c>clarion check</c>. Steps 1 to 5 have these numbers in the output.</summary>

@@ -6,8 +6,8 @@ namespace Clarion.Checks.Evaluation;
 /// <summary>Evaluates the replies to the TCP SYNs of step 3 or step 4 on one path.</summary>
 /// <remarks>
 /// NetworkPolicies and firewalls can treat node addresses differently from clients. Silence is therefore inconclusive,
-/// and an ICMP error can be overridden by step 5. A RST from an endpoint and partial loss cannot be explained by the
-/// source address, so they are failures.
+/// and step 5 can override the rejection of all SYNs. The source address cannot explain why only some SYNs fail, so
+/// that is always a failure.
 /// </remarks>
 public sealed class SynEvaluator(CheckStep step, CheckTarget target, ProbePath path)
 {
@@ -28,7 +28,7 @@ public sealed class SynEvaluator(CheckStep step, CheckTarget target, ProbePath p
     /// </summary>
     public static IReadOnlyList<StepResult> CompareNodes(IReadOnlyList<StepResult> results)
     {
-        if (!results.Any(result => result.Status == StepStatus.Passed))
+        if (!results.Any(result => result.HaveOrdinaryPacketsPassed))
             return results;
         return
         [
@@ -88,8 +88,8 @@ public sealed class SynEvaluator(CheckStep step, CheckTarget target, ProbePath p
             return new StepResult(
                 step, StepStatus.Failed, $"{port.Refused} {syns} were refused with a RST.", CheckReason.SynRefused)
             {
-                // A router's firewall can also send a RST.
-                MayAffectOnlyNodes = !IsDirect && port.Accepted == 0,
+                // A firewall can also send a RST.
+                MayAffectOnlyNodes = port.Accepted == 0,
             };
         }
 

@@ -42,6 +42,7 @@ public sealed class CheckEvaluationTests
     [InlineData(8, 0, null, null, CheckOutcome.Passed, CheckOutcome.Passed)]
     [InlineData(0, 0, null, CheckReason.SynNoReply, CheckOutcome.Inconclusive, CheckOutcome.Passed)]
     [InlineData(5, 0, null, CheckReason.SynPartialLoss, CheckOutcome.Failed, CheckOutcome.Failed)]
+    [InlineData(0, 8, null, CheckReason.SynRefused, CheckOutcome.Failed, CheckOutcome.Passed)]
     [InlineData(5, 3, null, CheckReason.SynRefused, CheckOutcome.Failed, CheckOutcome.Failed)]
     [InlineData(0, 0, IcmpErrorKind.Prohibited, CheckReason.SynRejected, CheckOutcome.Failed, CheckOutcome.Passed)]
     [InlineData(

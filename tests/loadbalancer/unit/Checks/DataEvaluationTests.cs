@@ -2,6 +2,7 @@ using System.Text;
 using Clarion.Api.Core;
 using Clarion.Checks.Evaluation;
 using Clarion.Checks.Probes;
+using Clarion.Health;
 using Clarion.Model.Services;
 using Clarion.Primitives;
 
@@ -27,12 +28,12 @@ public sealed class DataEvaluationTests
 
     [Theory]
     [InlineData(8, null, null, "Passed, 0 gaps")]
-    [InlineData(0, null, 8, "Failed, 0 gaps")]
-    [InlineData(5, null, 8, "Failed, 0 gaps")]
+    [InlineData(0, null, 8, "Inconclusive, 0 gaps")]
+    [InlineData(5, null, 8, "Inconclusive, 0 gaps")]
     [InlineData(0, null, 0, "Passed, 1 gaps")]
     [InlineData(0, IcmpErrorKind.PacketTooBig, null, "Passed, 0 gaps")]
     [InlineData(0, IcmpErrorKind.Prohibited, null, "Passed, 1 gaps")]
-    public void Lost_padded_SYNs_fail_only_if_smaller_ones_pass_and_no_ICMP_error_arrives(
+    public void Lost_padded_SYNs_count_only_if_smaller_ones_pass_and_no_ICMP_error_arrives(
         int accepted, IcmpErrorKind? icmp, int? controlAccepted, string expected)
     {
         var fullSize = new ProbeResponse { Ports = [new PortResult(80, 8, accepted, 0) { IcmpError = icmp }] };
@@ -47,10 +48,10 @@ public sealed class DataEvaluationTests
 
     [Theory]
     [InlineData(0, true, "Passed, 0 gaps")]
-    [InlineData(3, false, "Failed, 0 gaps")]
+    [InlineData(3, false, "Inconclusive, 0 gaps")]
     [InlineData(1, false, "Passed, 1 gaps")]
     [InlineData(0, false, "Passed, 1 gaps")]
-    public void Lost_full_size_pings_fail_only_if_small_pings_pass(int smallReplies, bool hasReply, string expected)
+    public void Lost_full_size_pings_count_only_if_small_pings_pass(int smallReplies, bool hasReply, string expected)
     {
         var response = new ProbeResponse
         {
@@ -65,6 +66,35 @@ public sealed class DataEvaluationTests
 
         Assert.Equal(expected, $"{fromNode.Status}, {fromNode.Gaps.Count} gaps");
         Assert.Equal(expected, $"{fromClient.Status}, {fromClient.Gaps.Count} gaps");
+    }
+
+    [Theory]
+    [InlineData(0, true, RequestOutcome.ShortResponse, CheckOutcome.Passed)]
+    [InlineData(5, true, RequestOutcome.ShortResponse, CheckOutcome.Passed)]
+    [InlineData(0, true, null, CheckOutcome.Inconclusive)]
+    [InlineData(0, true, RequestOutcome.Unacknowledged, CheckOutcome.Failed)]
+    [InlineData(8, false, RequestOutcome.FullSizeResponse, CheckOutcome.Passed)]
+    [InlineData(8, false, RequestOutcome.ShortResponse, CheckOutcome.Inconclusive)]
+    [InlineData(0, false, RequestOutcome.ShortResponse, CheckOutcome.Inconclusive)]
+    public void Real_traffic_in_the_same_direction_decides_whether_lost_padded_probes_matter(
+        int acceptedSyns, bool hasEchoReply, RequestOutcome? outcome, CheckOutcome expected)
+    {
+        var target = CheckScenario.Read(CheckScenario.CreateLayer2("192.0.2.100", "n1")).Target with
+        {
+            Ports = [new PortKey(TransportProtocol.Tcp, 80)],
+        };
+        var fullSize = new ProbeResponse
+        {
+            Ports = [new PortResult(80, 8, acceptedSyns, 0)],
+            Echoes = [new EchoResult("192.0.2.11", 1500, 3, hasEchoReply)],
+        };
+        var control = new ProbeResponse { Ports = [new PortResult(80, 8, 8, 0)] };
+        RequestResult[] requests = outcome is { } value ? [new RequestResult(80, value, 1448)] : [];
+
+        var probe = CreateMtuEvaluator().Evaluate(fullSize, control);
+        var client = ClientEvaluator.Evaluate(target, target.Address, null, [], requests);
+
+        Assert.Equal(expected, CheckResult.Conclude([probe, client], HealthState.Announced).Outcome);
     }
 
     [Theory]

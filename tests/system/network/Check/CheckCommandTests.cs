@@ -36,8 +36,8 @@ public sealed class CheckCommandTests(FaultyLab lab) : IClassFixture<FaultyLab>
         ["fd00:10::8:107"] = ["failed", "Layer2Tcp failed SynRefused", "Client failed SynRefused"],
         ["10.0.9.8"] = ["inconclusive", "Neighbor passed", "Layer2Tcp skipped", "Client skipped"],
         ["10.0.9.9"] = ["failed", "Layer2Tcp passed", "Client failed ClientHandshakeIncomplete"],
-        ["10.0.9.10"] = ["failed", "Layer2Tcp failed MtuBlackHole", "Client failed MtuBlackHole"],
-        ["fd00:10::8:110"] = ["failed", "Layer2Tcp failed MtuBlackHole", "Client failed MtuBlackHole"],
+        ["10.0.9.10"] = ["failed", "Layer2Tcp inconclusive MtuBlackHole", "Client failed MtuBlackHole"],
+        ["fd00:10::8:110"] = ["failed", "Layer2Tcp inconclusive MtuBlackHole", "Client failed MtuBlackHole"],
         ["10.0.9.11"] = ["failed", "Layer2Tcp passed", "Client failed MtuBlackHole"],
         ["fd00:10::8:111"] = ["failed", "Layer2Tcp passed", "Client failed MtuBlackHole"],
         ["10.0.9.12"] = ["passed", "Layer2Tcp passed", "Client passed"],
@@ -65,10 +65,10 @@ public sealed class CheckCommandTests(FaultyLab lab) : IClassFixture<FaultyLab>
 
     // A node does not ping itself, so two nodes need the fault.
     [Theory]
-    [InlineData("10.0.8.1", "output", "n1 n2", "3 Layer 2 +failed +Node n[12] ")]
-    [InlineData("fd00:10::8:1", "output", "n1 n2", "3 Layer 2 +failed +Node n[12] ")]
-    [InlineData("10.0.8.1", "input", "client", "5 Client +failed +The announcing node ")]
-    [InlineData("fd00:10::8:1", "input", "client", "5 Client +failed +The announcing node ")]
+    [InlineData("10.0.8.1", "output", "n1 n2", "3 Layer 2 +inconclusive +Node n[12] ")]
+    [InlineData("fd00:10::8:1", "output", "n1 n2", "3 Layer 2 +inconclusive +Node n[12] ")]
+    [InlineData("10.0.8.1", "input", "client", "5 Client +inconclusive +The announcing node ")]
+    [InlineData("fd00:10::8:1", "input", "client", "5 Client +inconclusive +The announcing node ")]
     public async Task Check_finds_a_black_hole_that_drops_only_full_size_replies(
         string address, string hook, string machines, string expected)
     {
@@ -81,7 +81,7 @@ public sealed class CheckCommandTests(FaultyLab lab) : IClassFixture<FaultyLab>
             await lab.CreateCommand(machine, "nft", table).RunOrThrowAsync(Cancellation);
         try
         {
-            await WaitForCheckAsync(1, $"{expected}.* but not to pings of 1500 bytes", "client", "admin", address);
+            await WaitForCheckAsync(4, $"{expected}.* but not to pings of 1500 bytes", "client", "admin", address);
         }
         finally
         {

@@ -53,8 +53,7 @@ internal sealed class ClientConnector(string? clusterLocation, ProxyDetector pro
             where !failures.Exists(failure => failure.Port == port)
             select client.RequestRepeatedlyAsync(target, port, cancellationToken));
         var step = ClientEvaluator.Evaluate(target, source, clusterLocation, failures, requests);
-        if (step.Status != StepStatus.Passed
-            || requests.Any(request => request.Outcome == RequestOutcome.FullSizeResponse))
+        if (step.Status != StepStatus.Passed || step.Traffic == ClientTraffic.FullSizeResponse)
             return step;
         if (!OperatingSystem.IsLinux())
             return ClientEvaluator.AddPlatformGap(target, step);

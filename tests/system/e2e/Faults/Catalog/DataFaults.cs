@@ -3,7 +3,7 @@ namespace Clarion.Tests.E2E.Faults.Catalog;
 /// <summary>Faults that let every TCP handshake succeed: MTU black holes and an application that hangs.</summary>
 internal static class DataFaults
 {
-    private const string Layer2BlackHole = "Layer2Tcp failed MtuBlackHole";
+    private const string Layer2BlackHole = "Layer2Tcp inconclusive MtuBlackHole";
 
     private static readonly ServiceSetup Large = ServiceSetup.Layer2 with { SendsLargeRequests = true };
 
@@ -13,6 +13,11 @@ internal static class DataFaults
         new Fault("firewall drops SYNs with data", Outage.None, null)
         {
             Inject = "filter_service n1 'tcp flags & (syn | ack) == syn meta length > 200 drop'",
+        },
+        new Fault("direct server return drops full-size SYNs", Outage.None, null)
+        {
+            Setup = Large,
+            Inject = """filter_service n1 "tcp flags & (syn | ack) == syn $DROP_LARGE" """,
         },
         new Fault("MTU black hole toward the pods", Outage.Both, Layer2BlackHole)
         {
@@ -36,7 +41,7 @@ internal static class DataFaults
             Inject = "drop_large_replies n1",
             Scope = FaultScope.Cluster,
         },
-        new Fault("MTU black hole in the router", Outage.Both, "BgpTcp failed MtuBlackHole: .*through router")
+        new Fault("MTU black hole in the router", Outage.Both, "BgpTcp inconclusive MtuBlackHole: .*router")
         {
             Setup = ServiceSetup.Bgp with { Advertisement = "$(only n1 n2)", SendsLargeRequests = true },
             Inject = """filter_service router "ct direction original $DROP_LARGE" """,
@@ -47,7 +52,7 @@ internal static class DataFaults
             Inject = """filter_service n1 "ip saddr 10.89.0.100 $DROP_LARGE" "ip6 saddr fd89::100 $DROP_LARGE" """,
             AffectsOnlyClients = true,
         },
-        new Fault("MTU black hole for the replies to the client", Outage.Both, "Client failed MtuBlackHole")
+        new Fault("MTU black hole for the replies to the client", Outage.Both, "Client inconclusive MtuBlackHole")
         {
             // The CLI reaches the API server through another interface.
             Setup = Large,
