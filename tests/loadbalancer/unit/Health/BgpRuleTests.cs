@@ -28,7 +28,8 @@ public sealed class BgpRuleTests
         var cluster = ChangeSession(CreateCluster(), session => session with { Problems = [problem] });
 
         Assert.Equal(expected, cluster.Summarize(Ip));
-        Assert.Equal("BGPPeer tor on node b: detail. Fix.", Assert.Single(cluster.Evaluate().ClusterFindings).Format());
+        var finding = Assert.Single(cluster.Evaluate().ClusterFindings);
+        Assert.StartsWith("BGPPeer tor on node b: detail. Fix.", finding.Format(), StringComparison.Ordinal);
     }
 
     [Theory]

@@ -1,5 +1,3 @@
-using Clarion.Tests.Network.Topology;
-
 namespace Clarion.Tests.Network.Membership;
 
 /// <summary>Tests a two-node cluster without an IPv4 gateway.</summary>
@@ -30,9 +28,11 @@ public sealed class TiebreakerTests
         Assert.True(await RepliesOnOtherNetworkAsync());
 
         await cluster.Hub.RunIpAsync($"link set lan{owner} down");
-        await Wait.UntilAsync(
-            async () => !await RepliesOnOtherNetworkAsync(), () => Task.FromResult("the node still announces the IP"));
         Assert.NotEqual(owner, await cluster.WaitForSingleOwnerAsync());
+
+        // A node that is merely isolated would take the IP back at about the same time.
+        for (var attempt = 0; attempt < 3; attempt++)
+            Assert.False(await RepliesOnOtherNetworkAsync());
 
         await cluster.Hub.RunIpAsync($"link set lan{owner} up");
         await cluster.WaitForReportAsync(owner == 1 ? 2 : 1, section => section.Peers is [{ Status: "Present" }]);
