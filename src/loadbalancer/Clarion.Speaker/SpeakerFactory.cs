@@ -110,7 +110,7 @@ public static class SpeakerFactory
         gossip.IsLoopStalled = stallMonitor.IsStalled;
         speaker.AddLoop("stall monitor", stallMonitor.RunAsync);
         var servedInterfaces = new ServedInterfaceMonitor(
-            gossip, informers, () => layer2.AnnouncerView.Interfaces, () => speaker.Configuration, options.Node, time);
+            gossip, informers, layer2, () => speaker.Configuration, options.Node, time);
         speaker.AddLoop("served interfaces", servedInterfaces.RunAsync);
         speaker.AddLoop(new Hosting.Loops.HostedLoop("events", events.RunAsync));
         var stateWriter = new ConfigurationStateWriter(
@@ -122,7 +122,7 @@ public static class SpeakerFactory
             GetExtraCondition = () => flows?.Condition,
         };
         speaker.AddLoop(new Hosting.Loops.HostedLoop("configuration state", stateWriter.RunAsync));
-        var healthMonitor = new NodeHealthMonitor(layer2, gossip, options.Timing, speaker.SetHealth, time, logger);
+        var healthMonitor = new NodeHealthMonitor(layer2, gossip, options.Timing, time, logger);
         speaker.GetKubeProxyState = () => healthMonitor.KubeProxyState;
         speaker.AddLoop("node health", healthMonitor.RunAsync);
         var membershipSection = new MembershipSectionBuilder(gossip, options);
@@ -174,7 +174,6 @@ public static class SpeakerFactory
             Speaker = new SpeakerSection
             {
                 NotReadyReason = speaker.NotReadyReason,
-                IsKubeProxyUnhealthy = speaker.IsKubeProxyUnhealthy,
                 KubeProxy = speaker.GetKubeProxyState(),
                 UnavailablePorts = speaker.FindUnavailablePorts(bgp.ListenError),
                 IsDroppingRequests = layer2.Host.IsDroppingRequests,

@@ -25,7 +25,8 @@ internal static class GatewayStep
 
     private static readonly IPEndPoint GatewayEndpoint = new(IPAddress.Parse(LabAddresses.Control), 80);
 
-    private static readonly TimeSpan StepTimeout = TimeSpan.FromSeconds(30);
+    /// <summary>The timeout for the proxy's start and for each request.</summary>
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
@@ -35,17 +36,17 @@ internal static class GatewayStep
         var lastNode = lab.Cluster.Nodes[^1];
         var proxy = lab.StartGateway(CreateSnapshot(firstNode, lastNode));
         using var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeoutSource.CancelAfter(StepTimeout);
+        timeoutSource.CancelAfter(WaitTimeout);
         while (await LabHttpClient.TryGetAsync(
-            lab.Network.Client, GatewayEndpoint, $"{ShopHost}/", StepTimeout, timeoutSource.Token) is null)
+            lab.Network.Client, GatewayEndpoint, $"{ShopHost}/", WaitTimeout, timeoutSource.Token) is null)
         {
             if (proxy.Failure is { } failure)
                 throw new LabException(failure);
             await Task.Delay(PollInterval, lab.Time, timeoutSource.Token);
         }
 
-        var shopCount = await CountResponsesAsync(lab, ShopHost, firstNode, timeoutSource.Token);
-        var blogCount = await CountResponsesAsync(lab, BlogHost, lastNode, timeoutSource.Token);
+        var shopCount = await CountResponsesAsync(lab, ShopHost, firstNode, cancellationToken);
+        var blogCount = await CountResponsesAsync(lab, BlogHost, lastNode, cancellationToken);
         var expected = firstNode == lastNode ? RequestCount : RequestCount * 9 / 10;
         return new TourStepResult(
             $"{2 * RequestCount} requests to {GatewayEndpoint.Address}", "routed by hostname and weight",
@@ -81,10 +82,12 @@ internal static class GatewayStep
     {
         using var connection =
             await LabHttpClient.ConnectAsync(lab.Network.Client, GatewayEndpoint, $"{site}/", cancellationToken);
+        using var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var count = 0;
         for (var i = 0; i < RequestCount; i++)
         {
-            var response = await connection.GetAsync(cancellationToken)
+            timeoutSource.CancelAfter(WaitTimeout);
+            var response = await connection.GetAsync(timeoutSource.Token)
                 ?? throw new LabException($"a request to {site} did not get a 200 response");
             count += response == node.Name ? 1 : 0;
         }

@@ -55,7 +55,8 @@ internal static class TourSteps
 
     private static readonly TimeSpan RemoteClientTimeout = TimeSpan.FromSeconds(30);
 
-    private static readonly TimeSpan SpeakerRestartLimit = TimeSpan.FromSeconds(6);
+    /// <summary>Peers wait about 6 s after a speaker's last heartbeat, which can be a second old.</summary>
+    private static readonly TimeSpan SpeakerRestartLimit = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan FailoverTarget = TimeSpan.FromSeconds(1);
 
@@ -217,8 +218,8 @@ internal static class TourSteps
         var isSlow = brokenCount > 0 && ownerRestartTime > SpeakerRestartLimit;
         return new TourStepResult(
             $"{brokenCount} of {connections.Count} busy connections broken", "none", brokenCount == 0 || isSlow,
-            $"the speaker on {owner} restarted in {FormatSeconds(ownerRestartTime)}, and its IP moves if that takes "
-                + $"more than {FormatSeconds(SpeakerRestartLimit)}",
+            $"the speaker on {owner} restarted in {FormatSeconds(ownerRestartTime)}, and its IP can move "
+                + $"after {FormatSeconds(SpeakerRestartLimit)}",
             $"longest gap for new connections: {FormatMilliseconds(lab.Probe.View.LongestGap)}")
         {
             IsSlow = isSlow,

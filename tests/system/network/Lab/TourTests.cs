@@ -40,7 +40,7 @@ public sealed partial class TourTests
           ok    announcing node drained: gap N ms, IP moved from nN to nN (target: N ms)
                   nN restored: gap N ms, announced by nN
           ok    every speaker killed and restarted: N of N busy connections broken (target: none)
-                  the speaker on nN restarted in N.N s, and its IP moves if that takes more than N.N s
+                  the speaker on nN restarted in N.N s, and its IP can move after N.N s
                   longest gap for new connections: N ms
           ok    API server down for N.N s: no outage (target: no gap over N ms, no broken connections, no failover)
                   longest gap N ms, N of N busy connections broken, announced by nN before and nN after

@@ -19,6 +19,33 @@ public sealed class TiebreakerTests
     }
 
     [Fact]
+    public async Task Node_without_a_cable_stops_announcing_although_an_unserved_interface_has_a_carrier()
+    {
+        await using var cluster = new TwoNodeCluster();
+        await cluster.StartAsync(nodeAddressPrefix: "10.9.0.", gateway: null);
+        var owner = await cluster.WaitForSingleOwnerAsync();
+        await cluster.Hub.RunIpAsync("address add 10.8.0.254/24 dev cluster");
+        Assert.True(await RepliesOnOtherNetworkAsync());
+
+        await cluster.Hub.RunIpAsync($"link set lan{owner} down");
+        Assert.NotEqual(owner, await cluster.WaitForSingleOwnerAsync());
+
+        // A node that is merely isolated would take the IP back at about the same time.
+        for (var attempt = 0; attempt < 3; attempt++)
+            Assert.False(await RepliesOnOtherNetworkAsync());
+
+        await cluster.Hub.RunIpAsync($"link set lan{owner} up");
+        await cluster.WaitForReportAsync(owner == 1 ? 2 : 1, section => section.Peers is [{ Status: "Present" }]);
+
+        async Task<bool> RepliesOnOtherNetworkAsync()
+        {
+            var (_, output) = await cluster.Hub.RunAsync(
+                $"arping -b -c 2 -w 2 -I cluster {TwoNodeCluster.ServiceAddress}");
+            return output.Contains(TwoNodeCluster.GetMac(1, owner), StringComparison.OrdinalIgnoreCase);
+        }
+    }
+
+    [Fact]
     public async Task Survivor_takes_over_from_a_Ready_node_without_a_gateway()
     {
         await using var cluster = new TwoNodeCluster();
