@@ -49,7 +49,9 @@ internal static class CommandTree
         root.AddGroup(
             "Components", new ControllerCommand(), new SpeakerCommand(), new GatewayControllerCommand(),
             new GatewayProxyCommand(),
-            new VipCommand(invocation, new VipManifestCommand(invocation), new VipStatusCommand(invocation)));
+            new VipCommand(
+                invocation, new VipManifestCommand(invocation), new VipStatusCommand(invocation),
+                new VipForgetCommand(invocation)));
         root.AddGroup("Other", CreateVersionCommand(invocation), CompletionCommand.Create(invocation));
 
         // Hidden commands.

@@ -22,8 +22,8 @@ internal static partial class Log
     [LoggerMessage(1704, LogLevel.Information, "Released {Address} because {Cause}")]
     public static partial void Released(ILogger logger, IpAddress address, string? cause);
 
-    [LoggerMessage(1705, LogLevel.Warning, "{Problem}")]
-    public static partial void ProblemFound(ILogger logger, string problem);
+    [LoggerMessage(1705, LogLevel.Warning, "{Reason}: {Problem} {Fix}")]
+    public static partial void ProblemFound(ILogger logger, string reason, string problem, string fix);
 
     [LoggerMessage(1706, LogLevel.Information, "Using the keys with the IDs {KeyIds}")]
     public static partial void KeysChanged(ILogger logger, string keyIds);

@@ -10,15 +10,16 @@ using Microsoft.Extensions.Logging;
 namespace Clarion.Vip;
 
 /// <summary>The health of the local API server after a check.</summary>
-/// <param name="Detail">The result of that check, such as "status 500".</param>
-/// <param name="Problem">A problem that the health does not show, with its fix, or null.</param>
-internal sealed record ReadyzState(ApiServerHealth Health, string Detail, string? Problem);
+/// <param name="Failure">Why the API server is not Ready, or null if it is.</param>
+/// <param name="Problems">The problems that the health does not show.</param>
+internal sealed record ReadyzState(
+    ApiServerHealth Health, ApiServerCertificate? Certificate, Diagnostic? Failure, List<Diagnostic> Problems);
 
 /// <summary>Checks <c>/readyz</c> of the local API server, and the required ports.</summary>
 /// <remarks>
 /// The request goes to the loopback address, because a server that listens only on the node IP cannot serve the VIP.
 /// </remarks>
-internal sealed class ReadyzMonitor(VipOptions options, TimeProvider time, ILogger logger)
+internal sealed class ReadyzMonitor(VipOptions options, NodeName self, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
@@ -28,11 +29,17 @@ internal sealed class ReadyzMonitor(VipOptions options, TimeProvider time, ILogg
     private readonly Uri url = new($"https://127.0.0.1:{options.ApiPort}/readyz");
     private readonly ApiServerHealthTracker tracker = new();
     private volatile ReadyzState? state;
-    private volatile string? certificateError;
-    private bool isDenied;
+    private volatile Diagnostic? clientCertificateProblem;
+    private volatile ApiServerCertificate? servingCertificate;
+    private volatile Diagnostic? servingCertificateProblem;
+    private HttpStatusCode? lastStatus;
 
     /// <summary>The latest state, or null before the first check has ended. Any thread may read it.</summary>
     public ReadyzState? State => state;
+
+    private string CredentialsFix => options.ClientCertificateFile is { } path
+        ? $"Replace {path} with a certificate that the API server accepts."
+        : VipReasons.Catalog[VipReason.VipCheckDenied].Remedy;
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -49,7 +56,8 @@ internal sealed class ReadyzMonitor(VipOptions options, TimeProvider time, ILogg
             var health = tracker.Record(result, Instant.Now(time));
             if (health.Level != state?.Health.Level)
                 Log.LevelChanged(logger, health.Level, url, detail);
-            state = new ReadyzState(health, detail, DescribeProblem());
+            var failure = health.Level == ApiServerLevel.Ready ? null : DescribeFailure(health.Level, detail);
+            state = new ReadyzState(health, servingCertificate, failure, [.. DescribeProblems().OfType<Diagnostic>()]);
         }
         while (await timer.WaitForNextTickAsync(cancellationToken));
     }
@@ -63,11 +71,21 @@ internal sealed class ReadyzMonitor(VipOptions options, TimeProvider time, ILogg
         SslOptions =
         {
             // The request stays on this node and reveals no secret, so the agent needs no CA.
-            RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null,
+            RemoteCertificateValidationCallback = (_, certificate, _, _) => TryRecord(certificate),
             LocalCertificateSelectionCallback = (_, _, _, _, _) => LoadClientCertificate()!,
             AllowTlsResume = false,
         },
     };
+
+    private bool TryRecord(X509Certificate? presented)
+    {
+        if (presented is not X509Certificate2 certificate)
+            return false;
+        servingCertificate =
+            ServingCertificateInspector.Inspect(certificate, options.Addresses, time.GetUtcNow(), out var problem);
+        servingCertificateProblem = problem;
+        return true;
+    }
 
     /// <summary>Reads the certificate for each connection, because it may be created after the agent starts.</summary>
     private X509Certificate2? LoadClientCertificate()
@@ -77,30 +95,45 @@ internal sealed class ReadyzMonitor(VipOptions options, TimeProvider time, ILogg
         try
         {
             var certificate = X509Certificate2.CreateFromPemFile(path, options.ClientKeyFile);
-            certificateError = null;
+            clientCertificateProblem = null;
             return certificate;
         }
         catch (Exception exception) when (exception
             is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
         {
-            certificateError = $"Cannot load the client certificate {path}: {exception.Message} Correct "
-                + "--client-certificate and --client-key.";
+            clientCertificateProblem = VipReason.VipCheckDenied.Describe(
+                $"Cannot load the client certificate {path}: {exception.Message}");
             return null;
         }
     }
 
-    private string? DescribeProblem()
+    private Diagnostic DescribeFailure(ApiServerLevel level, string detail)
     {
-        if (isDenied)
+        var message = $"The API server on node {self} is {level} ({detail})";
+        if (level == ApiServerLevel.Down)
         {
-            var fix = options.ClientCertificateFile is { } path
-                ? $"Replace {path} with a certificate that the API server accepts."
-                : "Set --client-certificate and --client-key to the kubelet's files.";
-            return $"{url} returns 401, so readiness is not checked, and the API server counts as Ready whenever it "
-                + $"responds. {certificateError ?? fix}";
+            return VipReason.VipApiServerNotReady.Describe(
+                message, "Check that it runs, and that its --bind-address is 0.0.0.0 or \"::\".");
         }
 
-        return tracker.IsFlapping ? $"{url} fails every few seconds. Check the API server and etcd." : certificateError;
+        return lastStatus == HttpStatusCode.Forbidden
+            ? VipReason.VipCheckDenied.Describe($"{message}, which is normal only while it starts", CredentialsFix)
+            : VipReason.VipApiServerNotReady.Describe(message);
+    }
+
+    private IEnumerable<Diagnostic?> DescribeProblems()
+    {
+        yield return servingCertificateProblem;
+        yield return clientCertificateProblem;
+        if (tracker.IsFlapping)
+            yield return VipReason.VipApiServerNotReady.Describe($"{url} fails every few seconds");
+        if (lastStatus == HttpStatusCode.Unauthorized)
+        {
+            yield return VipReason.VipCheckDenied.Describe(
+                $"{url} returns 401, so readiness is not checked, and the API server counts as Ready whenever it "
+                + "responds",
+                CredentialsFix);
+        }
     }
 
     private async Task<(ReadyzResult Result, string Detail)> CheckAsync(
@@ -117,16 +150,17 @@ internal sealed class ReadyzMonitor(VipOptions options, TimeProvider time, ILogg
     private async Task<(ReadyzResult Result, string Detail)> RequestReadyzAsync(
         HttpClient client, CancellationToken cancellationToken)
     {
+        lastStatus = null;
         try
         {
             using var response = await client.GetAsync(url, cancellationToken);
 
             // A server that is starting returns 403 until it has loaded RBAC, so only 401 is inconclusive.
-            isDenied = response.StatusCode == HttpStatusCode.Unauthorized;
-            var hasPassed = isDenied || response.StatusCode == HttpStatusCode.OK;
+            lastStatus = response.StatusCode;
+            var hasPassed = response.StatusCode is HttpStatusCode.OK or HttpStatusCode.Unauthorized;
             return (hasPassed ? ReadyzResult.Passed : ReadyzResult.Failed, $"status {(int)response.StatusCode}");
         }
-        catch (HttpRequestException exception)
+        catch (Exception exception) when (exception is HttpRequestException or SocketException)
         {
             var cause = exception.GetBaseException();
             return cause is SocketException { SocketErrorCode: SocketError.ConnectionRefused }

@@ -8,7 +8,8 @@ namespace Clarion.Vip;
 
 /// <summary>Keeps one address of the VIP on the loopback interface while this node owns it.</summary>
 /// <param name="ignoresConflicts">Whether the address may also be on another interface.</param>
-internal sealed class VipAddress(IpAddress address, bool ignoresConflicts, ILogger logger)
+/// <param name="isFirst">Whether a kernel error ends the agent. For the second address, it is only reported.</param>
+internal sealed class VipAddress(IpAddress address, bool isFirst, bool ignoresConflicts, ILogger logger)
 {
     /// <summary>The interface to which kube-proxy adds the IPs of all Services in IPVS mode.</summary>
     private const string IpvsInterface = "kube-ipvs0";
@@ -26,6 +27,11 @@ internal sealed class VipAddress(IpAddress address, bool ignoresConflicts, ILogg
     private Instant localCheckAt;
 
     public IpAddress Address => address;
+
+    public bool IsFirst => isFirst;
+
+    /// <summary>The kernel's rejection of the latest change, or null.</summary>
+    public Diagnostic? Problem { get; private set; }
 
     /// <summary>Whether this agent or its predecessor has added the address.</summary>
     public bool IsHeld { get; private set; } = IsInKernel(address);
@@ -75,7 +81,8 @@ internal sealed class VipAddress(IpAddress address, bool ignoresConflicts, ILogg
     {
         if (IsHeld && now < renewAt && lifetime == appliedLifetime)
             return;
-        ThrowIfFailed(LoopbackAddresses.Set(address, lifetime));
+        if (!CheckResult(LoopbackAddresses.Set(address, lifetime)))
+            return;
         if (renewAt is null)
             Log.Took(logger, address, explanation);
         IsHeld = true;
@@ -89,11 +96,12 @@ internal sealed class VipAddress(IpAddress address, bool ignoresConflicts, ILogg
     public List<VipConnection> Release(string? explanation)
     {
         freeSince = null;
+        Problem = null;
         if (!IsHeld)
             return [];
 
         ResetConnections();
-        ThrowIfFailed(LoopbackAddresses.Remove(address));
+        CheckResult(LoopbackAddresses.Remove(address));
 
         // Clients reconnect until the address is removed. Without the address, a reset reaches only local clients.
         // If the connections cannot be listed, the reset fails too and logs the cause.
@@ -112,12 +120,17 @@ internal sealed class VipAddress(IpAddress address, bool ignoresConflicts, ILogg
             Log.ResetFailed(logger, address, errno);
     }
 
-    private void ThrowIfFailed(Errno errno)
+    /// <returns>Whether the change has succeeded.</returns>
+    private bool CheckResult(Errno errno)
     {
-        if (errno != Errno.None)
-        {
-            throw new IOException($"Cannot change {address} on lo ({errno}). Check that lo supports {address.Family} "
-                + "and that the agent can open netlink sockets.");
-        }
+        Problem = null;
+        if (errno == Errno.None)
+            return true;
+        Problem = VipReason.VipKernelRequestFailed.Describe(
+            $"Cannot change {address} on lo ({errno})",
+            $"Check that lo supports {address.Family} and that the agent can open netlink sockets.");
+        if (isFirst)
+            throw new IOException(DiagnosticText.Format(Problem));
+        return false;
     }
 }

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using Clarion.Announcing.Gossip;
 using Clarion.Announcing.Layer2;
@@ -10,6 +9,7 @@ using Clarion.Linux.Links;
 using Clarion.Membership;
 using Clarion.Membership.ControlPlane;
 using Clarion.Membership.Paths;
+using Clarion.Neighbors.Announcing;
 using Clarion.Neighbors.Conflicts;
 using Microsoft.Extensions.Logging;
 
@@ -19,10 +19,16 @@ namespace Clarion.Vip;
 /// Keeps a virtual IP (VIP) on one control-plane node whose API server works. One thread gossips, decides and renews
 /// the address, so an agent that hangs loses the address before its peers take over.
 /// </summary>
-public sealed class VipAgent
+internal sealed class VipAgent
 {
     private static readonly IpAddress AllHostsV4 = IpAddress.ParseOrThrow("255.255.255.255");
     private static readonly IpAddress AllHostsV6 = IpAddress.ParseOrThrow("ff02::1");
+
+    /// <summary>The interval of the announcements, which corrects every neighbor cache that missed a move.</summary>
+    private static readonly TimeSpan AnnouncementInterval = TimeSpan.FromSeconds(3);
+
+    /// <summary>How long a stopping owner keeps serving, to learn whether the other agents are stopping too.</summary>
+    private static readonly TimeSpan StopDelay = TimeSpan.FromMilliseconds(250);
 
     private readonly VipOptions options;
     private readonly InterfaceSubnet local;
@@ -39,6 +45,8 @@ public sealed class VipAgent
     private readonly VipPathProber prober;
     private readonly SocketLoop loop;
     private readonly ConcurrentQueue<MembershipInput> inputs = new();
+    private readonly ConcurrentQueue<(IpAddress Node, TaskCompletionSource<bool> Result)> forgetRequests = new();
+    private volatile List<VipNodeFacts> memberFacts = [];
     private VipNodeSnapshot? sharedSnapshot;
     private bool hasCarrier = true;
     private bool isStarting = true;
@@ -50,7 +58,7 @@ public sealed class VipAgent
     /// </summary>
     private long announceUntilNanoseconds;
 
-    private VipAgent(
+    public VipAgent(
         VipOptions options, InterfaceSubnet local, ImmutableArray<byte[]> keys, TimeProvider time,
         ILoggerFactory loggers)
     {
@@ -66,34 +74,20 @@ public sealed class VipAgent
             IsMuted = () => Instant.Now(time).Nanoseconds >= Volatile.Read(ref announceUntilNanoseconds),
         };
         holder = new VipHolder(options, local.Interface, announcer, logger);
-        readyz = new ReadyzMonitor(options, time, logger);
+        var self = VipProtocol.GetNodeName(local.Address);
+        readyz = new ReadyzMonitor(options, self, time, logger);
         nodeReader = new VipNodeReader(options, local, keys, time, logger);
         resetter = new StaleClientResetter(options.Addresses, time, logger);
-        reporter = new VipReporter(options, VipProtocol.GetNodeName(local.Address), time, logger);
+        reporter = new VipReporter(options, self, time, logger) { Forget = ForgetAsync };
         prober = new VipPathProber(options, reporter.GetReport, time);
         var seed = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
         var settings = $"--address {string.Join(" --address ", options.Addresses)} --api-port {options.ApiPort} "
             + $"--gossip-port {options.GossipPort}";
         var endpoint = new GossipEndpoint(local.Address, options.GossipPort);
-        protocol = new VipProtocol(endpoint, seed, holder.IsHolding, settings) { Checks = DescribeChecks() };
-    }
-
-    /// <summary>Checks the options against this node, without changing anything on it.</summary>
-    public static bool TryCreate(
-        VipOptions options, TimeProvider time, ILoggerFactory loggers, [NotNullWhen(true)] out VipAgent? agent,
-        [NotNullWhen(false)] out string? error)
-    {
-        InterfaceSubnet local = default;
-        var tableError = VipPreflight.ReadAddresses(out var table);
-        error = VipKeyFile.Read(options, out var keys)
-            ?? tableError
-            ?? VipPreflight.FindInterface(table, options.Addresses, out local)
-            ?? VipPreflight.CheckGateways(options.Addresses)
-            ?? VipPreflight.CheckLoopback(table, options.Addresses[^1])
-            ?? VipPreflight.CheckPermissionsAndPort(local.Address.Family, options.GossipPort)
-            ?? VipPreflight.CheckStatusPort(options.StatusPort);
-        agent = error is null ? new VipAgent(options, local, keys, time, loggers) : null;
-        return agent is not null;
+        protocol = new VipProtocol(endpoint, options.Addresses[0], seed, holder.IsHolding, settings)
+        {
+            Checks = DescribeChecks(),
+        };
     }
 
     /// <summary>Runs until canceled, and then hands the VIP over.</summary>
@@ -126,13 +120,15 @@ public sealed class VipAgent
         }
     }
 
-    /// <summary>Configures conflict detection.</summary>
+    /// <summary>Configures the announcements and conflict detection.</summary>
     /// <remarks>
     /// With <c>--ignore-conflicts</c>, a reply from a gateway counts as proxy ARP. The gateways are therefore passed as
     /// nodes, which conflict detection recognizes by their addresses and does not wait for.
     /// </remarks>
     private Layer2Options CreateAnnouncerOptions() => new()
     {
+        Pace = new AnnouncementPace { RefreshInterval = AnnouncementInterval },
+        IsStaleBinding = IsStaleBinding,
         LogsConflicts = false,
         Cluster = new ConflictContext
         {
@@ -140,6 +136,18 @@ public sealed class VipAgent
             GetOtherNodeIps = () => options.IgnoresConflicts ? ReadGateways() : [],
         },
     };
+
+    /// <summary>A switch with ARP or NDP suppression keeps replying with the MAC address of the last owner.</summary>
+    private bool IsStaleBinding(NeighborBinding binding) => options.Addresses.Contains(binding.Address)
+        && memberFacts.Exists(facts => facts.Mac == binding.Mac && !facts.BlockedAddresses.Contains(binding.Address));
+
+    private Task<bool> ForgetAsync(IpAddress node)
+    {
+        var result = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        forgetRequests.Enqueue((node, result));
+        loop.Signal();
+        return result.Task;
+    }
 
     private IEnumerable<IpAddress> ReadGateways() => DefaultGateway.ReadAll()
         .Where(gateway => gateway.Interface == local.Interface).Select(gateway => gateway.Address);
@@ -183,6 +191,14 @@ public sealed class VipAgent
                 poller.Wait(gossip.MillisecondsUntilDeadline);
             }
             while (!cancellationToken.IsCancellationRequested);
+
+            var stopAt = Instant.Now(time) + StopDelay;
+            RunIteration(gossip);
+            while (protocol.HasSuccessor && Instant.Now(time) < stopAt)
+            {
+                poller.Wait(Math.Min(gossip.MillisecondsUntilDeadline, (int)StopDelay.TotalMilliseconds));
+                RunIteration(gossip);
+            }
         }
         catch (Exception exception) when (!nodeReader.Current.IsRenumbered)
         {
@@ -203,15 +219,27 @@ public sealed class VipAgent
         gossip.RunIteration(nodeReader.Current.Keys, hasCarrier, inputs);
         if (nodeReader.Current.IsRenumbered)
             throw new IOException($"This node no longer has {local.Address} on {local.Interface}. Restart the agent.");
+        while (forgetRequests.TryDequeue(out var request))
+            request.Result.SetResult(protocol.TryForget(request.Node, Instant.Now(time)));
         if (readyz.State is not { } state || ReferenceEquals(announcer.View, AnnouncerView.Empty))
             return;
 
-        if (isStarting && !options.Addresses.All(VipAddress.IsInKernel))
+        if (isStarting && !VipAddress.IsInKernel(options.Addresses[0]))
             protocol.OnInheritedAddressExpired();
         isStarting = false;
 
         var now = Instant.Now(time);
         holder.CheckLocalConflicts(now);
+        var paths = prober.Current;
+        protocol.Facts = new VipNodeFacts
+        {
+            Mac = nodeReader.Current.Mac,
+            Certificate = state.Certificate,
+            BlockedAddresses = holder.BlockedAddresses,
+            UnroutedAddresses = nodeReader.Current.UnroutedAddresses,
+            ReachablePeers = paths.ReachablePeers,
+            UnreachablePeers = paths.UnreachablePeers,
+        };
         Decide(gossip, LimitHealth(state.Health), now);
         ShareClients(gossip, now);
         Report(gossip.Protocol.State, state, now);
@@ -220,7 +248,7 @@ public sealed class VipAgent
     /// <summary>Lowers the health of a node that could not serve the VIP although its API server works.</summary>
     private ApiServerHealth LimitHealth(ApiServerHealth health)
     {
-        if (holder.IsBlocked && protocol.Ownership.Status.IsInService)
+        if (holder.BlockedAddresses.Contains(options.Addresses[0]) && protocol.Ownership.Status.IsInService)
             return new ApiServerHealth(ApiServerLevel.Down);
         return nodeReader.Current.HasLeftSubnet && health.Level == ApiServerLevel.Ready
             ? new ApiServerHealth(ApiServerLevel.Degraded)
@@ -231,12 +259,12 @@ public sealed class VipAgent
     {
         hasCarrier = announcer.View.Interfaces.Contains(local.Interface);
         protocol.Update(health, hasCarrier, gossip.Protocol.State, now);
+        var running = protocol.GetMembers(now).Where(member => member.IsActive);
+        memberFacts = [.. running.Select(member => member.Status.Facts).OfType<VipNodeFacts>()];
         var mayAnnounce = protocol.Ownership.Status.IsOwner && !protocol.IsMuted;
         Volatile.Write(ref announceUntilNanoseconds, mayAnnounce ? (now + protocol.AddressLifetime).Nanoseconds : 0);
         ApplyOwnership(gossip, now);
 
-        if (protocol.ConsumeDispute())
-            announcer.Reannounce(options.Addresses);
         if (protocol.ConsumeMemberChange() is { } change)
         {
             // Muting requires a gateway that has replied before.
@@ -249,7 +277,7 @@ public sealed class VipAgent
 
     private void ApplyOwnership(GossipLoop gossip, Instant now)
     {
-        var abandoned = holder.Apply(protocol.Ownership, protocol.AddressLifetime, now);
+        var abandoned = holder.Apply(protocol, nodeReader.Current, memberFacts, now);
         if (abandoned.Count > 0)
             SendClients(gossip, abandoned, now);
         SendHellos(gossip);
@@ -276,17 +304,18 @@ public sealed class VipAgent
 
     private void Report(MembershipState membership, ReadyzState state, Instant now)
     {
-        List<string> problems = [.. holder.DescribeConflicts(), .. nodeReader.Current.Problems, .. prober.Problems];
+        List<Diagnostic> problems =
+        [
+            .. holder.DescribeProblems(), .. nodeReader.Current.Problems, .. prober.Current.Problems, .. state.Problems,
+        ];
         problems.AddRange(membership.Reachability
-            .Select(path => VipProblems.DescribePath(path, options.GossipPort)).Append(state.Problem).OfType<string>());
+            .Select(path => VipProblems.DescribePath(path, options.GossipPort)).OfType<Diagnostic>());
         if (!hasCarrier)
-        {
-            problems.Add($"Cannot announce on {local.Interface}, so this node counts as Down. Check that the interface "
-                + "is up, has a carrier and is not a container bridge.");
-        }
+            problems.Add(VipReason.VipLinkDown.Describe($"Cannot announce on {local.Interface}, so this node is Down"));
 
         protocol.HasProblem = problems.Count > 0;
-        reporter.Publish(protocol, problems, state, nodeReader.Current.Keys, now);
+        reporter.SetLocalProblems(problems);
+        reporter.Publish(protocol, state, nodeReader.Current.Keys, now);
     }
 
     /// <summary>

@@ -8,15 +8,21 @@ namespace Clarion.Vip;
 internal sealed class VipHolder(VipOptions options, string interfaceName, Layer2Announcer announcer, ILogger logger)
 {
     private readonly List<VipAddress> addresses =
-        [.. options.Addresses.Select(item => new VipAddress(item, options.IgnoresConflicts, logger))];
+    [
+        .. options.Addresses.Select(
+            (item, index) => new VipAddress(item, isFirst: index == 0, options.IgnoresConflicts, logger)),
+    ];
+
     private SnapshotDictionary<IpAddress, AnnouncedAddress> announced =
         SnapshotDictionary<IpAddress, AnnouncedAddress>.Empty;
     private bool wasSilenced;
 
-    public bool IsHolding => addresses.TrueForAll(address => address.IsHeld);
+    /// <summary>Whether the node has the first address. The second address never affects the ownership.</summary>
+    public bool IsHolding => addresses[0].IsHeld;
 
-    /// <inheritdoc cref="VipAddress.IsBlocked"/>
-    public bool IsBlocked => addresses.Exists(address => address.IsBlocked);
+    /// <inheritdoc cref="VipNodeFacts.BlockedAddresses"/>
+    public ValueArray<IpAddress> BlockedAddresses =>
+        [.. addresses.Where(item => item.IsBlocked).Select(item => item.Address)];
 
     /// <inheritdoc cref="VipAddress.CheckLocalConflict"/>
     public void CheckLocalConflicts(Instant now) => addresses.ForEach(address => address.CheckLocalConflict(now));
@@ -24,15 +30,18 @@ internal sealed class VipHolder(VipOptions options, string interfaceName, Layer2
     /// <inheritdoc cref="VipAddress.ResetOrphanedConnections"/>
     public void ResetOrphanedConnections() => addresses.ForEach(item => item.ResetOrphanedConnections());
 
-    /// <summary>Describes the other programs and hosts that use the VIP.</summary>
-    public IEnumerable<string> DescribeConflicts()
+    /// <summary>Describes the kernel's errors, and the other programs and hosts that use the VIP.</summary>
+    public IEnumerable<Diagnostic> DescribeProblems()
     {
         foreach (var item in addresses)
         {
+            if (item.Problem is { } error)
+                yield return error;
             if (item.ConflictingInterface is { } name)
             {
-                yield return $"The agent cannot control {item.Address}, which another program has added to {name}. "
-                    + "Stop that program and remove the address, or remove it from the Service that uses it.";
+                yield return VipReason.VipAddressConflict.Describe(
+                    $"The agent cannot control {item.Address}, which another program has added to {name}",
+                    "Stop that program and remove the address, or remove it from the Service that uses it.");
             }
 
             var outcome = announcer.View.Outcomes.GetValueOrDefault(item.Address);
@@ -44,7 +53,8 @@ internal sealed class VipHolder(VipOptions options, string interfaceName, Layer2
                 ? $"Another host ({conflict.Mac}) also uses {item.Address}, so clients may reach either host."
                 : $"Waiting for {item.Address}, which another host ({conflict.Mac}) is using.";
             var hint = options.IgnoresConflicts ? "" : " If the reply comes from proxy ARP, use --ignore-conflicts.";
-            yield return $"{problem} Remove it from that host, or give its agent the same key.{hint}";
+            yield return VipReason.VipAddressConflict.Describe(
+                problem, $"Remove it from that host, or give its agent the same key.{hint}");
         }
     }
 
@@ -55,16 +65,19 @@ internal sealed class VipHolder(VipOptions options, string interfaceName, Layer2
         Volatile.Write(ref wasSilenced, true);
     }
 
-    /// <param name="lifetime">The time after which the kernel removes an address that is not renewed.</param>
+    /// <param name="members">The facts of the running agents.</param>
     /// <returns>The connections to released addresses that only the next owner can reset.</returns>
     /// <exception cref="IOException">The kernel rejected a change.</exception>
-    public List<VipConnection> Apply(VipOwnership ownership, TimeSpan lifetime, Instant now)
+    public List<VipConnection> Apply(
+        VipProtocol protocol, VipNodeSnapshot node, List<VipNodeFacts> members, Instant now)
     {
+        var ownership = protocol.Ownership;
         var abandoned = new List<VipConnection>();
         var previous = announced;
         foreach (var item in addresses)
         {
-            if (!ownership.Status.IsOwner || item.IsBlocked)
+            var isUsable = item.IsFirst || item.IsHeld || node.IsSecondAddressUsable;
+            if (!ownership.Status.IsOwner || item.IsBlocked || !isUsable)
             {
                 abandoned.AddRange(item.Release(ownership.Status.Explanation));
                 announced = announced.Remove(item.Address);
@@ -73,10 +86,12 @@ internal sealed class VipHolder(VipOptions options, string interfaceName, Layer2
 
             // The announcer probes a new address first. The kernel must not reply for it before that has succeeded.
             var waitsForOtherHosts = ownership.IsProbing || !(ownership.Status.IsInService || options.IgnoresConflicts);
-            var isNew = waitsForOtherHosts && !item.IsHeld;
-            var outcome = announcer.View.Outcomes.GetValueOrDefault(item.Address);
-            if (!isNew || item.ConfirmFree(outcome is { Interfaces.IsEmpty: false }, now))
-                item.Hold(lifetime, ownership.Status.Explanation, now);
+            var isStillProbed = !item.IsFirst && announced.GetValueOrDefault(item.Address) is { IsNew: true };
+            var isNew = (waitsForOtherHosts || isStillProbed) && !item.IsHeld;
+            var appearsFree = announcer.View.Outcomes.GetValueOrDefault(item.Address) is { Interfaces.IsEmpty: false }
+                && !members.Exists(member => member.BlockedAddresses.Contains(item.Address));
+            if (!isNew || item.ConfirmFree(appearsFree, now))
+                item.Hold(protocol.AddressLifetime, ownership.Status.Explanation, now);
             if (announced.GetValueOrDefault(item.Address)?.IsNew != isNew)
             {
                 announced = announced.SetItem(

@@ -1,11 +1,16 @@
 using System.Net;
+using System.Net.Sockets;
 using Clarion.Membership.ControlPlane;
 
 namespace Clarion.Vip;
 
+/// <summary>The results of one round of requests. See <see cref="VipNodeFacts"/>.</summary>
+internal sealed record VipPaths(
+    ValueArray<IpAddress> ReachablePeers, ValueArray<IpAddress> UnreachablePeers, List<Diagnostic> Problems);
+
 /// <summary>
-/// Checks that a new HTTPS connection to the VIP gets a response, which a firewall or a Service can prevent. The result
-/// is only reported, because the cause may be on this node.
+/// Checks that new HTTPS connections to the VIP and to the other nodes get a response, which a firewall or a Service
+/// can prevent. The cause may be on this node, so only the results of all agents together move the VIP.
 /// </summary>
 internal sealed class VipPathProber(VipOptions options, Func<VipReport> getReport, TimeProvider time)
 {
@@ -14,10 +19,12 @@ internal sealed class VipPathProber(VipOptions options, Func<VipReport> getRepor
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
-    private volatile string[] problems = [];
+    private volatile VipPaths current = new([], [], []);
+    private Dictionary<IpAddress, int> failures = [];
+    private string? lastOwner;
 
-    /// <summary>One problem for each address that does not respond. Any thread may read them.</summary>
-    public IReadOnlyList<string> Problems => problems;
+    /// <summary>The latest results. Any thread may read them.</summary>
+    public VipPaths Current => current;
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -33,19 +40,34 @@ internal sealed class VipPathProber(VipOptions options, Func<VipReport> getRepor
         };
         using var client = new HttpClient(handler) { Timeout = Interval };
         using var timer = new PeriodicTimer(Interval, time);
-        var failures = 0;
         while (await timer.WaitForNextTickAsync(cancellationToken))
-        {
-            // Without a Ready owner, the report already explains why the VIP does not work.
-            var isServed = getReport().Members.Any(member => member is { IsOwner: true, Level: ApiServerLevel.Ready });
-            var probes = options.Addresses.Select(address => ProbeAsync(client, address, cancellationToken));
-            string[] found = isServed ? [.. (await Task.WhenAll(probes)).OfType<string>()] : [];
-            failures = found.Length > 0 ? failures + 1 : 0;
-            problems = failures >= FailureThreshold ? found : [];
-        }
+            current = await ProbeAllAsync(client, getReport(), cancellationToken);
     }
 
-    /// <returns>The problem, or null if there was a response with any status.</returns>
+    private async Task<VipPaths> ProbeAllAsync(HttpClient client, VipReport report, CancellationToken cancellationToken)
+    {
+        // Without a Ready owner, the report already explains why the VIP does not work. A new owner starts without
+        // the failures of the previous one.
+        var isServed = report.Members.Any(member => member is { IsOwner: true, Level: ApiServerLevel.Ready });
+        var vips = isServed && report.Owner == lastOwner ? options.Addresses : [];
+        lastOwner = report.Owner;
+        var peers = report.Members.Where(member => member.Agent == VipAgentState.Running && member.Node != report.Node)
+            .Take(VipNodeFacts.MaxProbedPeers).Select(member => IpAddress.ParseOrThrow(member.Node)).ToList();
+
+        var targets = peers.Union(vips).ToList();
+        var results = await Task.WhenAll(targets.Select(target => ProbeAsync(client, target, cancellationToken)));
+        var errors = targets.Zip(results).Where(result => result.Second is not null).ToDictionary();
+        failures = errors.Keys.ToDictionary(target => target, target => failures.GetValueOrDefault(target) + 1);
+
+        bool HasFailed(IpAddress target) => failures.GetValueOrDefault(target) >= FailureThreshold;
+        var unreachable = peers.FindAll(
+            peer => HasFailed(peer) || (peer.ToString() == report.Owner && HasFailed(options.Addresses[0])));
+        return new VipPaths(
+            [.. peers.Except(errors.Keys).Except(unreachable)], [.. unreachable],
+            [.. vips.Where(HasFailed).Select(vip => VipReason.VipPortUnreachable.Describe(errors[vip]))]);
+    }
+
+    /// <returns>The error, or null if there was a response with any status.</returns>
     private async Task<string?> ProbeAsync(HttpClient client, IpAddress address, CancellationToken cancellationToken)
     {
         var endpoint = new IPEndPoint(address.ToIPAddress(), options.ApiPort);
@@ -55,11 +77,11 @@ internal sealed class VipPathProber(VipOptions options, Func<VipReport> getRepor
                 new Uri($"https://{endpoint}/version"), HttpCompletionOption.ResponseHeadersRead, cancellationToken);
             return null;
         }
-        catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException)
+        catch (Exception exception) when (exception
+            is HttpRequestException or SocketException or OperationCanceledException)
         {
-            var cause = exception is HttpRequestException ? exception.GetBaseException().Message : "timeout";
-            return $"Requests from this node to {endpoint} fail ({cause.TrimEnd('.')}). Check the firewalls, the API "
-                + "server's --bind-address, and that no Service has the address in spec.externalIPs.";
+            var cause = exception is OperationCanceledException ? "timeout" : exception.GetBaseException().Message;
+            return $"Requests from this node to {endpoint} fail ({cause.TrimEnd('.')})";
         }
     }
 }

@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using Clarion.Linux.Datagrams;
 using Clarion.Linux.Interop;
 using Clarion.Linux.Links;
+using Clarion.Linux.Routes;
 
 namespace Clarion.Vip;
 
@@ -10,55 +11,57 @@ internal static class VipPreflight
 {
     private const AddressFlags Transient = AddressFlags.SecondaryOrTemporary | AddressFlags.Deprecated;
 
-    /// <returns>The error, or null on success.</returns>
-    public static string? ReadAddresses(out ImmutableArray<InterfaceSubnet> table)
+    /// <returns>The problem, or null on success.</returns>
+    public static Diagnostic? ReadAddresses(out ImmutableArray<InterfaceSubnet> table)
     {
         var errno = KernelAddressTable.Read(out table);
         return errno == Errno.None
             ? null
-            : $"Cannot read the addresses of this node ({errno}). Check that the agent can open netlink sockets.";
+            : VipReason.VipKernelRequestFailed.Describe($"Cannot read the addresses of this node ({errno})");
     }
 
-    /// <param name="local">This node's own address in the subnet of the first VIP.</param>
-    /// <returns>The error, or null on success.</returns>
-    public static string? FindInterface(
-        ImmutableArray<InterfaceSubnet> table, ImmutableArray<IpAddress> addresses, out InterfaceSubnet local)
+    /// <summary>Returns this node's own address in the subnet of an address of the VIP, or null.</summary>
+    public static InterfaceSubnet? FindInterface(ImmutableArray<InterfaceSubnet> table, IpAddress address)
     {
-        local = default;
-        foreach (var address in addresses)
-        {
-            var candidates = table
-                .Where(entry => entry.Mac is not null && entry.Subnet.Contains(address) && entry.Address != address)
-                .OrderByDescending(entry => entry.Subnet.Length).ThenBy(entry => entry.Flags & Transient).ToList();
-            if (candidates is not [var found, ..])
-            {
-                return table.Any(entry => entry.Address == address && !LoopbackAddresses.IsManaged(entry))
-                    ? $"{address} is this node's own address. Set --address to an unused address."
-                    : $"No Ethernet interface is in the subnet of {address}. Choose an address in the node's subnet.";
-            }
+        var entries = table.Where(entry => entry.Mac is not null && entry.Address != address).ToList();
+        var candidates = entries.FindAll(entry => entry.Subnet.Contains(address));
 
-            if (address == found.Subnet.Network || address == found.Subnet.Last)
-                return $"{address} is the first or last address of {found.Subnet}. Choose another address.";
-            if (address == addresses[0])
-                local = found;
-            else if (found.Interface != local.Interface)
-                return $"The addresses belong to {local.Interface} and {found.Interface}. Choose them on one network.";
+        // DHCPv6 assigns a /128, and only an on-link route shows the subnet.
+        if (candidates.Count == 0 && KernelRoutes.Read(out var routes) == Errno.None)
+        {
+            candidates.AddRange(
+                from route in routes
+                where route is { Gateway: null, Destination.Length: > 0 } && route.Destination.Contains(address)
+                from entry in entries
+                where route.Destination.Contains(entry.Address)
+                select entry with { Subnet = route.Destination });
         }
 
-        return null;
+        return candidates.OrderByDescending(entry => entry.Subnet.Length).ThenBy(entry => entry.Flags & Transient)
+            .Cast<InterfaceSubnet?>().FirstOrDefault();
     }
 
-    /// <returns>The error, or null on success.</returns>
-    public static string? CheckGateways(ImmutableArray<IpAddress> addresses) => DefaultGateway.ReadAll()
-        .Where(gateway => addresses.Contains(gateway.Address))
-        .Select(gateway => $"{gateway.Address} is this node's default gateway. Set --address to an unused address.")
-        .FirstOrDefault();
+    public static Diagnostic DescribeMissingSubnet(IpAddress address) =>
+        VipReason.VipSubnetMissing.Describe($"No Ethernet interface of this node is in the subnet of {address}");
 
-    /// <returns>The error, or null on success.</returns>
-    public static string? CheckLoopback(ImmutableArray<InterfaceSubnet> table, IpAddress address) =>
-        table.Any(entry => entry.Address.IsLoopback && entry.Address.Family == address.Family)
-            ? null
-            : $"Cannot add {address} to lo, which has no {address.Family} address. Enable {address.Family} on lo.";
+    /// <summary>Returns why an address is no valid choice for the VIP, or null.</summary>
+    /// <param name="local">The result of <see cref="FindInterface"/>.</param>
+    public static Diagnostic? CheckAddress(
+        IpAddress address, InterfaceSubnet? local, ImmutableArray<InterfaceSubnet> table,
+        IEnumerable<DefaultGateway> gateways)
+    {
+        const VipReason Unusable = VipReason.VipAddressUnusable;
+        if (local is null && table.Any(entry => entry.Address == address && !LoopbackAddresses.IsManaged(entry)))
+            return Unusable.Describe($"{address} is this node's own address");
+        if (local is { Subnet: var subnet } && (address == subnet.Network || address == subnet.Last))
+            return Unusable.Describe($"{address} is the first or last address of {subnet}");
+        if (gateways.Any(gateway => gateway.Address == address))
+            return Unusable.Describe($"{address} is this node's default gateway");
+        if (table.Any(entry => entry.Address.IsLoopback && entry.Address.Family == address.Family))
+            return null;
+        return Unusable.Describe(
+            $"Cannot add {address} to lo, which has no {address.Family} address", $"Enable {address.Family} on lo.");
+    }
 
     /// <returns>The error, or null on success.</returns>
     public static string? CheckPermissionsAndPort(IpFamily family, ushort port)

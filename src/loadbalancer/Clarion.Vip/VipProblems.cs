@@ -7,70 +7,114 @@ namespace Clarion.Vip;
 internal static class VipProblems
 {
     /// <summary>Describes the problems that follow from the agents' hello messages.</summary>
-    /// <param name="hadPeers">Whether this agent has ever found another agent, which may have expired since.</param>
-    public static IEnumerable<string> DescribeGroup(NodeName self, List<VipPeer> members, bool hadPeers)
+    /// <param name="hadPeers">See <see cref="VipProtocol.HadPeers"/>.</param>
+    public static IEnumerable<Diagnostic> DescribeGroup(NodeName self, List<VipPeer> members, bool hadPeers)
     {
         var owners = members.FindAll(member => member.IsServing);
         if (owners.Count == 0)
         {
-            yield return "No reachable agent has the VIP. An agent takes it a few seconds after its API server has "
-                + "started, unless another host uses the address.";
+            yield return VipReason.VipNoOwner.Describe();
         }
         else if (owners.Count > 1)
         {
-            yield return $"Nodes {string.Join(" and ", owners.Select(owner => owner.Node))} have the VIP at the same "
-                + "time. Check the network between them.";
+            yield return VipReason.VipSeveralOwners.Describe(
+                $"Nodes {string.Join(" and ", owners.Select(owner => owner.Node))} have the VIP at the same time");
         }
 
         var local = members.Find(member => member.Node == self).Status;
         var peers = members.FindAll(member => member.Node != self);
-        foreach (var problem in peers.Select(peer => DescribePeer(peer, local)).OfType<string>())
+        foreach (var problem in peers.Select(peer => DescribePeer(peer, local)).OfType<Diagnostic>())
             yield return problem;
         if (hadPeers && peers.TrueForAll(peer => peer.Status.IsStopped))
         {
-            yield return $"Only the agent on node {self} is left, so the VIP cannot fail over. Start the other agents, "
-                + "or restart this agent if you have removed them.";
+            yield return VipReason.VipNoStandby.Describe(
+                $"Only the agent on node {self} is left, so the VIP cannot fail over");
         }
     }
 
-    /// <summary>Describes why the local API server is not Ready, or returns nothing if it is.</summary>
-    public static IEnumerable<string> DescribeApiServer(NodeName self, ReadyzState state)
+    /// <summary>Describes what a node lacks although another node has it. What all lack may be intended.</summary>
+    public static IEnumerable<Diagnostic> DescribeDifferences(List<VipPeer> members, VipOptions options)
     {
-        if (state.Health.Level != ApiServerLevel.Ready)
-            yield return $"The API server on node {self} is {state.Health.Level} ({state.Detail}). Check its log.";
+        var ranks = VipRank.Sort(members, options.Addresses[0]);
+        foreach (var rank in ranks)
+        {
+            foreach (var problem in options.Addresses.SelectMany(address => DescribeAddress(rank, ranks, address)))
+                yield return problem;
+
+            if (ranks.Find(other => other.IssuerCount >= rank.IssuerCount && IssuersDiffer(rank, other)) is { } peer)
+            {
+                yield return VipReason.VipCertificateIssuer.Describe(
+                    $"The API server's certificate on node {rank.Node} has a different issuer from node {peer.Node}");
+            }
+
+            if (rank is { IsReachable: false, Health.IsStable: true } && ranks.Exists(other => other.WasReached))
+            {
+                yield return VipReason.VipPortUnreachable.Describe(
+                    $"No other node gets a response from port {options.ApiPort} of node {rank.Node}");
+            }
+        }
     }
 
     /// <summary>Describes the traffic from a peer that does not arrive, or returns null if there is none.</summary>
-    public static string? DescribePath(PeerReachability path, ushort gossipPort) => path switch
+    public static Diagnostic? DescribePath(PeerReachability path, ushort gossipPort) => path switch
     {
-        { Icmp: IcmpReachability.Blocked } =>
-            $"Node {path.Node} does not reply to pings, which delays a failover. Allow ICMP echo between the nodes.",
-        { Gossip: GossipReachability.Blocked } =>
-            $"Gossip from node {path.Node} does not arrive over UDP. Allow UDP port {gossipPort} between the nodes.",
+        { Icmp: IcmpReachability.Blocked } => VipReason.VipPeerTrafficBlocked.Describe(
+            $"Node {path.Node} does not reply to pings, which delays a failover", "Allow ICMP echo between the nodes."),
+        { Gossip: GossipReachability.Blocked } => VipReason.VipPeerTrafficBlocked.Describe(
+            $"Gossip from node {path.Node} does not arrive over UDP",
+            $"Allow UDP port {gossipPort} between the nodes."),
         _ => null,
     };
 
+    private static bool IssuersDiffer(VipRank left, VipRank right) =>
+        left.Member.Status.Facts?.Certificate is { } first
+        && right.Member.Status.Facts?.Certificate is { } second
+        && !first.HasSameIssuer(second);
+
+    private static IEnumerable<Diagnostic> DescribeAddress(VipRank rank, List<VipRank> ranks, IpAddress address)
+    {
+        bool LacksWhatAPeerHas(Func<VipNodeFacts?, bool?> has) =>
+            has(rank.Member.Status.Facts) == false && ranks.Exists(other => has(other.Member.Status.Facts) == true);
+
+        if (LacksWhatAPeerHas(facts => facts?.Certificate?.NamedAddresses.Contains(address)))
+        {
+            yield return VipReason.VipCertificateName.Describe(
+                $"The API server's certificate on node {rank.Node} does not name {address}");
+        }
+
+        if (rank.Member.IsServing && LacksWhatAPeerHas(facts => !facts?.UnroutedAddresses.Contains(address)))
+        {
+            yield return VipReason.VipNoDefaultRoute.Describe(
+                $"The owner {rank.Node} has no {address.Family} default route, so clients in other networks may not "
+                + $"reach {address}");
+        }
+    }
+
     private static string DescribeOptions(VipStatus status) => $"{status.Settings} {status.Checks}".TrimEnd();
 
-    private static string? DescribePeer(VipPeer peer, VipStatus local)
+    private static Diagnostic? DescribePeer(VipPeer peer, VipStatus local)
     {
-        var fix = $"Run \"clarion vip status --node {peer.Node}\" for details.";
+        var details = $"Run \"clarion vip status --node {peer.Node}\" for details.";
+        var repair = $"Check the node and its agent's log, or run \"clarion vip forget {peer.Node}\" if you have "
+            + "removed it.";
         var hasOtherChecks = peer.Status.Checks is not null && peer.Status.Checks != local.Checks;
         return peer switch
         {
-            { Status: { IsStopped: true, HasProblem: true }, HasUnknownKey: false } =>
-                $"Node {peer.Node} has no agent, because {peer.Status.Explanation}. Check the agent's log.",
-            { Status.IsStopped: true, HasUnknownKey: false } => null,
             { HasUnknownKey: true } =>
-                $"The agent on node {peer.Node} encrypts with an unknown key. Give all agents the same key file.",
-            { HasFailed: true } =>
-                $"Node {peer.Node} is unreachable. Repair it, or wait an hour if you have removed it.",
-            { IsActive: false } => $"The agent on node {peer.Node} is silent. Check its log and its key.",
-            { Status.Health.Level: not ApiServerLevel.Ready and var level } => $"Node {peer.Node} is {level}. {fix}",
-            _ when peer.Status.Settings != local.Settings || hasOtherChecks =>
+                VipReason.VipKeyMismatch.Describe($"The agent on node {peer.Node} encrypts with an unknown key"),
+            { Status: { IsStopped: true, HasProblem: true } } => VipReason.VipPeerUnavailable.Describe(
+                $"Node {peer.Node} has no agent, because {peer.Status.Explanation}", repair),
+            { Status.IsStopped: true } => null,
+            { HasFailed: true } => VipReason.VipPeerUnavailable.Describe($"Node {peer.Node} is unreachable", repair),
+            { IsActive: false } =>
+                VipReason.VipPeerUnavailable.Describe($"The agent on node {peer.Node} is silent", repair),
+            { Status.Health.Level: not ApiServerLevel.Ready and var level } =>
+                VipReason.VipPeerUnhealthy.Describe($"Node {peer.Node} is {level}", details),
+            _ when peer.Status.Settings != local.Settings || hasOtherChecks => VipReason.VipOptionsDiffer.Describe(
                 $"The agent on node {peer.Node} has \"{DescribeOptions(peer.Status)}\" instead of "
-                + $"\"{DescribeOptions(local)}\". Use the same options on all nodes.",
-            { Status.HasProblem: true } => $"The agent on node {peer.Node} reports a problem. {fix}",
+                + $"\"{DescribeOptions(local)}\""),
+            { Status.HasProblem: true } =>
+                VipReason.VipPeerUnhealthy.Describe($"The agent on node {peer.Node} reports a problem", details),
             _ => null,
         };
     }

@@ -11,7 +11,7 @@ namespace Clarion.Vip;
 /// <param name="Members">The agents that were running within the last hour, including this one.</param>
 /// <param name="Moves">The recent moves that this agent has observed, newest first.</param>
 /// <param name="KeyIds">The fingerprints of the keys. The first key encrypts.</param>
-/// <param name="Problems">The problems, each as complete sentences with a fix.</param>
+/// <param name="Problems">The problems that threaten the VIP or its next failover.</param>
 public sealed record VipReport(
     string Node,
     IReadOnlyList<string> Addresses,
@@ -19,10 +19,13 @@ public sealed record VipReport(
     IReadOnlyList<VipMember> Members,
     IReadOnlyList<VipMove> Moves,
     IReadOnlyList<string> KeyIds,
-    IReadOnlyList<string> Problems)
+    IReadOnlyList<VipDiagnostic> Problems)
 {
     /// <summary>The HTTP path of the report.</summary>
     public const string Path = "/status";
+
+    /// <summary>The HTTP path at which a local DELETE request removes the member in the parameter "node".</summary>
+    public const string MembersPath = "/members";
 
     /// <summary>The node that has the VIP, or null unless there is exactly one.</summary>
     public string? Owner => Members.Where(member => member.IsOwner).ToList() is [var owner] ? owner.Node : null;
@@ -31,6 +34,13 @@ public sealed record VipReport(
     /// <exception cref="JsonException">The text is not a report.</exception>
     public static VipReport? Parse(ReadOnlySpan<byte> json) =>
         JsonSerializer.Deserialize(json, VipJson.Default.VipReport);
+}
+
+/// <summary>A problem in a <see cref="VipReport"/>.</summary>
+/// <param name="Reason">The code of a <see cref="VipReason"/>. A newer agent may have further codes.</param>
+public sealed record VipDiagnostic(string Reason, string Message, string Fix)
+{
+    public static VipDiagnostic From(Diagnostic diagnostic) => new(diagnostic.Code, diagnostic.Message, diagnostic.Fix);
 }
 
 /// <summary>An agent in a <see cref="VipReport"/>.</summary>

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using System.Net;
 using Clarion.Hosting.Http;
 using Clarion.Hosting.Metrics;
 using Clarion.Membership.ControlPlane;
@@ -15,33 +16,39 @@ internal sealed class VipReporter(VipOptions options, NodeName self, TimeProvide
 {
     private const int MaxMoves = 20;
 
+    /// <summary>Keeps a flood of requests from using the CPU time and threads that the health check needs.</summary>
+    private static readonly TimeSpan RequestDelay = TimeSpan.FromMilliseconds(100);
+
     private readonly ImmutableArray<string> addresses = [.. options.Addresses.Select(address => address.ToString())];
     private ImmutableArray<VipMove> moves = [];
-    private volatile List<string> loggedProblems = [];
+    private volatile List<Diagnostic> localProblems = [];
     private VipPeer? lastOwner;
-    private bool hadPeers;
     private volatile int takeovers;
     private volatile Publication? publication;
+
+    /// <summary>Removes a member, and returns whether that was possible.</summary>
+    public Func<IpAddress, Task<bool>> Forget { get; init; } = _ => Task.FromResult(false);
 
     private bool IsStalled => Instant.Now(time) - publication?.Time >= VipOwnership.AddressLifetime;
 
     private string? NotReadyReason => this switch
     {
-        { publication: null } => "The agent is still discovering the other agents. Check its interface and its log.",
-        { IsStalled: true } => "The agent is not making progress. Check the load of the node, or restart the agent.",
+        { publication: null } => "The agent is still discovering the other agents.",
+        { IsStalled: true } => "The agent is not making progress.",
         _ => null,
     };
 
-    /// <param name="localProblems">The problems that only this agent can observe. New ones are logged.</param>
-    public void Publish(
-        VipProtocol protocol, List<string> localProblems, ReadyzState readyz, ImmutableArray<byte[]> keys, Instant now)
+    /// <summary>Sets the problems that only this agent can observe, and logs the new ones.</summary>
+    public void SetLocalProblems(List<Diagnostic> problems)
     {
-        foreach (var problem in localProblems.Except(loggedProblems))
-            Log.ProblemFound(logger, problem);
-        loggedProblems = localProblems;
+        foreach (var problem in problems.Except(localProblems))
+            Log.ProblemFound(logger, problem.Code, problem.Message, problem.Fix);
+        localProblems = problems;
+    }
 
+    public void Publish(VipProtocol protocol, ReadyzState readyz, ImmutableArray<byte[]> keys, Instant now)
+    {
         var members = protocol.GetMembers(now);
-        hadPeers |= members.Count > 1;
         if (members.FindAll(member => member.IsServing) is [var owner])
         {
             // The owner that an agent finds when it starts has taken the VIP at an unknown time.
@@ -52,13 +59,12 @@ internal sealed class VipReporter(VipOptions options, NodeName self, TimeProvide
 
         if (!protocol.HasListened)
             return;
+        var problems = localProblems.Append(readyz.Failure).OfType<Diagnostic>()
+            .Concat(VipProblems.DescribeGroup(self, members, protocol.HadPeers))
+            .Concat(VipProblems.DescribeDifferences(members, options));
         var report = new VipReport(
             self.Value, addresses, options.ApiPort, members.ConvertAll(ToMember), moves,
-            [.. keys.Select(VipKeyFile.GetKeyId)],
-            [
-                .. localProblems, .. VipProblems.DescribeApiServer(self, readyz),
-                .. VipProblems.DescribeGroup(self, members, hadPeers),
-            ]);
+            [.. keys.Select(VipKeyFile.GetKeyId)], [.. problems.Select(VipDiagnostic.From)]);
         publication = new Publication(report, now);
     }
 
@@ -68,16 +74,25 @@ internal sealed class VipReporter(VipOptions options, NodeName self, TimeProvide
         using var meter = new Meter("Clarion.Vip");
         VipMetrics.AddTo(meter, GetReport, () => takeovers);
         using var metrics = new MetricsText(meter);
-        var server = new HealthServer(checkLiveness, () => NotReadyReason, logger, metrics);
+        var server = new HealthServer(checkLiveness, () => NotReadyReason, logger, metrics)
+        {
+            Throttle = token => Task.Delay(RequestDelay, time, token),
+        };
+        server.Handlers[VipReport.MembersPath] =
+            async context => context.Response.StatusCode = await DeleteMemberAsync(context);
         server.Handlers[VipReport.Path] = context => context.Response.WriteAsJsonAsync(
             GetReport(), VipJson.Default.VipReport, cancellationToken: context.RequestAborted);
         await server.RunAsync(address: null, options.StatusPort, pod: "", cancellationToken);
     }
 
     /// <summary>Returns the latest report, or one without members if the latest report is outdated.</summary>
-    public VipReport GetReport() => NotReadyReason is { } problem
-        ? new VipReport(self.Value, addresses, options.ApiPort, [], [], [], [problem, .. loggedProblems])
-        : publication!.Report;
+    public VipReport GetReport()
+    {
+        if (NotReadyReason is not { } detail)
+            return publication!.Report;
+        var problems = localProblems.Append(VipReason.VipAgentNotReady.Describe(detail)).Select(VipDiagnostic.From);
+        return new VipReport(self.Value, addresses, options.ApiPort, [], [], [], [.. problems]);
+    }
 
     private static VipMember ToMember(VipPeer peer)
     {
@@ -89,6 +104,18 @@ internal sealed class VipReporter(VipOptions options, NodeName self, TimeProvide
             _ => VipAgentState.Silent,
         };
         return new VipMember(peer.Node.Value, state, peer.IsActive ? peer.Status.Health.Level : null, peer.IsServing);
+    }
+
+    /// <returns>The status code of the response.</returns>
+    private async Task<int> DeleteMemberAsync(HttpContext context)
+    {
+        if (context.Connection.RemoteIpAddress is not { } client || !IPAddress.IsLoopback(client))
+            return StatusCodes.Status403Forbidden;
+        if (!HttpMethods.IsDelete(context.Request.Method))
+            return StatusCodes.Status405MethodNotAllowed;
+        if (!IpAddress.TryParse(context.Request.Query["node"].ToString(), out var node))
+            return StatusCodes.Status400BadRequest;
+        return await Forget(node) ? StatusCodes.Status204NoContent : StatusCodes.Status409Conflict;
     }
 
     private void RecordMove(VipPeer owner)

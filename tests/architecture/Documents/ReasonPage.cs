@@ -13,6 +13,7 @@ using Clarion.Neighbors.Interfaces;
 using Clarion.Placement.Reasons;
 using Clarion.Primitives;
 using Clarion.Translation.Reasons;
+using Clarion.Vip;
 
 namespace Clarion.Tests.Architecture.Documents;
 
@@ -92,6 +93,9 @@ internal static class ReasonPage
         AppendSection(page, "Path checks", """
             These reasons explain why a step of [`clarion check`](../operations/check.md) did not pass.
             """, CheckReasons.Catalog);
+        AppendSection(page, "Virtual IP", """
+            `clarion vip status` reports these problems of the API server's [VIP](../guides/control-plane-vip.md).
+            """, VipReasons.Catalog);
         return page.ToString();
     }
 

@@ -46,14 +46,11 @@ class VipOnBondTests(unittest.TestCase):
     def test_vip_stays_when_a_bond_loses_one_member_and_moves_when_it_loses_both(self):
         owner = self.wait_for_owner(self.nodes)
         connections = [self.connect(address) for address in VIPS]
+        self.cut_active_member(owner)
         with Capture(self.client, "eth0") as capture:
-            def read_announcers():
-                return {get_node_name(frame.source_mac) for frame in capture.read_after(5)
-                        if frame.is_unsolicited and frame.address in VIPS}
-
-            wait_until("the announcements have ended", lambda: not read_announcers())
-            self.cut_active_member(owner)
-            self.assertEqual({owner.name}, read_announcers())
+            announcers = {get_node_name(frame.source_mac) for frame in capture.read_after(5)
+                          if frame.is_unsolicited and frame.address in VIPS}
+        self.assertEqual({owner.name}, announcers)
         self.assertEqual([], select.select(connections, [], [], 0)[0])
         connections += [self.connect(address) for address in VIPS]
         self.assertEqual([], select.select(connections, [], [], 3)[0])

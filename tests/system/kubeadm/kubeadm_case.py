@@ -94,14 +94,11 @@ class KubeadmTestCase(unittest.TestCase):
         shell(name, "".join(guide.get_blocks("Prepare each node")))
 
     def add_node(self, name):
-        self.join(name)
-        self.verify()
-
-    def join(self, name):
         log(f"joining {name}")
         self.prepare(name)
         shell(name, shell(self.control_plane[0], *guide.get_blocks("Add a node")))
         self.control_plane.append(name)
+        self.verify()
 
     def start_client_pods(self):
         with tempfile.TemporaryDirectory() as folder:

@@ -88,11 +88,9 @@ class NewClusterTests(KubeadmTestCase):
         self.verify_clients(self.control_plane)
         good = self.control_plane[0]
         shell(good, (remove_member + delete_node).replace("old-node", old).replace("good-node", good))
-        self.join(new)
-        # The older agents report the failed node as a problem for another hour.
-        for name in self.control_plane:
-            eventually(self.assert_members_are_ready, name)
-        eventually(shell, new, *guide.get_blocks("Verification"))
+        forget = guide.get_inline_command("Node replacement", "clarion vip forget")
+        shell(good, forget.replace("NODE_IP", layout.lan_ipv4(old)))
+        self.add_node(new)
 
     def replace_working_node(self, old, new):
         self.add_node(new)

@@ -45,20 +45,20 @@ internal sealed class VipCommand : DocumentedCommand
         if (!optionSet.TryRead(parsed, out var options, out var error))
             return invocation.Fail(error, ExitCode.UsageError);
         using var loggers = Logging.Create(parsed.GetRequiredValue(optionSet.LogLevel));
-        if (!VipAgent.TryCreate(options, TimeProvider.System, loggers, out var agent, out error))
-            return invocation.Fail(error, ExitCode.UsageError);
-
         var logger = loggers.CreateLogger("Clarion");
-        ComponentProcess.Initialize(Name, logger);
         try
         {
-            await agent.RunAsync(cancellationToken);
+            error = await VipStartup.RunAsync(
+                options, TimeProvider.System, loggers, () => ComponentProcess.Initialize(Name, logger),
+                cancellationToken);
         }
         catch (IOException exception)
         {
             return invocation.Fail(exception.Message, ExitCode.ProblemFound);
         }
 
+        if (error is not null)
+            return invocation.Fail(error, ExitCode.UsageError);
         Log.Stopped(logger, Name);
         return ExitCode.Success;
     }

@@ -39,6 +39,9 @@ public sealed class HealthServer(
     /// <summary>Gets the handlers of further paths. Each handler must authorize its requests.</summary>
     public Dictionary<string, RequestDelegate> Handlers { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>Gets a delay that precedes each request. With the connection limit, it bounds their rate.</summary>
+    public Func<CancellationToken, Task> Throttle { get; init; } = _ => Task.CompletedTask;
+
     /// <summary>Serves requests until canceled. Retries if the port cannot be bound.</summary>
     /// <param name="address">
     /// The address to bind, or null for all addresses. A speaker uses loopback because it runs in the host's network
@@ -66,7 +69,11 @@ public sealed class HealthServer(
                     ConnectionLimit.Apply(options, MaxConnections);
                     listen(options);
                 },
-                HandleAsync,
+                async context =>
+                {
+                    await Throttle(context.RequestAborted);
+                    await HandleAsync(context);
+                },
                 onListenFailed,
                 cancellationToken);
     }

@@ -20,6 +20,9 @@ public sealed record Layer2Options
     /// </summary>
     public ConflictContext Cluster { get; init; } = new();
 
+    /// <summary>Returns whether a binding is known to be outdated, and so is no conflict. It must not block.</summary>
+    public Func<NeighborBinding, bool> IsStaleBinding { get; init; } = _ => false;
+
     /// <summary>Whether to log address conflicts. The messages suggest fixes that apply only to pools.</summary>
     public bool LogsConflicts { get; init; } = true;
 

@@ -40,8 +40,8 @@ internal sealed class VipDiscovery(NodeName self, ulong session)
     /// <summary>The other agents that sent a valid hello within the last hour, or now use an unknown key.</summary>
     public IReadOnlyCollection<NodeName> Nodes => agents.Keys;
 
-    /// <summary>Whether a peer was or may have been an owner before its latest hello. The caller resets it.</summary>
-    public bool MayPeerHaveAnnounced { get; set; }
+    /// <summary>Whether another agent was found and not forgotten. It may have expired since.</summary>
+    public bool HadPeers { get; private set; }
 
     public List<VipPeer> GetPeers(Instant now) =>
     [
@@ -55,6 +55,12 @@ internal sealed class VipDiscovery(NodeName self, ulong session)
     /// <summary>Returns whether a session is the current one of an agent that owns the VIP.</summary>
     public bool IsOwnerSession(NodeName node, ulong peerSession) =>
         agents.GetValueOrDefault(node)?.Hello is { Status.IsOwner: true } hello && hello.Session == peerSession;
+
+    public void Forget(NodeName node)
+    {
+        agents.Remove(node);
+        HadPeers = agents.Count > 0;
+    }
 
     public void OnHello(GossipMessage.Hello hello, Instant now)
     {
@@ -141,9 +147,7 @@ internal sealed class VipDiscovery(NodeName self, ulong session)
 
     private void Accept(GossipMessage.Hello hello, Instant now)
     {
-        var previous = agents.GetValueOrDefault(hello.Sender)?.Hello;
-        var hasMissedMessages = previous?.Sequence != hello.Sequence - 1;
-        MayPeerHaveAnnounced |= hasMissedMessages || previous is { Status.IsOwner: true };
+        HadPeers = true;
         agents[hello.Sender] = new Entry(hello, now);
     }
 

@@ -3,15 +3,16 @@ namespace Clarion.Membership.ControlPlane;
 /// <summary>Decides whether this node owns the virtual IP (VIP) of the API server.</summary>
 /// <remarks>
 /// <list type="number">
-/// <item>A node takes the VIP only if it has no owner. The healthiest node goes first, and a Down node never.</item>
-/// <item>An owner releases the VIP if it is Down and another node is not, or Degraded and another is stable.</item>
+/// <item>A node takes the VIP only if it has no owner. The best rank goes first, and a Down node never.</item>
+/// <item>An owner releases the VIP as <see cref="VipRank"/> decides, with a backoff if it may only be slow.</item>
 /// <item>If a peer's messages cannot be decrypted, a new owner waits until no host replies for the VIP.</item>
-/// <item>Of two owners, the one with the better level keeps the VIP, and then the one with the higher epoch.</item>
+/// <item>Of two owners, the healthier one keeps the VIP, and then the one with the higher epoch.</item>
 /// </list>
 /// </remarks>
+/// <param name="vip">The first address of the VIP.</param>
 /// <param name="isOwner">Whether an earlier agent on this node has left the VIP on the loopback interface.</param>
 /// <param name="settings">See <see cref="VipStatus.Settings"/>.</param>
-public sealed class VipOwnership(NodeName self, bool isOwner, string settings)
+public sealed class VipOwnership(NodeName self, IpAddress vip, bool isOwner, string settings)
 {
     /// <summary>The time after which the kernel removes the address of an agent that no longer renews it.</summary>
     public static readonly TimeSpan AddressLifetime = TimeSpan.FromSeconds(5);
@@ -28,6 +29,16 @@ public sealed class VipOwnership(NodeName self, bool isOwner, string settings)
     /// <summary>The time that each better candidate gets to take the VIP.</summary>
     private static readonly TimeSpan CandidateTimeout = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>
+    /// How long an owner must be slow without interruption after earlier moves of this kind. Unlike a ban on moves,
+    /// this still replaces an API server that hangs.
+    /// </summary>
+    private static readonly Backoff OverloadBackoff = new(TimeSpan.FromSeconds(15), TimeSpan.FromMinutes(2));
+
+    /// <summary>The time without a move after which the backoff ends.</summary>
+    private static readonly TimeSpan BackoffLifetime = TimeSpan.FromMinutes(10);
+
+    private Instant? outrankedSince;
     private Instant listeningUntil;
     private Instant? vacantSince;
     private ulong highestEpoch;
@@ -47,6 +58,8 @@ public sealed class VipOwnership(NodeName self, bool isOwner, string settings)
     /// </summary>
     public bool IsProbing { get; private set; }
 
+    internal Instant TakenAt { get; private set; }
+
     /// <summary>Records that the VIP is announced, so that later owners do not wait for other hosts.</summary>
     public void PutInService()
     {
@@ -57,18 +70,21 @@ public sealed class VipOwnership(NodeName self, bool isOwner, string settings)
     /// <summary>Postpones a takeover, because this node may have missed the hello of an owner.</summary>
     internal void Listen(Instant now) => listeningUntil = now + HelloTimeout;
 
+    internal void StopListening() => listeningUntil = Instant.Zero;
+
     internal bool IsListening(Instant now) => now < listeningUntil;
 
-    internal void Release(string explanation)
+    internal void Release(string explanation, byte overloadMoves = 0)
     {
+        outrankedSince = null;
         if (Status.IsOwner)
-            Status = Status with { IsOwner = false, Explanation = explanation };
+            Status = Status with { IsOwner = false, Explanation = explanation, OverloadMoves = overloadMoves };
         if (IsProbing)
             PutInService();
     }
 
     /// <param name="isIsolated">Whether no peer or gateway responds. A takeover then gets the lowest epoch.</param>
-    internal void Update(ApiServerHealth health, List<VipPeer> peers, bool isIsolated, Instant now)
+    internal void Update(ApiServerHealth health, VipNodeFacts facts, List<VipPeer> peers, bool isIsolated, Instant now)
     {
         var active = peers.FindAll(peer => peer.IsActive);
         var owners = active.FindAll(peer => peer.Status.IsOwner);
@@ -86,6 +102,7 @@ public sealed class VipOwnership(NodeName self, bool isOwner, string settings)
         Status = Status with
         {
             Health = health,
+            Facts = facts,
             IsIsolated = isIsolated,
             SeesOwner = owners.Count > 0,
             IsInService = Status.IsInService || isServed,
@@ -98,15 +115,18 @@ public sealed class VipOwnership(NodeName self, bool isOwner, string settings)
         else
             vacantSince ??= now;
 
-        var isThisNodesTurn = now - vacantSince >= CandidateTimeout * active.Count(IsBetterCandidate);
         if (Status.IsOwner)
-            ReleaseIfOutranked(active);
-        else if (isThisNodesTurn)
-            Take(peers, isIsolated);
+            ReleaseIfOutranked(Rank(peers), now);
+        else if (vacantSince is { } since && now - since >= CandidateTimeout * Rank(peers).FindIndex(IsSelf))
+            Take(peers, isIsolated, now);
 
         if (IsProbing && !peers.Exists(MayOwnWithUnknownKey))
             PutInService();
     }
+
+    /// <summary>Returns whether the agents can forget a peer without risking a second owner.</summary>
+    internal static bool CanForget(VipPeer peer) =>
+        !peer.IsActive && !MayStillHaveAddress(peer) && !MayOwnWithUnknownKey(peer);
 
     private static bool MayStillHaveAddress(VipPeer peer) =>
         peer is { Status.IsOwner: true, HasFailed: false } && peer.Silence < OwnerTimeout;
@@ -114,43 +134,49 @@ public sealed class VipOwnership(NodeName self, bool isOwner, string settings)
     /// <summary>Ignores the peer's last readable status, because the peer may have taken the VIP since then.</summary>
     private static bool MayOwnWithUnknownKey(VipPeer peer) => peer is { HasFailed: false, HasUnknownKey: true };
 
-    private void Take(List<VipPeer> peers, bool isIsolated)
+    private List<VipRank> Rank(List<VipPeer> peers) =>
+        VipRank.Sort([.. peers, new VipPeer(self, Status, TimeSpan.Zero)], vip);
+
+    private bool IsSelf(VipRank rank) => rank.Node == self;
+
+    private void Take(List<VipPeer> peers, bool isIsolated, Instant now)
     {
-        var explanation = peers.FindAll(peer => peer.Node == lastOwner) switch
+        var previous = peers.FindAll(peer => peer.Node == lastOwner);
+        var explanation = previous switch
         {
             [] => "no other agent owns it",
             [{ HasFailed: true }] => $"node {lastOwner} is unreachable",
-            [{ Status.IsOwner: true }] => $"the agent on node {lastOwner} is silent",
+            [{ Status: { IsOwner: true, IsStopped: false } }] => $"the agent on node {lastOwner} is silent",
             [{ Status.Explanation: { } reasonForRelease }] => reasonForRelease,
             _ => $"the agent on node {lastOwner} was restarted",
         };
-        Status = Status with { IsOwner = true, Epoch = isIsolated ? 0 : ++highestEpoch, Explanation = explanation };
+        Status = Status with
+        {
+            IsOwner = true,
+            Epoch = isIsolated ? 0 : ++highestEpoch,
+            Explanation = explanation,
+            OverloadMoves = previous is [{ Status: { IsOwner: false } released }] ? released.OverloadMoves : default,
+        };
+        TakenAt = now;
         lastOwner = null;
         IsProbing = Status.IsInService && peers.Exists(MayOwnWithUnknownKey);
         if (IsProbing)
             Status = Status with { IsInService = false };
     }
 
-    private void ReleaseIfOutranked(List<VipPeer> active)
+    private void ReleaseIfOutranked(List<VipRank> ranks, Instant now)
     {
-        foreach (var peer in active)
-        {
-            var health = peer.Status.Health;
-            var isHealthier = health.Level > Status.Health.Level
-                && (Status.Health.Level == ApiServerLevel.Down || health.IsStable);
-            if (peer.Status.IsOwner && IsBetterOwner(peer))
-                Release($"node {peer.Node} also owns it");
-            else if (isHealthier)
-                Release($"node {self} is {Status.Health.Level} and another node is {health.Level}");
-        }
+        var own = ranks.Single(IsSelf);
+        var handover = own.FindHandover(ranks[0]);
+        outrankedSince = handover is null ? null : outrankedSince ?? now;
+        var moves = now - TakenAt < BackoffLifetime ? Status.OverloadMoves : 0;
+        var delay = moves == 0 ? TimeSpan.Zero : OverloadBackoff.GetDelay(moves - 1);
+
+        if (ranks.Find(rank => rank.Member.Status.IsOwner && rank.IsBetterOwnerThan(own)) is { } rival)
+            Release($"node {rival.Node} also owns it");
+        else if (handover is { MayBeOverload: false })
+            Release(handover.Explanation);
+        else if (handover is not null && now - outrankedSince >= delay)
+            Release(handover.Explanation, byte.CreateSaturating(moves + 1));
     }
-
-    private bool IsBetterOwner(VipPeer peer) =>
-        (peer.Status.IsInService, peer.Status.Health.Level, peer.Status.Epoch, peer.Node)
-            .CompareTo((Status.IsInService, Status.Health.Level, Status.Epoch, self)) > 0;
-
-    /// <summary>The epoch returns the VIP to its last owner after all nodes have lost their link.</summary>
-    private bool IsBetterCandidate(VipPeer peer) =>
-        (peer.Status.Health.Level, peer.Status.Health.IsStable, peer.Status.Epoch, peer.Node)
-            .CompareTo((Status.Health.Level, Status.Health.IsStable, Status.Epoch, self)) > 0;
 }

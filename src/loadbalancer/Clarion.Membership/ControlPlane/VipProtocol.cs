@@ -9,10 +9,11 @@ namespace Clarion.Membership.ControlPlane;
 /// <see cref="MembershipProtocol"/> as the failure detector, and calls <see cref="Update"/> after each of its steps.
 /// </summary>
 /// <param name="local">This node's address, which is also its name, and the gossip port of all agents.</param>
+/// <param name="vip">The first address of the VIP.</param>
 /// <param name="seed">A random number that is different at each start.</param>
 /// <param name="isOwner">Whether an earlier agent on this node has left the VIP on the loopback interface.</param>
 /// <param name="settings">See <see cref="VipStatus.Settings"/>.</param>
-public sealed class VipProtocol(GossipEndpoint local, ulong seed, bool isOwner, string settings)
+public sealed class VipProtocol(GossipEndpoint local, IpAddress vip, ulong seed, bool isOwner, string settings)
 {
     /// <summary>The time between two updates after which this node's view of its peers is outdated.</summary>
     private static readonly TimeSpan StallThreshold = TimeSpan.FromSeconds(2);
@@ -23,22 +24,33 @@ public sealed class VipProtocol(GossipEndpoint local, ulong seed, bool isOwner, 
     /// </summary>
     private static readonly TimeSpan SoleMemberLifetime = TimeSpan.FromMinutes(1);
 
-    /// <summary>The time after which a stopped agent counts as removed, and not as restarting.</summary>
-    private static readonly TimeSpan RemovalDelay = TimeSpan.FromMinutes(1);
+    /// <summary>The time in which a new owner sends its first series of announcements.</summary>
+    private static readonly TimeSpan FirstAnnouncements = TimeSpan.FromSeconds(5);
 
     private readonly NodeName self = GetNodeName(local.Address);
     private readonly VipDiscovery discovery = new(GetNodeName(local.Address), seed);
     private HashSet<NodeName>? monitoredNodes;
     private Instant? updatedAt;
     private Instant? carrierSeenAt;
+    private ValueArray<IpAddress> forgottenNodes;
+    private Instant forgottenAt;
     private Instant mutedUntil;
 
-    public VipOwnership Ownership { get; } = new(GetNodeName(local.Address), isOwner, settings);
+    public VipOwnership Ownership { get; } = new(GetNodeName(local.Address), vip, isOwner, settings);
 
     public VipClientTracker Clients { get; } = new(GetNodeName(local.Address), seed);
 
     /// <inheritdoc cref="VipStatus.HasProblem"/>
     public bool HasProblem { get; set; }
+
+    /// <summary>This agent's observations, which the next call of <see cref="Update"/> publishes.</summary>
+    public VipNodeFacts Facts { get; set; } = new();
+
+    /// <summary>Whether another agent was found and not forgotten. It may have expired since.</summary>
+    public bool HadPeers => discovery.HadPeers;
+
+    /// <summary>Whether this node is the owner, and another agent would take over at once.</summary>
+    public bool HasSuccessor { get; private set; }
 
     /// <inheritdoc cref="VipStatus.Checks"/>
     public string? Checks
@@ -51,8 +63,8 @@ public sealed class VipProtocol(GossipEndpoint local, ulong seed, bool isOwner, 
     public bool HasListened { get; private set; }
 
     /// <summary>
-    /// Whether this node only replies to ARP and NDP requests. It took the VIP while not even the gateway replied, so
-    /// its announcements would probably draw the clients away from a working owner.
+    /// Whether this node only replies to ARP and NDP requests. An isolated node may still be able to send, so its
+    /// announcements could draw the clients away from a working owner.
     /// </summary>
     public bool IsMuted { get; private set; }
 
@@ -65,7 +77,8 @@ public sealed class VipProtocol(GossipEndpoint local, ulong seed, bool isOwner, 
     /// <summary>Whether no other agent could take over an address that expires.</summary>
     private bool IsSoleMember { get; set; }
 
-    private VipStatus Status => Ownership.Status with { HasProblem = HasProblem, Checks = Checks };
+    private VipStatus Status =>
+        Ownership.Status with { HasProblem = HasProblem, Checks = Checks, ForgottenNodes = forgottenNodes };
 
     /// <summary>Returns the name of a node. Unlike hostnames, addresses are unique on a link.</summary>
     public static NodeName GetNodeName(IpAddress address) => new(address.ToString());
@@ -99,15 +112,15 @@ public sealed class VipProtocol(GossipEndpoint local, ulong seed, bool isOwner, 
         return new MembershipInput.MembersChanged([.. members]);
     }
 
-    /// <summary>
-    /// Returns whether this node must announce the VIP again, because clients may have cached another owner's MAC
-    /// address since the last call, as in a split brain.
-    /// </summary>
-    public bool ConsumeDispute()
+    /// <summary>Removes a node from the member lists of all agents. It joins again if its agent returns.</summary>
+    /// <returns>False if the node is unknown, is running or may still have the VIP.</returns>
+    public bool TryForget(IpAddress node, Instant now)
     {
-        var isDisputed = discovery.MayPeerHaveAnnounced && Ownership.Status.IsOwner;
-        discovery.MayPeerHaveAnnounced = false;
-        return isDisputed;
+        if (!TryForgetLocally(node, now))
+            return false;
+        forgottenNodes = [node];
+        forgottenAt = now;
+        return true;
     }
 
     /// <summary>Applies the ownership rule, and adds the messages that are due to <see cref="Hellos"/>.</summary>
@@ -125,10 +138,20 @@ public sealed class VipProtocol(GossipEndpoint local, ulong seed, bool isOwner, 
 
         discovery.Update(membership, now);
         var peers = discovery.GetPeers(now);
-        IsSoleMember = HasListened && peers.TrueForAll(peer => peer.Status.IsStopped && peer.Silence >= RemovalDelay);
+        foreach (var node in peers.Where(peer => peer.IsActive).SelectMany(peer => peer.Status.ForgottenNodes))
+            _ = TryForgetLocally(node, now);
+        if (now - forgottenAt >= VipOwnership.HelloTimeout)
+            forgottenNodes = [];
+
+        // A new agent that has found the owner must be able to take over, because the owner may restart next.
+        if (!HasListened && hasCarrier && peers.Exists(peer => peer.IsServing))
+            Ownership.StopListening();
+        IsSoleMember = HasListened && peers.TrueForAll(peer => peer.Status.IsStopped);
         Ownership.Update(
-            hasLink ? health : new ApiServerHealth(ApiServerLevel.Down), peers,
+            hasLink ? health : new ApiServerHealth(ApiServerLevel.Down), Facts, peers,
             isIsolated: membership.Phase == MembershipPhase.Isolated, now);
+        HasSuccessor = Ownership.Status.IsOwner && peers.Exists(
+            peer => peer is { IsActive: true, Status: { SeesOwner: true, Health.Level: not ApiServerLevel.Down } });
         UpdateMuting(membership, now);
         discovery.Send(Status, now, Hellos);
     }
@@ -137,16 +160,25 @@ public sealed class VipProtocol(GossipEndpoint local, ulong seed, bool isOwner, 
     public void OnInheritedAddressExpired() =>
         Ownership.Release($"the address expired while the agent on node {self} was starting");
 
-    /// <summary>Hands the VIP over before the agent stops. A sole member keeps it for its own successor.</summary>
+    /// <summary>Hands the VIP over before the agent stops. Without a successor, the next agent inherits it.</summary>
     /// <param name="failure">The error that ends the agent, or null if it was stopped deliberately.</param>
     public void Leave(string? failure = null)
     {
         var explanation = failure is null
             ? $"the agent on node {self} was stopped"
             : Truncate($"the agent on node {self} failed: {failure.TrimEnd('.')}");
-        if (!IsSoleMember)
+        var hasFailedAmongPeers = failure is not null && !IsSoleMember;
+        if (HasSuccessor || hasFailedAmongPeers || !Ownership.Status.IsInService)
             Ownership.Release(explanation);
-        var status = new VipStatus { IsStopped = true, HasProblem = failure is not null, Explanation = explanation };
+        var status = new VipStatus
+        {
+            IsStopped = true,
+            IsOwner = Ownership.Status.IsOwner,
+            HasProblem = failure is not null,
+            Explanation = explanation,
+            Checks = Checks,
+            Facts = Facts,
+        };
         discovery.SendLast(status, Hellos);
     }
 
@@ -161,11 +193,22 @@ public sealed class VipProtocol(GossipEndpoint local, ulong seed, bool isOwner, 
     /// <summary>Muting outlasts the isolation until the hello of another owner would have arrived.</summary>
     private void UpdateMuting(MembershipState membership, Instant now)
     {
-        if (membership.HasLostGateway)
+        // Without a gateway, the last survivor is isolated too, so it still announces its takeover.
+        var isRepeatingInIsolation = Ownership.Status.IsIsolated && now - Ownership.TakenAt >= FirstAnnouncements;
+        if (!Ownership.Status.IsOwner)
+            mutedUntil = now;
+        else if (membership.HasLostGateway || isRepeatingInIsolation)
             mutedUntil = now + VipOwnership.HelloTimeout;
-        var wasMuted = IsMuted;
-        IsMuted = now < mutedUntil && Ownership.Status is { IsOwner: true, Epoch: 0 };
-        discovery.MayPeerHaveAnnounced |= wasMuted && !IsMuted;
+        IsMuted = now < mutedUntil;
+    }
+
+    private bool TryForgetLocally(IpAddress address, Instant now)
+    {
+        var node = GetNodeName(address);
+        if (!discovery.GetPeers(now).Exists(peer => peer.Node == node && VipOwnership.CanForget(peer)))
+            return false;
+        discovery.Forget(node);
+        return true;
     }
 
     private GossipEndpoint GetEndpoint(NodeName node) => local with { Address = IpAddress.ParseOrThrow(node.Value) };

@@ -54,6 +54,15 @@ public readonly record struct VipStatus(ApiServerHealth Health)
     /// <see cref="Settings"/>, a difference is only reported.
     /// </summary>
     public string? Checks { get; init; }
+
+    /// <summary>The agent's observations, or null if the agent is too old to send them.</summary>
+    public VipNodeFacts? Facts { get; init; }
+
+    /// <summary>The number of consecutive moves that overload may have caused. The next owner adopts it.</summary>
+    public byte OverloadMoves { get; init; }
+
+    /// <summary>The node, if any, that the operator has just removed. All agents forget it.</summary>
+    public ValueArray<IpAddress> ForgottenNodes { get; init; }
 }
 
 /// <summary>An agent and its latest status.</summary>

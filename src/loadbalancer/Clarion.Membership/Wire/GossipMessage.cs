@@ -235,8 +235,25 @@ public abstract record GossipMessage(NodeName Sender)
             writer.WriteUInt64(Sequence);
             writer.WriteUInt64(Challenge);
             writer.WriteUInt64(Response);
-            if (Status.Checks is not null)
-                writer.WriteText(Status.Checks);
+            if (Status.Checks is null)
+                return;
+            writer.WriteText(Status.Checks);
+            if (Status.Facts is not { } facts)
+                return;
+            writer.WriteByte(Status.OverloadMoves);
+            writer.WriteAddresses(Status.ForgottenNodes);
+            writer.WriteUInt64(facts.Mac.Value);
+            writer.WriteAddresses(facts.BlockedAddresses);
+            writer.WriteAddresses(facts.UnroutedAddresses);
+            writer.WriteAddresses(facts.ReachablePeers);
+            writer.WriteAddresses(facts.UnreachablePeers);
+            writer.WriteByte(Convert.ToByte(facts.Certificate is not null));
+            if (facts.Certificate is not { } certificate)
+                return;
+            writer.WriteByte(Convert.ToByte(certificate.IsCurrent));
+            writer.WriteAddresses(certificate.NamedAddresses);
+            writer.WriteUInt64(certificate.IssuerName);
+            writer.WriteUInt64(certificate.IssuerKey);
         }
     }
 

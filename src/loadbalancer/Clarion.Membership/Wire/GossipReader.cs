@@ -123,10 +123,42 @@ public ref struct GossipReader
         {
             Challenge = reader.ReadUInt64(),
             Response = reader.ReadUInt64(),
-
-            // The hello of an older agent ends before this field.
-            Status = status with { Checks = reader.Length > 0 ? ReadText() : null },
+            Status = ReadHelloExtensions(status),
         };
+    }
+
+    /// <summary>Reads the fields before which the hello of an older agent ends.</summary>
+    private VipStatus ReadHelloExtensions(VipStatus status)
+    {
+        if (reader.Length > 0)
+            status = status with { Checks = ReadText() };
+        if (reader.Length == 0)
+            return status;
+        return status with
+        {
+            OverloadMoves = reader.ReadByte(),
+            ForgottenNodes = ReadAddresses(),
+            Facts = new VipNodeFacts
+            {
+                Mac = new MacAddress(reader.ReadUInt64()),
+                BlockedAddresses = ReadAddresses(),
+                UnroutedAddresses = ReadAddresses(),
+                ReachablePeers = ReadAddresses(),
+                UnreachablePeers = ReadAddresses(),
+                Certificate = reader.ReadByte() == 0 ? null : ReadCertificate(),
+            },
+        };
+    }
+
+    private ApiServerCertificate ReadCertificate() =>
+        new(reader.ReadByte() != 0, ReadAddresses(), IssuerName: reader.ReadUInt64(), IssuerKey: reader.ReadUInt64());
+
+    private ValueArray<IpAddress> ReadAddresses()
+    {
+        var addresses = new IpAddress[reader.ReadByte()];
+        for (var i = 0; i < addresses.Length; i++)
+            addresses[i] = ReadAddress();
+        return [.. addresses];
     }
 
     private GossipMessage.ClientList ReadClientList(NodeName sender)

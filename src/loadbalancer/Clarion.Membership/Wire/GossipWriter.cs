@@ -153,6 +153,13 @@ public ref struct GossipWriter
     private static int GetRunHeaderLength(NodeName owner) =>
         1 + Encoding.UTF8.GetByteCount(owner.Value) + sizeof(ulong) + sizeof(byte) + sizeof(ushort);
 
+    internal void WriteAddresses(ValueArray<IpAddress> addresses)
+    {
+        WriteByte((byte)addresses.Length);
+        foreach (var address in addresses)
+            WriteAddress(address);
+    }
+
     internal void WriteAddress(IpAddress address)
     {
         WriteByte((byte)address.Family);

@@ -85,18 +85,89 @@ public sealed class VipSimulationTests
     }
 
     [Theory]
-    [InlineData(5, false)]
-    [InlineData(61, true)]
-    public void The_last_agent_keeps_the_VIP_for_its_restart_unless_all_agents_stop_together(int seconds, bool keepsVip)
+    [InlineData(0.05, 1)]
+    [InlineData(0.05, 20)]
+    [InlineData(0.5, 0.1)]
+    [InlineData(0.5, 0.9)]
+    public void A_restart_of_all_agents_in_any_order_leaves_no_gap(double stagger, double downtime)
+    {
+        const double Step = 0.01;
+        for (var seed = 0; seed < 20; seed++)
+        {
+            var network = new VirtualControlPlane(seed);
+            var order = network.Agents.OrderBy(_ => network.Random.Next()).ToList();
+            var gap = 0.0;
+            for (var tick = 0; tick < 3_000; tick++)
+            {
+                foreach (var (index, agent) in order.Index())
+                {
+                    if (tick == (int)(index * stagger / Step))
+                        agent.Terminate();
+                    if (tick == (int)(((index * stagger) + downtime) / Step))
+                        agent.Start();
+                }
+
+                network.Run(Step);
+                gap += network.Agents.Exists(agent => agent.HasAddress) ? 0 : Step;
+            }
+
+            Assert.InRange(gap, 0, 0.2);
+            Assert.True(network.Owner.Protocol.Ownership.Status.IsOwner, $"Seed {seed}");
+            Assert.False(network.HadTwoOwners, $"Seed {seed}");
+        }
+    }
+
+    [Fact]
+    public void The_address_of_the_last_agent_expires_if_that_agent_does_not_return()
     {
         var network = new VirtualControlPlane(nodeCount: 2);
+        var first = network.Owner;
+        first.Terminate();
+        network.Run(1);
         network.Owner.Terminate();
-        network.Run(seconds);
-        var last = network.Owner;
 
-        last.Terminate();
+        first.Start();
+        network.Run(62);
 
-        Assert.Equal(keepsVip, last.HasAddress);
+        Assert.Same(first, network.Owner);
+        Assert.False(network.HadTwoOwners);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_owner_that_can_only_send_stops_announcing(bool hasGateway)
+    {
+        var network = new VirtualControlPlane { HasGateway = hasGateway };
+        var first = network.Owner;
+
+        first.CanReceive = false;
+        network.Run(10);
+
+        Assert.Same(first, Assert.Single(network.Agents, agent => agent.Protocol.IsMuted));
+    }
+
+    [Fact]
+    public void All_agents_forget_a_node_unless_it_may_have_the_VIP_and_it_can_join_again()
+    {
+        var network = new VirtualControlPlane();
+        var removed = network.Owner;
+        var others = network.Agents.FindAll(agent => agent != removed);
+        Assert.False(others[0].Protocol.TryForget(others[1].Endpoint.Address, network.Now));
+        removed.Kill();
+        network.Run(4);
+        Assert.False(others[0].Protocol.TryForget(removed.Endpoint.Address, network.Now));
+        network.Run(4);
+
+        Assert.True(others[0].Protocol.TryForget(removed.Endpoint.Address, network.Now));
+        network.Run(1);
+        Assert.All(others, agent => Assert.Equal(2, agent.Protocol.GetMembers(network.Now).Count));
+
+        removed.Start();
+        network.Run(5);
+        removed.PowerOff();
+        network.Run(5);
+        Assert.All(others, agent => Assert.Equal(3, agent.Protocol.GetMembers(network.Now).Count));
     }
 
     [Theory]

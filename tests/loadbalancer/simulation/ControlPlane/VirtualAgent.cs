@@ -25,6 +25,11 @@ internal sealed class VirtualAgent(VirtualControlPlane network, int number)
 
     public ApiServerHealth Health { get; private set; }
 
+    public VipNodeFacts Facts { get; set; } = new()
+    {
+        Certificate = new ApiServerCertificate(IsCurrent: true, [VirtualControlPlane.Vip], IssuerName: 1, IssuerKey: 1),
+    };
+
     public bool IsPoweredOn { get; private set; }
 
     public bool HasCarrier { get; set; } = true;
@@ -43,7 +48,10 @@ internal sealed class VirtualAgent(VirtualControlPlane network, int number)
     public void Start()
     {
         var seed = (ulong)network.Random.NextInt64();
-        protocol = new VipProtocol(Endpoint, seed, HasAddress, "--address 10.0.0.100");
+        protocol = new VipProtocol(Endpoint, VirtualControlPlane.Vip, seed, HasAddress, "--address 10.0.0.100")
+        {
+            Checks = "--ignore-conflicts=false",
+        };
         membership = new MembershipProtocol(VipProtocol.GetNodeName(Endpoint.Address), new MembershipTiming(), seed, 0);
         tracker = new ApiServerHealthTracker();
         nextCheckAt = network.Now;
@@ -92,6 +100,7 @@ internal sealed class VirtualAgent(VirtualControlPlane network, int number)
         }
 
         membership.OnDeadline(now, outbox);
+        protocol.Facts = Facts;
         protocol.Update(Health, HasCarrier, membership.State, now);
         if (protocol.ConsumeMemberChange() is { } change)
             membership.Handle(change, now, outbox);

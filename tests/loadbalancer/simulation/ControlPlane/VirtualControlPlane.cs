@@ -6,6 +6,8 @@ namespace Clarion.Tests.Simulation.ControlPlane;
 /// <summary>Simulates the control-plane nodes of one link in virtual time.</summary>
 internal sealed class VirtualControlPlane
 {
+    public static readonly IpAddress Vip = IpAddress.ParseOrThrow("10.0.0.100");
+
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(10);
 
     private VirtualAgent? lastOwner;

@@ -108,6 +108,27 @@ public sealed class GossipCodecTests
     }
 
     [Fact]
+    public void Largest_hello_with_facts_fits_and_only_appends_to_the_format_of_older_agents()
+    {
+        var address = IpAddress.ParseOrThrow("2001:db80:1111:2222:3333:4444:5555:6666");
+        var text = new string('x', byte.MaxValue);
+        var status = new VipStatus { Explanation = text, Checks = text, Settings = text[..150] };
+        var older = new GossipMessage.Hello(VipProtocol.GetNodeName(address), 1, 2, status);
+        var facts = new VipNodeFacts
+        {
+            Mac = new MacAddress(3),
+            Certificate = new ApiServerCertificate(IsCurrent: true, [address, address], 4, 5),
+            BlockedAddresses = [address, address],
+            UnroutedAddresses = [address, address],
+            ReachablePeers = [.. Enumerable.Repeat(address, VipNodeFacts.MaxProbedPeers)],
+        };
+        var newer = older with { Status = status with { Facts = facts, ForgottenNodes = [address] } };
+
+        Message_round_trips(newer);
+        Assert.Equal(Write(older), Write(newer)[..Write(older).Length]);
+    }
+
+    [Fact]
     public void Reader_never_throws_on_truncated_or_corrupted_messages()
     {
         var random = new System.Random(5);

@@ -43,6 +43,10 @@ internal sealed class VipStatusCommand : DocumentedCommand
         ? throw new FormatException("Use an IP address or a host name, without a port.")
         : text;
 
+    private static Cell ToCell(VipDiagnostic problem) => new Cell(
+        $"{problem.Reason}: {problem.Message} {problem.Fix}",
+        JsonSerializer.SerializeToNode(problem, VipJson.Default.VipDiagnostic)).WithTone(Tone.Bad);
+
     private static async Task<(VipReport? Report, string Error)> QueryAsync(
         Uri url, CancellationToken cancellationToken)
     {
@@ -67,7 +71,7 @@ internal sealed class VipStatusCommand : DocumentedCommand
     }
 
     /// <returns>The problem, or null if the connection was accepted.</returns>
-    private async Task<string?> ConnectAsync(IPEndPoint endpoint, CancellationToken cancellationToken)
+    private async Task<VipDiagnostic?> ConnectAsync(IPEndPoint endpoint, CancellationToken cancellationToken)
     {
         try
         {
@@ -78,8 +82,8 @@ internal sealed class VipStatusCommand : DocumentedCommand
         }
         catch (Exception exception) when (exception is SocketException or TimeoutException)
         {
-            return $"This host cannot connect to {endpoint} ({exception.Message.TrimEnd('.')}). Check the firewall, "
-                + "and that the owner's API server listens on all addresses.";
+            return VipDiagnostic.From(VipReason.VipPortUnreachable.Describe(
+                $"This host cannot connect to {endpoint} ({exception.Message.TrimEnd('.')})"));
         }
     }
 
@@ -99,7 +103,7 @@ internal sealed class VipStatusCommand : DocumentedCommand
         {
             var failures = await Task.WhenAll(IpAddress.ParseDistinct(report.Addresses).Select(
                 address => ConnectAsync(new IPEndPoint(address.ToIPAddress(), report.ApiPort), cancellationToken)));
-            report = report with { Problems = [.. report.Problems, .. failures.OfType<string>()] };
+            report = report with { Problems = [.. report.Problems, .. failures.OfType<VipDiagnostic>()] };
         }
 
         var outcome = CommandOutcome.FromDocument(CreateDocument(report), hasProblem: report.Problems.Count > 0);
@@ -138,10 +142,7 @@ internal sealed class VipStatusCommand : DocumentedCommand
         };
         var notes = new TextSection(
             "notes", report.Members.Count == 1 ? ["No other agent was found, so the VIP cannot fail over."] : []);
-        var problems = new TextSection("problems", [.. report.Problems.Select(text => ((Cell)text).WithTone(Tone.Bad))])
-        {
-            Title = "Problems",
-        };
+        var problems = new TextSection("problems", [.. report.Problems.Select(ToCell)]) { Title = "Problems" };
         return new Document(facts, members, moves, notes, problems);
     }
 }

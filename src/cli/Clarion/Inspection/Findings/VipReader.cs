@@ -100,7 +100,12 @@ internal sealed class VipReader(ClusterSession session, DryRun dryRun)
         }
 
         foreach (var problem in report.Problems)
-            AddFinding(FindingReason.VipProblem, pod, problem);
+        {
+            var text = VipReasons.Catalog.All.FirstOrDefault(
+                entry => entry.Code == problem.Reason, FindingReasons.Catalog[FindingReason.VipProblem]);
+            findings.Add(new Diagnostic(text, problem.Message) { Subject = GetId(pod), Fix = problem.Fix });
+        }
+
         return report;
     }
 
@@ -150,6 +155,8 @@ internal sealed class VipReader(ClusterSession session, DryRun dryRun)
         }
     }
 
-    private void AddFinding(FindingReason reason, Pod pod, string detail) => findings.Add(Finding.Create(
-        DiagnosticSeverity.Error, reason, new ObjectId("Pod", pod.Metadata.Key.Namespace, pod.Metadata.Name), detail));
+    private static ObjectId GetId(Pod pod) => new("Pod", pod.Metadata.Key.Namespace, pod.Metadata.Name);
+
+    private void AddFinding(FindingReason reason, Pod pod, string detail) =>
+        findings.Add(Finding.Create(DiagnosticSeverity.Error, reason, GetId(pod), detail));
 }

@@ -129,7 +129,7 @@ internal sealed class ConflictMonitor(
         while (bindings.TryDequeue(out var binding))
         {
             // A node with two interfaces on the same link receives its own frames.
-            if (!links.Links.Any(link => link.Mac == binding.Mac))
+            if (!links.Links.Any(link => link.Mac == binding.Mac) && !options.IsStaleBinding(binding))
                 detector.OnBindingObserved(binding, now);
         }
 

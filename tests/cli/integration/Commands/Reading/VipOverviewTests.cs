@@ -22,14 +22,15 @@ public sealed class VipOverviewTests
     }
 
     [Theory]
-    [InlineData("status")]
-    [InlineData("warnings")]
-    public async Task Problem_of_an_agent_fails_the_command(string command)
+    [InlineData("status", "VipKeyFileInvalid", "The key file is missing.")]
+    [InlineData("warnings -o json", "VipKeyFileInvalid", "VipKeyFileInvalid")]
+    [InlineData("warnings -o json", "CodeOfANewerAgent", "VipProblem")]
+    public async Task Problem_of_an_agent_fails_the_command(string command, string reason, string expected)
     {
         await using var api = await RecordedApiServer.StartAsync("healthy");
-        AddAgent(api, "n1", "10.0.0.1", "The key file is missing.");
+        AddAgent(api, "n1", "10.0.0.1", $"{{reason: {reason}, message: The key file is missing., fix: Create it.}}");
         var run = await RecordedCli.RunAsync(api, command);
-        Assert.Contains("The key file is missing.", run.Output, StringComparison.Ordinal);
+        Assert.Contains(expected, run.Output, StringComparison.Ordinal);
         Assert.Equal(ExitCode.ProblemFound, run.ExitCode);
     }
 

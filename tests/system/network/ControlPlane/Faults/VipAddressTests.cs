@@ -32,7 +32,7 @@ public sealed class VipAddressTests(SharedControlPlane shared) : VipFaultTest(sh
         await watches.WaitForResetAsync();
         await AssertNoMoveAsync(() => ObserveAsync());
 
-        // The announcements have ended, so the client depends on a reply.
+        // Announcements create no neighbor entry, so the client depends on a reply.
         await Lan.Hub.RunIpAsync("neighbor flush dev eth0");
         await WaitForServiceAsync(except: first);
     }
@@ -45,7 +45,7 @@ public sealed class VipAddressTests(SharedControlPlane shared) : VipFaultTest(sh
         await first.RunIpAsync("-4 address flush dev eth0");
 
         var second = await WaitForServiceAsync(except: first);
-        await WaitForProblemAsync(first, "lost its address");
+        await WaitForProblemAsync(first, "VipSubnetMissing");
         await AssertNoMoveAsync(async () =>
         {
             await first.RunIpAsync("address add 10.9.0.9/24 dev eth0");
@@ -60,14 +60,16 @@ public sealed class VipAddressTests(SharedControlPlane shared) : VipFaultTest(sh
     [Fact]
     public async Task An_agent_that_fails_hands_over_with_the_cause_and_is_reported_as_a_problem()
     {
-        var first = await StartAsync();
+        Lan.Nodes.ForEach(node => Lan.StartAgent(node, $"--address {Vip6}"));
+        var first = await Lan.WaitForOwnerAsync(address: Vip6);
+        var name = $"2001:db8::{Lan.Nodes.IndexOf(first) + 1}";
         try
         {
             await first.RunShellAsync("sysctl -q net.ipv6.conf.lo.disable_ipv6=1");
 
-            var second = await WaitForServiceAsync(except: first);
-            await WaitForProblemAsync(second, Lan.GetAddress(first), $"Cannot change {Vip6}");
-            await Lan.WaitForLogAsync(second, $"because the agent on node {Lan.GetAddress(first)} failed");
+            var second = await Lan.WaitForOwnerAsync(except: first, Vip6);
+            await WaitForProblemAsync(second, name, $"Cannot change {Vip6}");
+            await Lan.WaitForLogAsync(second, $"because the agent on node {name} failed");
         }
         finally
         {
@@ -154,16 +156,22 @@ public sealed class VipAddressTests(SharedControlPlane shared) : VipFaultTest(sh
     }
 
     [Fact]
-    public async Task The_agents_report_a_firewall_that_blocks_only_the_VIP()
+    public async Task A_firewall_that_blocks_only_the_VIP_moves_it_for_the_first_address_and_not_for_the_second()
     {
         var owner = await StartAsync();
 
         await AssertNoMoveAsync(async () =>
         {
-            await FilterAsync(owner, "input", $"iif eth0 ip daddr {Vip} drop");
-            await WaitForProblemAsync(GetOthers(owner)[0], $"{Vip}:6443");
+            await FilterAsync(owner, "input", $"iif eth0 ip6 daddr {Vip6} drop");
+            await WaitForProblemAsync(GetOthers(owner)[0], $"[{Vip6}]:6443");
             await WaitForProblemAsync(owner);
-            await RemoveFiltersAsync(owner);
+            await ObserveAsync();
+        });
+
+        await AssertMovesAsync(1, async () =>
+        {
+            await FilterAsync(owner, "input", $"iif eth0 ip daddr {Vip} drop");
+            await WaitForServiceAsync(except: owner);
             await WaitForRecoveryAsync();
         });
     }

@@ -31,11 +31,11 @@ public abstract class VipFaultTest(SharedControlPlane shared) : IAsyncLifetime
     }
 
     /// <summary>Lets a state last, so that a wrong reaction has time to occur.</summary>
-    private protected static Task ObserveAsync(double seconds = AllTimersSeconds) =>
+    internal static Task ObserveAsync(double seconds = AllTimersSeconds) =>
         Task.Delay(TimeSpan.FromSeconds(seconds), TimeProvider.System, Cancellation);
 
     /// <summary>Adds an nftables rule for IP packets.</summary>
-    private protected static Task FilterAsync(LabNode machine, string hook, string rule) => machine.RunShellAsync(
+    internal static Task FilterAsync(LabNode machine, string hook, string rule) => machine.RunShellAsync(
         $"nft 'table inet fault {{ chain {hook} {{ type filter hook {hook} priority 0; {rule}; }}; }}'");
 
     private protected static Task RemoveFiltersAsync(LabNode machine) => machine.RunShellAsync("nft flush ruleset");
@@ -43,14 +43,14 @@ public abstract class VipFaultTest(SharedControlPlane shared) : IAsyncLifetime
     private protected static Task CutOffFromEtcdAsync(LabNode node) => FilterAsync(node, "input", "iif etcd drop");
 
     /// <summary>Polls the report behind <c>clarion vip status</c>, which is cheaper than the command.</summary>
-    private protected static Task<JsonNode> WaitForStatusAsync(
+    internal static Task<JsonNode> WaitForStatusAsync(
         LabNode node, string description, Func<JsonNode, bool> isExpected) => Eventually.WaitUntilAsync(
             $"the status on {node.Name} shows {description}", TimeSpan.FromMinutes(1),
             async _ => JsonNode.Parse((await node.RunAsync("curl -s --noproxy * 127.0.0.1:7948/status")).Output)!,
             isExpected, Cancellation);
 
     /// <summary>Waits for a problem with all given words, and asserts that <c>clarion vip status</c> fails.</summary>
-    private protected static async Task WaitForProblemAsync(LabNode node, params string[] words)
+    internal static async Task WaitForProblemAsync(LabNode node, params string[] words)
     {
         await WaitForStatusAsync(
             node, $"a problem with {string.Join(" and ", words)}",
@@ -59,7 +59,7 @@ public abstract class VipFaultTest(SharedControlPlane shared) : IAsyncLifetime
         await AssertStatusCommandAsync(node, exitCode: 1);
     }
 
-    private protected static async Task AssertStatusCommandAsync(LabNode node, int exitCode)
+    internal static async Task AssertStatusCommandAsync(LabNode node, int exitCode)
     {
         var (code, output) = await node.RunAsync($"{SourceTree.Program} vip status");
         Assert.True(code == exitCode, $"The exit code on {node.Name} is {code}:\n{output}");
