@@ -237,6 +237,7 @@ internal sealed class VipAgent
             Mac = nodeReader.Current.Mac,
             Certificate = state.Certificate,
             BlockedAddresses = holder.BlockedAddresses,
+            IsSecondAddressInService = holder.IsSecondAddressInService,
             UnroutedAddresses = nodeReader.Current.UnroutedAddresses,
             ReachablePeers = paths.ReachablePeers,
             UnreachablePeers = paths.UnreachablePeers,

@@ -24,6 +24,9 @@ internal sealed class VipHolder(VipOptions options, string interfaceName, Layer2
     public ValueArray<IpAddress> BlockedAddresses =>
         [.. addresses.Where(item => item.IsBlocked).Select(item => item.Address)];
 
+    /// <inheritdoc cref="VipNodeFacts.IsSecondAddressInService"/>
+    public bool IsSecondAddressInService { get; private set; }
+
     /// <inheritdoc cref="VipAddress.CheckLocalConflict"/>
     public void CheckLocalConflicts(Instant now) => addresses.ForEach(address => address.CheckLocalConflict(now));
 
@@ -74,6 +77,8 @@ internal sealed class VipHolder(VipOptions options, string interfaceName, Layer2
         var ownership = protocol.Ownership;
         var abandoned = new List<VipConnection>();
         var previous = announced;
+        IsSecondAddressInService |=
+            addresses is [_, { IsHeld: true }] || members.Exists(member => member.IsSecondAddressInService);
         foreach (var item in addresses)
         {
             var isUsable = item.IsFirst || item.IsHeld || node.IsSecondAddressUsable;
@@ -85,7 +90,8 @@ internal sealed class VipHolder(VipOptions options, string interfaceName, Layer2
             }
 
             // The announcer probes a new address first. The kernel must not reply for it before that has succeeded.
-            var waitsForOtherHosts = ownership.IsProbing || !(ownership.Status.IsInService || options.IgnoresConflicts);
+            var isInService = ownership.Status.IsInService && (item.IsFirst || IsSecondAddressInService);
+            var waitsForOtherHosts = ownership.IsProbing || !(isInService || options.IgnoresConflicts);
             var isStillProbed = !item.IsFirst && announced.GetValueOrDefault(item.Address) is { IsNew: true };
             var isNew = (waitsForOtherHosts || isStillProbed) && !item.IsHeld;
             var appearsFree = announcer.View.Outcomes.GetValueOrDefault(item.Address) is { Interfaces.IsEmpty: false }

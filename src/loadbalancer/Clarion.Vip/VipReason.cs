@@ -50,7 +50,7 @@ public static class VipReasons
             "Check the network between them."),
         VipReason.VipNoStandby => (
             "Only one agent is left, so the VIP cannot fail over.",
-            "Start the other agents, or restart this agent if you have removed them."),
+            "Start the other agents, or run clarion vip forget for each node that you have removed."),
         VipReason.VipPeerUnavailable => (
             "Another agent has failed, is silent or is unreachable.",
             "Check the node and its agent's log. If you have removed the node, run clarion vip forget."),

@@ -1,6 +1,8 @@
 using Clarion.Membership.Interfaces;
 using Clarion.Model.Advertisements;
 using Clarion.Placement.Readiness;
+using Clarion.Primitives;
+
 using static Clarion.Tests.Unit.Placement.PlacementTestData;
 
 namespace Clarion.Tests.Simulation;
@@ -59,6 +61,10 @@ public sealed class HealthTests
 
         Assert.Equal(shouldMove, cluster.History.CountMoves(startTime) > 0);
     }
+
+    [Fact]
+    public void First_failing_check_of_a_new_speaker_does_not_count() => Assert.Equal(
+        KubeProxyStatus.Unknown, new KubeProxyTracker().Update(KubeProxyStatus.Unhealthy, Instant.Zero));
 
     [Theory]
     [InlineData(KubeProxyStatus.Unknown)]

@@ -15,6 +15,9 @@ public sealed record VipNodeFacts
     /// <summary>The addresses of the VIP that another program has added to the node.</summary>
     public ValueArray<IpAddress> BlockedAddresses { get; init; }
 
+    /// <summary>Whether any agent has held the second address. Until then, each new owner probes it first.</summary>
+    public bool IsSecondAddressInService { get; init; }
+
     /// <summary>The addresses of the VIP for whose IP family the node has no default route.</summary>
     public ValueArray<IpAddress> UnroutedAddresses { get; init; }
 

@@ -35,10 +35,11 @@ public sealed class VipOwnership(NodeName self, IpAddress vip, bool isOwner, str
     /// </summary>
     private static readonly Backoff OverloadBackoff = new(TimeSpan.FromSeconds(15), TimeSpan.FromMinutes(2));
 
-    /// <summary>The time without a move after which the backoff ends.</summary>
+    /// <summary>The time without a move after which the backoff ends, if the owner is reachable.</summary>
     private static readonly TimeSpan BackoffLifetime = TimeSpan.FromMinutes(10);
 
     private Instant? outrankedSince;
+    private Instant reachedAt;
     private Instant listeningUntil;
     private Instant? vacantSince;
     private ulong highestEpoch;
@@ -167,15 +168,17 @@ public sealed class VipOwnership(NodeName self, IpAddress vip, bool isOwner, str
     private void ReleaseIfOutranked(List<VipRank> ranks, Instant now)
     {
         var own = ranks.Single(IsSelf);
-        var handover = own.FindHandover(ranks[0]);
+        if (own.IsReachable)
+            reachedAt = now;
+        var moves = reachedAt - TakenAt < BackoffLifetime ? Status.OverloadMoves : default;
+        var handover = own.FindHandover(ranks[0], haveAllNodesBeenTried: moves >= ranks.Count);
         outrankedSince = handover is null ? null : outrankedSince ?? now;
-        var moves = now - TakenAt < BackoffLifetime ? Status.OverloadMoves : 0;
         var delay = moves == 0 ? TimeSpan.Zero : OverloadBackoff.GetDelay(moves - 1);
 
         if (ranks.Find(rank => rank.Member.Status.IsOwner && rank.IsBetterOwnerThan(own)) is { } rival)
             Release($"node {rival.Node} also owns it");
         else if (handover is { MayBeOverload: false })
-            Release(handover.Explanation);
+            Release(handover.Explanation, moves);
         else if (handover is not null && now - outrankedSince >= delay)
             Release(handover.Explanation, byte.CreateSaturating(moves + 1));
     }

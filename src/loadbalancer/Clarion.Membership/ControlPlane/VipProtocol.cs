@@ -208,7 +208,9 @@ public sealed class VipProtocol(GossipEndpoint local, IpAddress vip, ulong seed,
     private bool TryForgetLocally(IpAddress address, Instant now)
     {
         var node = GetNodeName(address);
-        if (!discovery.GetPeers(now).Exists(peer => peer.Node == node && VipOwnership.CanForget(peer)))
+        var peers = discovery.GetPeers(now);
+        var haveAllPeersExpired = HadPeers && peers.Count == 0;
+        if (!haveAllPeersExpired && !peers.Exists(peer => peer.Node == node && VipOwnership.CanForget(peer)))
             return false;
         discovery.Forget(node);
         return true;

@@ -24,12 +24,12 @@ public sealed record VipRank(
     [
         .. members.Where(member => member.IsActive).Select(member => Create(member, members, vip))
 
-            // These criteria can also end an ownership.
+            // These criteria can also end an ownership. The names come last, because clients may use a DNS name.
             .OrderByDescending(rank => rank.IsUp)
             .ThenByDescending(rank => rank.HasCurrentCertificate)
-            .ThenByDescending(rank => rank.NamesVip)
             .ThenByDescending(rank => rank.IsReachable)
             .ThenByDescending(rank => rank.Health.Level)
+            .ThenByDescending(rank => rank.NamesVip)
 
             // These only choose the next owner. The epoch selects the last owner after all nodes have lost their link.
             .ThenByDescending(rank => rank.IssuerCount)
@@ -40,7 +40,8 @@ public sealed record VipRank(
     ];
 
     /// <summary>Returns why this owner should hand over to the best candidate, or null if it should not.</summary>
-    internal VipHandover? FindHandover(VipRank best)
+    /// <param name="haveAllNodesBeenTried">If so, whatever blocks the API port is not a fault of this node.</param>
+    internal VipHandover? FindHandover(VipRank best, bool haveAllNodesBeenTried)
     {
         var levels = $"node {Node} is {Health.Level} and another node is {best.Health.Level}";
         if (!IsUp && best.IsUp)
@@ -53,7 +54,7 @@ public sealed record VipRank(
             return new VipHandover($"node {Node} has a certificate without the VIP");
         if (Health.Level < best.Health.Level)
             return new VipHandover(levels, MayBeOverload: true);
-        if (!IsReachable && best.WasReached)
+        if (!IsReachable && best.WasReached && !haveAllNodesBeenTried)
             return new VipHandover($"node {Node} does not respond on the API port", MayBeOverload: true);
         return null;
     }
@@ -62,7 +63,7 @@ public sealed record VipRank(
     internal bool IsBetterOwnerThan(VipRank other)
     {
         static IComparable GetKey(VipRank rank) => (
-            rank.Member.Status.IsInService, rank.IsUp, rank.HasCurrentCertificate, rank.NamesVip, rank.Health.Level,
+            rank.Member.Status.IsInService, rank.IsUp, rank.HasCurrentCertificate, rank.Health.Level, rank.NamesVip,
             rank.Member.Status.Epoch, rank.Node);
 
         return GetKey(this).CompareTo(GetKey(other)) > 0;

@@ -243,6 +243,7 @@ public abstract record GossipMessage(NodeName Sender)
             writer.WriteAddresses(Status.ForgottenNodes);
             writer.WriteUInt64(facts.Mac.Value);
             writer.WriteAddresses(facts.BlockedAddresses);
+            writer.WriteByte(Convert.ToByte(facts.IsSecondAddressInService));
             writer.WriteAddresses(facts.UnroutedAddresses);
             writer.WriteAddresses(facts.ReachablePeers);
             writer.WriteAddresses(facts.UnreachablePeers);

@@ -141,6 +141,7 @@ public ref struct GossipReader
             {
                 Mac = new MacAddress(reader.ReadUInt64()),
                 BlockedAddresses = ReadAddresses(),
+                IsSecondAddressInService = reader.ReadByte() != 0,
                 UnroutedAddresses = ReadAddresses(),
                 ReachablePeers = ReadAddresses(),
                 UnreachablePeers = ReadAddresses(),

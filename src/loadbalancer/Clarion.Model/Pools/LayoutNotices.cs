@@ -16,8 +16,8 @@ public static class LayoutNotices
         "AddressConflict", "AddressOnInterface", "AddressReservedInSubnet", "BgpDaemonConflict", "BgpPoolOnLink",
         "ContainsHostAddress", "FamilyMissing", "FamilyNotAdvertised", "GossipBlocked", "IcmpBlocked",
         "InterfaceUnusable", "Ipv4ForwardingDisabled", "Ipv6Disabled", "Ipv6ForwardingDisabled", "KubeProxyStopped",
-        "KubeProxyUnhealthy", "NextHopShared", "NextHopUnusable", "NodeNetworkUnreachable", "NoNodeOnSubnet",
-        "OwnerNotOnSubnet", "PoolExhausted", "ReversePathStrict", "ReversePathWithoutAddress",
+        "KubeProxyUnhealthy", "NextHopShared", "NextHopUnusable", "NodeIsolated", "NodeNetworkUnreachable",
+        "NoNodeOnSubnet", "OwnerNotOnSubnet", "PoolExhausted", "ReversePathStrict", "ReversePathWithoutAddress",
         "ServedNetworkUnreachable", "SessionImpaired", "SharedAddress", "StrictArpDisabled", "SubnetInterfaceDown",
         "UnannouncedPool", "UnexpectedResponder", "UnlistedInterface",
     ];

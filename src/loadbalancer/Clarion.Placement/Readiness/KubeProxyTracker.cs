@@ -20,8 +20,8 @@ public sealed class KubeProxyTracker
         if (lastResult is null && result == KubeProxyStatus.Stopped)
             return KubeProxyStatus.Unknown;
 
-        // The first response counts immediately, so that a restart of the speaker does not change the status.
-        if (lastResult is not null && result != lastResult)
+        // A first success counts immediately, so that a restart of the speaker does not change the status.
+        if (result != (lastResult ?? KubeProxyStatus.Running))
             settledAt = now + SettlingTime;
         lastResult = result;
         return now >= settledAt ? result : KubeProxyStatus.Unknown;

@@ -36,24 +36,24 @@ internal sealed class NodeHealthMonitor(
         layer2.OnChange = signal.Set;
         layer2.Host.OnChecked = signal.Set;
         NodeInterfaces? published = null;
+        Instant? changedAt = null;
         while (true)
         {
+            var now = Instant.Now(time);
             var names = layer2.AnnouncerView.Interfaces;
-            var interfaces = FindInterfaces(names) ?? published;
-            if (Equals(interfaces, published))
-            {
-                await signal.WaitAsync(null, cancellationToken);
-                continue;
-            }
-
+            var current = FindInterfaces(names) ?? published;
+            changedAt = Equals(current, published) ? null : changedAt ?? now;
             var hasLostInterface = published?.Items.Any(item => !names.Contains(item.Name)) == true;
-            await Task.Delay(hasLostInterface ? timing.LinkLossDelay : DebounceInterval, time, cancellationToken);
-            if (!names.SequenceEqual(layer2.AnnouncerView.Interfaces))
-                continue;
-            if (FindInterfaces(names) is { } current)
+            var dueAt = changedAt + (hasLostInterface ? timing.LinkLossDelay : DebounceInterval);
+            if (dueAt <= now)
             {
-                published = current;
-                gossip.Post(new MembershipInput.InterfacesChanged(current));
+                published = current!;
+                changedAt = null;
+                gossip.Post(new MembershipInput.InterfacesChanged(published));
+            }
+            else
+            {
+                await signal.WaitAsync(dueAt, cancellationToken);
             }
         }
     }

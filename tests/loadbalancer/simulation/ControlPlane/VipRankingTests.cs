@@ -68,6 +68,21 @@ public sealed class VipRankingTests
     }
 
     [Fact]
+    public void Only_node_whose_certificate_names_the_VIP_gives_it_up_while_its_API_server_hangs()
+    {
+        var owner = network.Owner;
+        Standbys.ForEach(agent => agent.Facts = Flaws["unnamed"](agent.Facts));
+
+        owner.ApiServer = ReadyzResult.Failed;
+        network.Run(5);
+        Assert.NotSame(owner, network.Owner);
+
+        owner.ApiServer = ReadyzResult.Passed;
+        network.Run(12);
+        Assert.Same(owner, network.Owner);
+    }
+
+    [Fact]
     public void Uneven_overload_causes_one_move()
     {
         for (var stall = 0; stall < 12; stall++)
@@ -120,15 +135,27 @@ public sealed class VipRankingTests
     }
 
     [Fact]
-    public void Moves_become_rare_if_every_owner_is_unreachable()
+    public void Moves_end_after_one_round_if_every_owner_is_unreachable()
     {
-        for (var round = 0; round < 50; round++)
+        for (var round = 0; round < 150; round++)
         {
             SetProbeResults((_, to) => !to.HasAddress);
             network.Run(6.1);
         }
 
-        Assert.Equal(5, network.Moves);
+        Assert.Equal(3, network.Moves);
+    }
+
+    [Fact]
+    public void Nodes_can_be_forgotten_after_their_entries_have_expired()
+    {
+        var removed = Standbys;
+        removed.ForEach(agent => agent.PowerOff());
+        network.Run(3_700);
+        Assert.True(network.Owner.Protocol.HadPeers);
+
+        Assert.True(network.Owner.Protocol.TryForget(removed[0].Endpoint.Address, network.Now));
+        Assert.False(network.Owner.Protocol.HadPeers);
     }
 
     private void SetProbeResults(Func<VirtualAgent, VirtualAgent, bool> reaches)

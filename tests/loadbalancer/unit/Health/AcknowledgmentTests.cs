@@ -52,7 +52,7 @@ public sealed class AcknowledgmentTests
             "DuplicateBgpSession", "EndpointsOnDeadNode", "EndpointsTerminating", "ForeignAnnotation",
             "ForeignRequestNotApplied", "FrrConfigurationIgnored", "GossipIncompatible", "GossipKeyMismatch",
             "GossipKeyMissing", "GracefulRestartNotNegotiated", "HealthDataMissing", "NeighborRequestsDropped",
-            "NodeDead", "NodeIsolated", "PortUnavailable", "RouteNotSent", "SessionDown", "SpeakerReportStale",
+            "NodeDead", "PortUnavailable", "RouteNotSent", "SessionDown", "SpeakerReportStale",
             "SpeakerUnresponsive", "SpeakerWaiting", "SplitBrain", "StatusWriterConflict",
         ];
         var codes = typeof(HealthEvaluator).Assembly.GetTypes()

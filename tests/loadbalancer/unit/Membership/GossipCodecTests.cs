@@ -117,6 +117,7 @@ public sealed class GossipCodecTests
             Mac = new MacAddress(3),
             Certificate = new ApiServerCertificate(IsCurrent: true, [address, address], 4, 5),
             BlockedAddresses = [address, address],
+            IsSecondAddressInService = true,
             UnroutedAddresses = [address, address],
             ReachablePeers = [.. Enumerable.Repeat(address, VipNodeFacts.MaxProbedPeers)],
         };

@@ -124,6 +124,21 @@ public sealed class VipClientViewTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_second_address_whose_prefix_arrives_late_is_not_taken_from_another_host()
+    {
+        var node = await ConnectAsync(nodeCount: 1);
+        await lan.Hub.RunIpAsync($"address add {Vip6}/128 dev eth0 nodad");
+        await node.RunIpAsync("-6 address flush dev eth0 scope global");
+        lan.StartAgent(node);
+        await lan.WaitForOwnerAsync();
+
+        await node.RunIpAsync("address add 2001:db8::1/64 dev eth0 nodad");
+
+        await WaitForProblemAsync(node, $"Waiting for {Vip6}");
+        Assert.Empty(await lan.GetOwnersAsync(Vip6));
+    }
+
+    [Fact]
     public async Task The_owner_corrects_a_router_that_missed_the_first_announcements()
     {
         var node = await ConnectAsync(nodeCount: 1);
