@@ -2013,12 +2013,9 @@ spec:
               isDroppingRequests:
                 type: boolean
                 description: "Whether ARP or NDP requests were dropped in the last minute, because they arrived too fast."
-              isKubeProxyUnhealthy:
-                type: boolean
-                description: "Whether the health endpoint of the node's kube-proxy reports that its rules are out of date."
               kubeProxy:
                 type: string
-                description: "Running if the health endpoint of the node's kube-proxy responds, or Stopped if it has not responded for 30 seconds or longer. It is absent if the endpoint has never responded to this speaker."
+                description: "The result of the node's health check on port 10256: Running, Unhealthy (503) or Stopped (no response). It is absent if the port has never responded to this speaker, and for 30 seconds after the result changes."
               notReadyReason:
                 type: string
                 description: "Why the speaker is not ready. It is absent if the speaker is ready."

@@ -1,4 +1,5 @@
 using Clarion.Membership.Claims;
+using Clarion.Membership.Interfaces;
 using Clarion.Membership.Wire;
 using Clarion.Primitives;
 
@@ -18,7 +19,9 @@ public sealed class VersionSkewTests
     {
         // A later version appends its fields after the optional last field, which every current agent sends.
         if (message is GossipMessage.Hello hello)
-            message = hello with { Status = hello.Status with { Checks = "--ignore-conflicts" } };
+            message = hello with { Status = hello.Status with { Checks = "--ignore-conflicts", Facts = new() } };
+        else if (message is GossipMessage.InterfaceReport report)
+            message = report with { KubeProxy = KubeProxyStatus.Unhealthy };
 
         Assert.True(GossipReader.TryRead([.. Write(message), .. TrailingBytes], out var decoded, out _));
         Assert.Equal(message, decoded);

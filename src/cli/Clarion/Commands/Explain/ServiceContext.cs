@@ -12,7 +12,7 @@ namespace Clarion.Commands.Explain;
 /// <param name="Sessions">The BGP status from the speakers on the advertising nodes.</param>
 internal sealed record ServiceContext(
     IReadOnlyList<Event> Events,
-    KubeProxyStatus KubeProxy,
+    KubeProxyInstallation KubeProxy,
     Layer2QueryResult Speakers,
     IReadOnlyList<BgpView> Sessions,
     IReadOnlyList<string> ReadErrors)
@@ -27,7 +27,7 @@ internal sealed record ServiceContext(
         var eventsTask = session.Client.ListAsync(
             Kinds.Event, new Kubernetes.Client.ListQuery(service.Name.Namespace, FieldSelector: fieldSelector),
             cancellationToken);
-        var kubeProxyTask = KubeProxyStatus.ReadAsync(session, cancellationToken);
+        var kubeProxyTask = KubeProxyInstallation.ReadAsync(session, cancellationToken);
         var layer2Task = Layer2QueryResult.QueryAsync(session, GetLayer2Speakers(dryRun, service), cancellationToken);
         var bgpSpeakers = service.BgpNodes.Union(service.PlannedBgpNodes)
             .Select(dryRun.FindSpeaker).OfType<ComponentPod>().Take(TableSection.NodeLimit.Rows).ToList();

@@ -9,7 +9,7 @@ namespace Clarion.Commands.Explain;
 /// <summary>Builds the report sections that show whether a node can forward incoming traffic to an endpoint.</summary>
 internal static class TrafficSections
 {
-    public static FactsSection CreateSummary(ServiceView service, KubeProxyStatus proxy) => new("traffic",
+    public static FactsSection CreateSummary(ServiceView service, KubeProxyInstallation proxy) => new("traffic",
     [
         new Fact("Endpoints", "endpoints", CreateEndpointsCell(service)),
         new Fact("Policy", "externalTrafficPolicy", CreatePolicyCell(service)),
@@ -23,7 +23,7 @@ internal static class TrafficSections
     /// Returns hints from kube-proxy's pods and ConfigMap. They are notices, because only the health verdict decides
     /// whether a Service has a problem.
     /// </summary>
-    public static IEnumerable<Diagnostic> GetNotices(ServiceView service, KubeProxyStatus proxy)
+    public static IEnumerable<Diagnostic> GetNotices(ServiceView service, KubeProxyInstallation proxy)
     {
         var strictArpDisabled = HostProblems.Catalog[HostProblem.StrictArpDisabled];
         var isReported = service.Health.Findings.Any(finding => finding.Code == strictArpDisabled.Code);
@@ -75,7 +75,7 @@ internal static class TrafficSections
             ? new Cell("Local: only nodes with a ready endpoint announce, and traffic stays on the node", "Local")
             : new Cell("Cluster: the announcing node forwards traffic to any endpoint", "Cluster");
 
-    private static Cell CreateKubeProxyCell(ServiceView service, KubeProxyStatus proxy)
+    private static Cell CreateKubeProxyCell(ServiceView service, KubeProxyInstallation proxy)
     {
         if (proxy.ReadyNodes is not { } nodes)
             return new Cell("not checked", null);
