@@ -36,6 +36,11 @@ additional_address_of_node() {
     name_ips_individually
     ADVERTISEMENT=$PREFER_N1
     create_service
+    retry can_connect
+    # Either reply can win, and each change of the winner would break the connections.
+    pin_neighbors n2
+    retry can_connect
+    pin_neighbors n1
     expect_working
 }
 

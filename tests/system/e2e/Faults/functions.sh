@@ -148,7 +148,10 @@ add() {
 # add_service_ips HOST: configures the IPs of the Service on the host.
 add_service_ips() {
     add "$1" address "$IP4/32" dev eth0
-    [ -z "$IP6" ] || add "$1" address "$IP6/128" dev eth0 nodad
+    [ -n "$IP6" ] || return 0
+    # Without its own label, the address would masquerade other connections, and its removal would break them.
+    add "$1" addrlabel prefix "$IP6/128" label 99
+    add "$1" address "$IP6/128" dev eth0 nodad
 }
 
 # add_chain HOST FAMILY HOOK RULES: the hook includes the priority.
