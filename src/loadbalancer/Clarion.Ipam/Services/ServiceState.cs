@@ -100,14 +100,15 @@ internal sealed class ServiceState(ServiceRequest request, PoolTable pools) : IC
 
     /// <summary>
     /// Returns whether the Service requests another address or another pool instead of an address that it holds. A pool
-    /// that is not active does not count, because it may be the new name of the current pool.
+    /// that is not active does not count, because it may be the new name of the current pool. Neither does an address
+    /// outside all pools, which is probably a typo.
     /// </summary>
     public bool RequestsReplacement(IpAddress address)
     {
         foreach (var requested in DeclaredRequest.RequestedAddresses)
         {
             if (requested.Family == address.Family)
-                return requested != address;
+                return requested != address && pools.Find(requested) is not null;
         }
 
         return DeclaredRequest is { Error: null, RequestedPool: { } name } && pools.Find(name) is { } pool

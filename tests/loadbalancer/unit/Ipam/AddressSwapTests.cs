@@ -43,22 +43,32 @@ public sealed class AddressSwapTests
     public void Service_with_an_unmet_request_keeps_its_address_until_no_other_one_is_free()
     {
         cluster.Put("web");
-        RequestAddresses("web", "192.0.2.1");
         cluster.Put("second");
+        RequestAddresses("web", "10.0.0.2");
         cluster.Put("third");
         Assert.Equal("10.0.0.1", cluster["web"]);
 
         Assert.Equal("10.0.0.1", cluster.Put("fourth"));
-        Assert.Equal(nameof(AllocationReason.AddressNotInPool), cluster["web"]);
+        Assert.Equal(nameof(AllocationReason.AddressInUse), cluster["web"]);
     }
 
     [Fact]
     public void Service_keeps_its_address_after_an_unmet_request_is_reverted()
     {
         cluster.Put("web");
-        RequestAddresses("web", "192.0.2.1");
+        cluster.Put("second");
+        RequestAddresses("web", "10.0.0.2");
         RequestAddresses("web", "10.0.0.1");
         Assert.Equal(nameof(AllocationReason.PoolExhausted), RequestPool("dns", "a"));
+    }
+
+    [Fact]
+    public void Service_that_requests_an_address_outside_all_pools_keeps_its_address()
+    {
+        cluster.Put("web");
+        RequestAddresses("dns", "10.0.0.1");
+        Assert.Equal("10.0.0.1", RequestAddresses("web", "192.0.2.1"));
+        Assert.Equal(nameof(AllocationReason.AddressInUse), cluster["dns"]);
     }
 
     [Fact]
@@ -73,7 +83,8 @@ public sealed class AddressSwapTests
     public void Service_keeps_its_address_if_the_other_request_cannot_be_met_either()
     {
         cluster.Put("web");
-        RequestAddresses("web", "192.0.2.1");
+        cluster.Put("second");
+        RequestAddresses("web", "10.0.0.2");
         RequestAddresses("mail", "fd00::1");
         Assert.Equal(nameof(AllocationReason.AddressInUse), RequestAddresses("dns", "10.0.0.1,fd00::1"));
         Assert.Equal("fd00::1 is in use by Service shop/mail", cluster.Outcomes["dns"].Detail);

@@ -213,8 +213,9 @@ internal sealed class AllocationOracle(Cluster cluster)
         || cluster.Requests.Values.Any(request => request.ExternalAddresses.Contains(address));
 
     private bool IsLeaving(ServiceRequest holder, IpAddress address) => !holder.RequestedAddresses.Contains(address)
-        && (holder.RequestedAddresses.Any(requested => requested.Family == address.Family)
-            || cluster.Configuration.Pools.Any(pool => pool.Name == holder.RequestedPool && !pool.Contains(address)));
+        && (holder.RequestedAddresses.Where(requested => requested.Family == address.Family).ToList() is [var next, ..]
+            ? cluster.Configuration.Pools.Any(pool => pool.Contains(next))
+            : cluster.Configuration.Pools.Any(pool => pool.Name == holder.RequestedPool && !pool.Contains(address)));
 
     private IEnumerable<ServiceRequest> FindConflicts(IpAddress address, ServiceRequest request) =>
         cluster.Requests.Values.Where(other => other.Name != request.Name

@@ -48,8 +48,8 @@ class Allocations:
 
     def _requests_replacement(self, service, ip):
         ips, pool = get_request(service)
-        if get_family(ip) in map(get_family, ips):
-            return ip not in ips
+        if same_family := [requested for requested in ips if get_family(requested) == get_family(ip)]:
+            return ip not in ips and self._find_pool(same_family) is not None
         return pool in self._pools and ip not in self._pools[pool]
 
     def _is_served(self, service):
