@@ -79,7 +79,7 @@ internal sealed class VipAgent
         nodeReader = new VipNodeReader(options, local, keys, time, logger);
         resetter = new StaleClientResetter(options.Addresses, time, logger);
         reporter = new VipReporter(options, self, time, logger) { Forget = ForgetAsync };
-        prober = new VipPathProber(options, reporter.GetReport, time);
+        prober = new VipPathProber(options, nodeReader, reporter.GetReport, time);
         var seed = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
         var settings = $"--address {string.Join(" --address ", options.Addresses)} --api-port {options.ApiPort} "
             + $"--gossip-port {options.GossipPort}";

@@ -12,7 +12,8 @@ internal sealed record VipPaths(
 /// Checks that new HTTPS connections to the VIP and to the other nodes get a response, which a firewall or a Service
 /// can prevent. The cause may be on this node, so only the results of all agents together move the VIP.
 /// </summary>
-internal sealed class VipPathProber(VipOptions options, Func<VipReport> getReport, TimeProvider time)
+internal sealed class VipPathProber(
+    VipOptions options, VipNodeReader nodeReader, Func<VipReport> getReport, TimeProvider time)
 {
     /// <summary>The number of consecutive failures that a move of the VIP does not explain.</summary>
     private const int FailureThreshold = 3;
@@ -46,10 +47,11 @@ internal sealed class VipPathProber(VipOptions options, Func<VipReport> getRepor
 
     private async Task<VipPaths> ProbeAllAsync(HttpClient client, VipReport report, CancellationToken cancellationToken)
     {
-        // Without a Ready owner, the report already explains why the VIP does not work. A new owner starts without
-        // the failures of the previous one.
+        // Without a Ready owner or the second address's subnet, the report already explains why the VIP does not work.
+        // A new owner starts without the failures of the previous one.
+        var usable = nodeReader.Current.IsSecondAddressUsable ? options.Addresses : [options.Addresses[0]];
         var isServed = report.Members.Any(member => member is { IsOwner: true, Level: ApiServerLevel.Ready });
-        var vips = isServed && report.Owner == lastOwner ? options.Addresses : [];
+        var vips = isServed && report.Owner == lastOwner ? usable : [];
         lastOwner = report.Owner;
         var peers = report.Members.Where(member => member.Agent == VipAgentState.Running && member.Node != report.Node)
             .Take(VipNodeFacts.MaxProbedPeers).Select(member => IpAddress.ParseOrThrow(member.Node)).ToList();

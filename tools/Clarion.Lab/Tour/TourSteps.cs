@@ -198,6 +198,7 @@ internal static class TourSteps
         lab.Probe.ResetLongestGap();
         var owner = lab.OwnerMonitor.View.ByArp;
         var ownerRestartTime = TimeSpan.Zero;
+        var hasMoved = false;
         foreach (var kubelet in lab.Cluster.Kubelets)
         {
             var startedAt = Instant.Now(lab.Time);
@@ -211,11 +212,12 @@ internal static class TourSteps
             if (kubelet.Node.Name == owner)
                 ownerRestartTime = Instant.Now(lab.Time) - startedAt;
             await WaitUntilHealthyAsync(lab, cancellationToken);
+            hasMoved |= lab.OwnerMonitor.View.ByArp != owner;
         }
 
         await Task.Delay(ObservationTime, lab.Time, cancellationToken);
         var brokenCount = connections.BrokenCount;
-        var isSlow = brokenCount > 0 && ownerRestartTime > SpeakerRestartLimit;
+        var isSlow = brokenCount > 0 && hasMoved && ownerRestartTime > SpeakerRestartLimit;
         return new TourStepResult(
             $"{brokenCount} of {connections.Count} busy connections broken", "none", brokenCount == 0 || isSlow,
             $"the speaker on {owner} restarted in {FormatSeconds(ownerRestartTime)}, and its IP can move "

@@ -52,8 +52,8 @@ public static class Annotations
     public const string Weight = ClarionPrefix + "weight";
 
     /// <summary>
-    /// Makes the admission webhook reject an edit that removes assigned IPs from the pool, instead of warning about it.
-    /// The pool can still be deleted.
+    /// Makes the admission webhook reject an edit that removes assigned IPs from <c>spec.addresses</c>, instead of
+    /// warning about it. The pool can still be deleted.
     /// </summary>
     /// <value><c>"true"</c> or <c>"false"</c>. The default is <c>"false"</c>.</value>
     /// <remarks>Applies to: IPAddressPool.</remarks>
