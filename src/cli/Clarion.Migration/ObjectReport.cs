@@ -48,8 +48,8 @@ public sealed class ObjectReport(InputObject input)
     /// <summary>The Service that the object needs and that does not exist yet, or null.</summary>
     public Service? NewService { get; internal set; }
 
-    /// <summary>The Service that an IngressClass has while it runs next to the old controller, or null.</summary>
-    public Service? TemporaryService { get; internal set; }
+    /// <summary>Whether the object is the Service of an old proxy, and an IngressClass serves through it.</summary>
+    public bool IsKeptService { get; internal set; }
 
     /// <summary>Whether the object is the Service of a proxy that Clarion replaces.</summary>
     public bool IsProxyService { get; internal set; }

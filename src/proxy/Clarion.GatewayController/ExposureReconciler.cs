@@ -78,7 +78,7 @@ internal sealed class ExposureReconciler(KubernetesClient client, GatewayInforme
     }
 
     /// <summary>Returns the existing EndpointSlices that were created for a Gateway.</summary>
-    public List<EndpointSlice> GetOwnedSlices(Api.Gateways.Gateway gateway, ObjectKey service) =>
+    private List<EndpointSlice> GetOwnedSlices(Api.Gateways.Gateway gateway, ObjectKey service) =>
     [
         .. informers.EndpointSlices.Store.Find(GatewayInformers.ServiceIndex, service.ToString())
             .Where(

@@ -4,6 +4,7 @@ using Clarion.Api.Meta;
 using Clarion.GatewayController.Ingresses;
 using Clarion.Primitives.Selectors;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Ingresses.Classes;
 using Clarion.Translation.Inputs;
 
 namespace Clarion.GatewayController;
@@ -109,11 +110,15 @@ internal sealed class InputReader(GatewayInformers informers)
     private static bool HasSameLabels(Namespace first, Namespace second) =>
         HasSameItems(first.Metadata.Labels, second.Metadata.Labels);
 
-    /// <summary>Compares the fields that the translation reads from a backend or from a Gateway's Service.</summary>
+    /// <summary>Compares the fields that the translation reads from a backend or a Service of the proxies.</summary>
     public static bool IsEquivalent(Service first, Service second) =>
         first.Spec.Type == second.Spec.Type
         && first.Spec.LoadBalancerClass == second.Spec.LoadBalancerClass
         && first.Spec.ExternalName == second.Spec.ExternalName
+        && first.Spec.ExternalTrafficPolicy == second.Spec.ExternalTrafficPolicy
+        && ExistingService.FindClassName(first) == ExistingService.FindClassName(second)
+        && HasSameItems(ExistingService.GetSourceRanges(first), ExistingService.GetSourceRanges(second))
+        && HasSameItems(first.Spec.ExternalIPs, second.Spec.ExternalIPs)
         && HasSameItems(first.Spec.Ports, second.Spec.Ports)
         && HasSameItems(first.Spec.ClusterIPs, second.Spec.ClusterIPs)
         && HasSameItems(first.Status.LoadBalancer.Ingress, second.Status.LoadBalancer.Ingress)

@@ -3,6 +3,7 @@ using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
 using Clarion.Kubernetes.Informers;
 using Clarion.Translation.Exposure;
+using Clarion.Translation.Ingresses.Classes;
 using Clarion.Translation.Inputs;
 
 namespace Clarion.GatewayController;
@@ -112,6 +113,10 @@ internal sealed class InputWatcher : IDisposable
 
             // The slices of Gateways record the proxy ports, and they make a Service unusable as a backend.
             needsFullTranslation |= isProxySlice;
+
+            // A class reports the other endpoints of its existing Services.
+            needsFullTranslation |= informers.Services.Store.TryGet(service, out var owner)
+                && ExistingService.FindClassName(owner) is not null;
             changes.EndpointServices.Add(service);
             isRelevant = true;
         }

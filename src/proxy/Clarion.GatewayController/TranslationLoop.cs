@@ -187,7 +187,7 @@ internal sealed class TranslationLoop(
     {
         var isLeaderNow = Volatile.Read(ref isLeader);
         var gateways = objects.GetManagedGateways().ToList();
-        var ingressClasses = IngressClassService.CreateAll(objects.Ingress).ToList();
+        var ingressClasses = IngressClassService.CreateAll(objects).ToList();
         // Followers, and a leader at the start of its term, restore the allocations from the signed slices.
         if (!isLeaderNow || !hasAllocatedPorts)
         {

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Clarion.Migration.Sources.Proxies;
 using Clarion.Schemas;
+using Clarion.Translation.Ingresses.Classes;
 
 namespace Clarion.Migration.Sources;
 
@@ -90,8 +91,8 @@ internal sealed record Workload(InputObject Item)
 
     /// <summary>Returns whether the pods may be in an object's namespace and have all given labels.</summary>
     public bool MayBeSelectedBy(InputObject other, JsonObject? labels) => Item.MayShareNamespace(other)
-        // Cilium allows a prefix such as k8s: on each key.
-        && (labels ?? []).All(
+        // Cilium allows a prefix such as k8s: on each key. A Service still counts after its cutover.
+        && (labels ?? []).Where(label => label.Key != ExistingService.Label).All(
             label => JsonNode.DeepEquals(label.Value, PodMetadata.GetObject("labels")?[label.Key.Split(':')[^1]]));
 
     private bool IsServiceAccount(JsonObject subject) =>

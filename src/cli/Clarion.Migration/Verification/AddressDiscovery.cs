@@ -22,7 +22,8 @@ public sealed class AddressDiscovery
         var owned = objects.Where(item => item.Kind switch
         {
             "Gateway" => classes.Contains(item.Spec.GetString("gatewayClassName") ?? ""),
-            "Service" => GetLabel(item, IngressClassService.Label) is not null,
+            "Service" => (GetLabel(item, IngressClassService.Label) ?? GetLabel(item, ExistingService.Label))
+                is not null,
             _ => false,
         }).ToList();
         clarionAddresses = [.. owned.SelectMany(GetAddresses)];

@@ -6,6 +6,9 @@ namespace Clarion.Api.Core;
 /// <summary>core/v1 Service.</summary>
 public sealed record Service : ApiObject
 {
+    /// <summary>The older, comma-separated form of <see cref="ServiceSpec.LoadBalancerSourceRanges"/>.</summary>
+    public const string SourceRangesAnnotation = "service.beta.kubernetes.io/load-balancer-source-ranges";
+
     public ServiceSpec Spec { get; init => field = value ?? new(); } = new();
 
     public ServiceStatus Status { get; init => field = value ?? new(); } = new();

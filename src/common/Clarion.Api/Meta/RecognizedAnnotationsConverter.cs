@@ -19,7 +19,8 @@ public sealed class RecognizedAnnotationsConverter : JsonConverter<IReadOnlyDict
             reader.Read();
             if (reader.TokenType != JsonTokenType.String)
                 throw new JsonException($"The value of annotation \"{name}\" must be a string.");
-            if (Annotations.HasClarionOrMetalLbPrefix(name) || ForeignAnnotations.FindProduct(name) is not null)
+            if (Annotations.HasClarionOrMetalLbPrefix(name) || ForeignAnnotations.FindProduct(name) is not null
+                || name == Core.Service.SourceRangesAnnotation)
             {
                 annotations ??= new Dictionary<string, string>(StringComparer.Ordinal);
                 annotations[name] = reader.GetString()!;

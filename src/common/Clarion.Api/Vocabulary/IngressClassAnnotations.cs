@@ -16,10 +16,10 @@ public static class IngressClassAnnotations
     public const string NginxCompatible = Prefix + "nginx-compatible";
 
     /// <summary>
-    /// If <c>true</c>, another controller still has the <see cref="LoadBalancerIPs"/> and writes the status of the
-    /// other classes' Ingresses, so the class uses a temporary IP.
+    /// The comma-separated NAMESPACE/NAME of the Services of another proxy through which the class can serve. The first
+    /// one provides the address of the Ingresses.
     /// </summary>
-    public const string SideBySide = Prefix + "side-by-side";
+    public const string ExistingServices = Prefix + "existing-services";
 
     /// <summary>If <c>true</c>, the class also serves the Ingresses of class <c>nginx</c>.</summary>
     public const string ServeNginxClass = Prefix + "serve-nginx-class";

@@ -1,4 +1,5 @@
 using Clarion.Api;
+using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Kubernetes.Client;
@@ -12,13 +13,13 @@ namespace Clarion.GatewayController.Ingresses;
 /// <summary>Computes the writes that give each IngressClass its Service and EndpointSlices.</summary>
 internal sealed class IngressExposureReconciler(KubernetesClient client, GatewayInformers informers)
 {
-    /// <summary>The index of the Services and slices that were created for a class, by namespace.</summary>
+    /// <summary>The index of the Services and slices that were created for a class. It has one value.</summary>
     public const string Index = "ingress-class";
 
     private readonly ExposureReconciler exposure = new(client, informers);
 
     public static string? GetIndexValue(IObject target) =>
-        target.Metadata.Labels?.ContainsKey(IngressClassService.Label) == true ? target.Metadata.Namespace : null;
+        target.Metadata.Labels?.ContainsKey(IngressClassService.Label) == true ? Index : null;
 
     public IEnumerable<ApiWrite> GetWrites(TranslationResult desired, ProxyEndpointSlices slices) =>
         desired.Ingresses.Classes.Values
@@ -42,17 +43,18 @@ internal sealed class IngressExposureReconciler(KubernetesClient client, Gateway
             Metadata = service.StandIn.Metadata with { Annotations = ingressClass.Metadata.Annotations },
         };
         List<ApiWrite> writes = [.. exposure.GetServiceWrites(owner, service.BuildService(loadBalancerClass))];
-        if (!informers.Services.Store.TryGet(service.Key, out var existingService)
-            || !GatewayService.IsOwnedBy(service.StandIn, existingService.Metadata))
+        if (!informers.Services.Store.TryGet(service.Key, out var ownService)
+            || !GatewayService.IsOwnedBy(service.StandIn, ownService.Metadata))
             return writes;
-        if (GatewayService.FindUnsavedAddressRecord(owner, existingService) is { } record)
+        if (GatewayService.FindUnsavedAddressRecord(owner, ownService) is { } record)
             writes.Add(exposure.CreateRecordWrite(Kinds.IngressClass, ingressClass, record));
 
-        var existing = exposure.GetOwnedSlices(service.StandIn, service.Key);
+        var existing = informers.EndpointSlices.Store.Find(Index, Index)
+            .Where(slice => GatewayService.IsOwnedBy(service.StandIn, slice.Metadata)).ToList();
         var desired = service.BuildSlices(slices, [.. informers.Proxies.Store.Objects], result.ProxyPorts, existing)
             .ToList();
         writes.AddRange(desired.SelectMany(slice => exposure.GetSliceWrites(service.StandIn, slice)));
-        writes.AddRange(existing.ExceptBy(desired.Select(slice => slice.Metadata.Name), slice => slice.Metadata.Name)
+        writes.AddRange(existing.ExceptBy(desired.Select(slice => slice.Metadata.Key), slice => slice.Metadata.Key)
             .Select(slice => ApiWrite.Delete(client, Kinds.EndpointSlice, slice)));
         return writes;
     }
@@ -63,7 +65,8 @@ internal sealed class IngressExposureReconciler(KubernetesClient client, Gateway
     /// </summary>
     private IEnumerable<ApiWrite> GetCleanupWrites<T>(Informer<T> informer)
         where T : class, IObject =>
-        from target in informer.Store.Find(Index, informers.ComponentNamespace)
+        from target in informer.Store.Find(Index, Index)
+        where target is EndpointSlice || target.Metadata.Namespace == informers.ComponentNamespace
         where informers.Ingress.IsEnabled && target.Metadata.DeletionTimestamp is null
         where target.Metadata.OwnerReferences is [{ Kind: "IngressClass" } owner] && FindClass(owner.Uid) is null
         select ApiWrite.Delete(client, informer.Kind, target);

@@ -76,7 +76,7 @@ internal sealed class IngressStatusReconciler : IDisposable
     /// <summary>Finds the Ingresses that left their class or lost their hosts while there was no leader.</summary>
     private void AdoptFormerIngresses(IngressResults desired, Store<Ingress> store)
     {
-        var addresses = desired.Classes.Values.SelectMany(result => result.Addresses).ToArray();
+        var addresses = desired.Classes.Values.SelectMany(result => result.OwnAddresses).ToArray();
         foreach (var ingress in store.Objects)
         {
             if (desired.Served.GetValueOrDefault(ingress.Metadata.Key) is null or { IsRejected: true })
@@ -96,7 +96,7 @@ internal sealed class IngressStatusReconciler : IDisposable
         if (desired.Served.GetValueOrDefault(key) is { WritesStatus: true, IsRejected: false } result
             && desired.Classes[result.ClassName].Addresses is { Count: > 0 } addresses)
         {
-            published[key] = [.. addresses.Union(ownIPs)];
+            published[key] = [.. desired.Classes[result.ClassName].OwnAddresses.Union(ownIPs)];
             var entries = addresses.Select(ip => new LoadBalancerIngress(ip)).ToList();
             return entries.SequenceEqual(existing) ? null : entries;
         }

@@ -10,7 +10,7 @@ namespace Clarion.Translation.Exposure;
 public readonly record struct ExposedPort(int Number, string Protocol, string? AppProtocol)
 {
     /// <summary>The port's name in the Service and its EndpointSlices.</summary>
-    internal string Name => Protocol == "UDP" ? $"p{Number}-udp" : $"p{Number}";
+    internal string Name { get; init; } = Protocol == "UDP" ? $"p{Number}-udp" : $"p{Number}";
 
     /// <summary>Returns the distinct ports of the given listeners, sorted by number and protocol.</summary>
     public static IEnumerable<ExposedPort> FromListeners(IEnumerable<Listener> listeners) => listeners

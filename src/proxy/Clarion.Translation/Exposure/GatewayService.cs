@@ -132,7 +132,12 @@ public static class GatewayService
                 _ => "RequireDualStack",
             },
             IpFamilies = families.Count > 0 ? families : null,
-            Ports = [.. ports.Select(port => new ServicePort(port.Name, port.Protocol, port.Number, port.AppProtocol))],
+            // The API server sets this target port by default. Without it, the Service would never appear up to date.
+            Ports =
+            [
+                .. ports.Select(port =>
+                    new ServicePort(port.Name, port.Protocol, port.Number, port.AppProtocol, TargetPort: port.Number)),
+            ],
         };
         if (!requested.NeedsLoadBalancer)
             return clusterIPSpec;

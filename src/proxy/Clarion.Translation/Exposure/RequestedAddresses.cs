@@ -15,6 +15,9 @@ internal sealed class RequestedAddresses(Gateway gateway)
     private readonly ILookup<string, GatewayAddress> byRoutability =
         gateway.Spec.Addresses.ToLookup(entry => entry.Routability ?? "");
 
+    /// <summary>The entry that requests a Service without a load balancer.</summary>
+    public static GatewayAddress AnyClusterIP { get; } = new("IPAddress", null, Cluster);
+
     /// <summary>Whether the Gateway must be reachable from outside the cluster.</summary>
     public bool NeedsLoadBalancer => byRoutability.Count == 0 || byRoutability.Contains("");
 

@@ -75,7 +75,7 @@ internal sealed class IngressTranslation
         this.ledger = ledger;
         this.changedParts = changedParts;
         selector = new IngressClassSelector(objects.Ingress.Classes);
-        classes = IngressClassService.CreateAll(objects.Ingress)
+        classes = IngressClassService.CreateAll(objects)
             .Select(service => new IngressClassState(service, selector, objects, binder))
             .ToDictionary(state => state.Name, StringComparer.Ordinal);
         hosts = new IngressHosts(classes, usedBackends, objects.Budgets, changedParts);

@@ -64,7 +64,8 @@ public static class RoutingDiagnostics
             or RoutingReason.InvalidCertificateRef or RoutingReason.InvalidClientCertificateRef
             or RoutingReason.InvalidCACertificateRef or RoutingReason.InvalidCACertificateKind
             or RoutingReason.CertificateExpired or RoutingReason.CertificateNotYetValid
-            or RoutingReason.ProtectedPathHidden or RoutingReason.ProxyStale => DiagnosticEffect.Degraded,
+            or RoutingReason.ProtectedPathHidden or RoutingReason.ProxyStale
+            or RoutingReason.ForeignEndpoints => DiagnosticEffect.Degraded,
         RoutingReason.AddressNotAssigned or RoutingReason.AddressNotUsable
             or RoutingReason.NoResources => DiagnosticEffect.Down,
         _ => DiagnosticEffect.Rejected,

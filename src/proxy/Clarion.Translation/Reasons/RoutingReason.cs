@@ -23,6 +23,7 @@ public enum RoutingReason
     UnsupportedAddress,
     AddressNotAssigned,
     AddressNotUsable,
+    ForeignEndpoints,
     NoResources,
     ProxyStale,
     InvalidCACertificateRef,
@@ -178,6 +179,9 @@ public static class RoutingReasons
             "The Gateway or IngressClass has no address yet.", "Run 'clarion explain gateway/NAME' to see why."),
         RoutingReason.AddressNotUsable => (
             "The requested address is not assigned to the Gateway.", "Run 'clarion explain gateway/NAME' to see why."),
+        RoutingReason.ForeignEndpoints => (
+            "The existing Service of an IngressClass sends a part of its traffic to another proxy.",
+            "Give the Service a selector that matches no pod."),
         RoutingReason.NoResources => ("No proxy ports are left for the Gateway.", "Delete unused Gateways."),
         RoutingReason.ProxyStale => (
             "A proxy receives traffic, but does not serve the Gateway's current configuration.",

@@ -28,6 +28,14 @@ public sealed class IngressControllerTests : IAsyncLifetime
 
     private const string GetSlicePorts = "get endpointslice ingress-clarion-v4 --ignore-not-found -o jsonpath={..port}";
 
+    private const string ClassLabel = "ingress.clarion-lb.dev/class";
+
+    private const string GetOwnService = "get service ingress-clarion --ignore-not-found "
+        + "-o 'jsonpath={.spec.type} {..externalTrafficPolicy} {..loadBalancerSourceRanges[*]}'";
+
+    private const string GetExistingPorts =
+        "get endpointslice -n edge front-v4 --ignore-not-found -o 'jsonpath={.ports[*].name} {..port}'";
+
     private LocalApiServer server = null!;
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
@@ -109,6 +117,83 @@ public sealed class IngressControllerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Existing_Service_has_endpoints_only_between_the_cutover_and_the_rollback()
+    {
+        await CreateExistingServiceAsync();
+
+        await WithControllerAsync(async () =>
+        {
+            await WaitForOutputAsync("LoadBalancer Cluster 10.0.0.0/8", GetOwnService);
+            await WaitForOutputAsync("20000 20001", GetSlicePorts);
+            Assert.Empty((await RunKubectlAsync(GetExistingPorts)).Trim());
+
+            await RunKubectlAsync($"label service -n edge front {ClassLabel}=clarion");
+            await WaitForOutputAsync("plain https 20000 20001", GetExistingPorts);
+            await WaitForOutputAsync("ClusterIP", GetOwnService);
+            await WaitForAddressesAsync("shop=192.0.2.99");
+
+            await RunKubectlAsync($"label service -n edge front {ClassLabel}-");
+            await WaitForOutputAsync("", GetExistingPorts);
+            await WaitForOutputAsync("LoadBalancer Cluster 10.0.0.0/8", GetOwnService);
+            await WaitForAddressesAsync("shop=192.0.2.99");
+        });
+    }
+
+    [Fact]
+    public async Task Existing_Service_and_its_address_outlast_the_class()
+    {
+        await CreateExistingServiceAsync();
+        await RunKubectlAsync($"set selector service -n edge front {ClassLabel}=clarion");
+        var before = await RunKubectlAsync("get service -n edge front -o yaml");
+
+        await WithControllerAsync(async () =>
+        {
+            await WaitForOutputAsync("plain https 20000 20001", GetExistingPorts);
+            await WaitForAddressesAsync("shop=192.0.2.99");
+            await RunKubectlAsync("delete ingressclass clarion");
+            await WaitForOutputAsync("", GetExistingPorts);
+            await WaitForAddressesAsync("shop=192.0.2.99");
+        });
+
+        Assert.Equal(before, await RunKubectlAsync("get service -n edge front -o yaml"));
+    }
+
+    [Fact]
+    public async Task Endpoints_that_return_are_reported_and_an_unlisted_Service_gets_none()
+    {
+        await CreateExistingServiceAsync();
+        await RunKubectlAsync("create service clusterip -n edge other --tcp 80");
+        await RunKubectlAsync($"label service -n edge front other {ClassLabel}=clarion");
+
+        await WithControllerAsync(async () =>
+        {
+            await WaitForOutputAsync("front-v4 front-v6", "get endpointslice -n edge -o jsonpath={..metadata.name}");
+            await WaitForOutputAsync("clarion", GetEventSubjects("SettingIgnored"));
+            await RunKubectlAsync("create -f -", """
+                apiVersion: discovery.k8s.io/v1
+                kind: EndpointSlice
+                metadata: {name: front-old, namespace: edge, labels: {kubernetes.io/service-name: front}}
+                addressType: IPv4
+                endpoints: [{addresses: [10.244.0.5]}]
+                """);
+            await WaitForOutputAsync("clarion", GetEventSubjects("ForeignEndpoints"));
+        });
+    }
+
+    [Theory]
+    [InlineData("delete service -n edge front")]
+    [InlineData("annotate --overwrite ingressclass clarion ingress.clarion-lb.dev/existing-services=front")]
+    [InlineData("patch service -n edge front --type merge -p '{\"metadata\": {\"annotations\": null}, "
+        + "\"spec\": {\"type\": \"ClusterIP\"}}'")]
+    public async Task Class_gets_a_load_balancer_IP_only_if_its_existing_Service_has_one(string edit)
+    {
+        await CreateExistingServiceAsync();
+        await RunKubectlAsync(edit);
+
+        await WithControllerAsync(() => WaitForOutputAsync("ClusterIP", GetOwnService));
+    }
+
+    [Fact]
     public async Task Recreated_Service_of_a_class_gets_the_address_record_of_the_deleted_one()
     {
         const string Record = "service=default/ingress-clarion ips=192.0.2.7";
@@ -135,7 +220,38 @@ public sealed class IngressControllerTests : IAsyncLifetime
         await RunKubectlAsync("create ingress site -n shop --class clarion --rule 'shop.example/*=web:80'");
 
         await WithControllerAsync(() => WaitForOutputAsync(
-            "site", "get events -A --field-selector reason=PathNotServed -o jsonpath={..involvedObject.name}"));
+            "site", GetEventSubjects("PathNotServed")));
+    }
+
+    private static string GetEventSubjects(string reason) =>
+        $"get events -A --field-selector reason={reason} -o jsonpath={{..involvedObject.name}}";
+
+    private async Task CreateExistingServiceAsync()
+    {
+        await RunKubectlAsync("create namespace edge");
+        await RunKubectlAsync("create -f -", """
+            apiVersion: networking.k8s.io/v1
+            kind: IngressClass
+            metadata:
+              name: clarion
+              annotations:
+                ingress.clarion-lb.dev/serve-classes: nginx
+                ingress.clarion-lb.dev/existing-services: edge/front
+            spec: {controller: clarion-lb.dev/ingress}
+            ---
+            apiVersion: v1
+            kind: Service
+            metadata:
+              name: front
+              namespace: edge
+              annotations: {service.beta.kubernetes.io/load-balancer-source-ranges: 10.0.0.0/8}
+            spec:
+              type: LoadBalancer
+              selector: {app: nginx}
+              ports: [{name: plain, port: 80}, {name: https, port: 8443}, {name: ssh, port: 22}]
+            """);
+        await SetAddressAsync("service -n edge front", "192.0.2.99");
+        await RunKubectlAsync("create ingress shop --class nginx --rule 'shop.example/*=web:80'");
     }
 
     /// <summary>Runs a controller during some steps, and asserts that it becomes ready without warnings.</summary>

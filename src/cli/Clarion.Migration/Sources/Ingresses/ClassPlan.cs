@@ -5,6 +5,7 @@ using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
 using Clarion.Model.Legacy.Migration;
+using Clarion.Schemas;
 using Clarion.Translation.Ingresses.Classes;
 
 namespace Clarion.Migration.Sources.Ingresses;
@@ -36,6 +37,9 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
     /// that a tenant may have invented has none, so that an Ingress alone never produces output.
     /// </summary>
     public List<ObjectReport> Reports { get; } = [];
+
+    /// <summary>The Services of the old controller through which the class serves after the cutover.</summary>
+    public List<ControllerService> KeptServices { get; } = [];
 
     public Dictionary<string, string> Annotations { get; } = new(StringComparer.Ordinal);
 
@@ -90,28 +94,20 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
             CompareAnnotations(Existing, report);
         }
 
-        report.NewService = BuildService(isSideBySide: false);
-        if (Annotations.ContainsKey(IngressClassAnnotations.LoadBalancerIPs))
-        {
-            report.TemporaryService = BuildService(isSideBySide: true);
-        }
-        else if (!context.Input.IsCluster && Installation is not null)
-        {
-            // An unknown IP opens no site, so it is reported after the decision to serve the old classes.
-            report.Lose("", "The IP of ingress-nginx is unknown, so the class may have a different IP.",
-                "Run the command against the cluster, or request the current IP in the input.", LossImpact.NotChecked);
-        }
+        if (Existing is null && KeptServices is [] or [{ Type: "LoadBalancer" }, ..])
+            report.NewService = BuildOwnService();
     }
 
-    private Service BuildService(bool isSideBySide)
+    /// <summary>Returns the Service that the class has before the cutover.</summary>
+    private Service BuildOwnService()
     {
-        var annotations = new Dictionary<string, string>(Annotations)
+        var loadBalancerClass = KeptServices.FirstOrDefault()?.Spec.GetString("loadBalancerClass");
+        var kept = new Service
         {
-            [IngressClassAnnotations.SideBySide] = isSideBySide ? "true" : "false",
+            Spec = new ServiceSpec { Type = "LoadBalancer", LoadBalancerClass = loadBalancerClass },
         };
-        var final = CreateFinalClass();
-        var ingressClass = final with { Metadata = final.Metadata with { Annotations = annotations } };
-        return new IngressClassService(ingressClass, IngressSimulation.ComponentNamespace).BuildService();
+        return new IngressClassService(CreateFinalClass(), IngressSimulation.ComponentNamespace, _ => kept)
+            .BuildService();
     }
 
     private void AddPolicy(ObjectReport report)
@@ -129,7 +125,7 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
 
     private void AddClass(ObjectReport report, bool servesOldClasses)
     {
-        var annotations = new JsonObject { [IngressClassAnnotations.SideBySide] = "true" };
+        var annotations = new JsonObject();
         foreach (var (key, value) in Annotations)
             annotations[key] = value;
         var served = string.Join(',', oldNames);
@@ -144,8 +140,13 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
             annotations[IngressClassAnnotations.ServeClasses] = served;
         }
 
-        comments.Add($"IngressClass {name} runs next to the old controller. To complete the migration, delete the old "
-            + $"Service, and remove the annotation {IngressClassAnnotations.SideBySide}.");
+        if (KeptServices.Count == 0)
+        {
+            annotations[IngressClassAnnotations.WriteNginxStatus] = "false";
+            comments.Add($"IngressClass {name} gets a new IP. To publish it in the status of the Ingresses, stop the "
+                + $"old controller, and remove the annotation {IngressClassAnnotations.WriteNginxStatus}.");
+        }
+
         var spec = new JsonObject { ["controller"] = ControllerNames.Ingress };
         if (Policy is not null)
         {
@@ -209,16 +210,16 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
                 $"Set its annotation {IngressClassAnnotations.NginxCompatible} to true.", LossImpact.AccessControl);
         }
 
-        Compare(IngressClassAnnotations.LoadBalancerIPs, "ingress.service.loadBalancerIPs", LossImpact.FixedIP);
-        Compare(IngressClassAnnotations.DefaultCertificate, "ingress.defaultCertificate", LossImpact.Invalid);
+        Compare(IngressClassAnnotations.ExistingServices, LossImpact.FixedIP);
+        Compare(IngressClassAnnotations.DefaultCertificate, LossImpact.Invalid);
 
-        void Compare(string annotation, string helmValue, LossImpact impact)
+        void Compare(string annotation, LossImpact impact)
         {
             if (Annotations.TryGetValue(annotation, out var value)
                 && existing.Metadata.Annotations?.GetValueOrDefault(annotation) != value)
             {
                 report.Lose("", $"{subject}, but does not have {annotation}: {value}.",
-                    $"Set that annotation ({helmValue} for the chart's class) when you switch to Clarion.", impact);
+                    "Set that annotation before you switch to Clarion.", impact);
             }
         }
     }

@@ -51,7 +51,7 @@ internal sealed class ClassPlanner
             ReportLegacyClass(plan, ingresses.Except(plan.Ingresses));
         }
 
-        new OtherControllers(context, simulation).Convert(
+        new OtherControllers(context).Convert(
             plans.FindAll(plan => plan is { Installation: null, Reports.Count: > 0 }));
         return plans;
     }
@@ -111,9 +111,11 @@ internal sealed class ClassPlanner
     /// <summary>Returns whether a name is in use. Earlier output that serves nothing yet can be replaced.</summary>
     private bool IsTaken(string name, IngressClass? existing) =>
         plans.Exists(plan => plan.Name == name && (plan.Installation is not null || plan.Reports.Count > 0))
-        || classes.Exists(entry => entry.Metadata.Name == name && entry != existing
-            && (entry.Metadata.Annotations?.ContainsKey(IngressClassAnnotations.SideBySide) != true
-                || IngressClassSelector.GetOtherClasses(entry).Any()));
+        || classes.Exists(entry => entry.Metadata.Name == name && entry != existing && !IsUnusedOutput(entry));
+
+    private static bool IsUnusedOutput(IngressClass entry) => !IngressClassSelector.GetOtherClasses(entry).Any()
+        && (entry.Metadata.Annotations?.Keys ?? [])
+            .Any(name => name is IngressClassAnnotations.ExistingServices or IngressClassAnnotations.WriteNginxStatus);
 
     private void PlanOtherClass(string name, List<IngressCandidate> ingresses)
     {

@@ -1,142 +1,91 @@
 using System.Text.Json.Nodes;
+using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
 using Clarion.Schemas;
 
 namespace Clarion.Migration.Sources.Ingresses;
 
-/// <summary>Gives a class the IP and the pool of the old Service, and reports its other settings.</summary>
+/// <summary>Lets a class serve through the Services of the old controller, which keep all of their settings.</summary>
 internal sealed class ClassServiceConverter(MigrationContext context, ClassPlan plan, ObjectReport report)
 {
     private static readonly string[] PoolAnnotations = ["metallb.io/address-pool", "metallb.universe.tf/address-pool"];
 
-    /// <summary>Converts or reports all Services of ingress-nginx.</summary>
-    public void Convert(IReadOnlyList<ControllerService> services)
+    /// <param name="services">The Services of the old controller, starting with the one that it publishes.</param>
+    public void Convert(IEnumerable<ControllerService> services)
     {
-        var main = services.FirstOrDefault(service => service.Type == "LoadBalancer");
-        if (main is null)
+        plan.KeptServices.AddRange(services.Where(service => service.WebPorts.Any()).Select(CompleteNamespace));
+        if (plan.KeptServices is not [var main, ..])
         {
-            report.Lose("", "The input has no LoadBalancer Service for ingress-nginx, so more clients may be able to "
-                    + "reach the load balancer IP of the new class.",
+            report.Lose("", "The input has no Service for ingress-nginx, so more clients may be able to reach the "
+                    + "load balancer IP of the new class.",
                 "Add the Service to the input, or restrict the class with sourceRanges.", LossImpact.NotChecked);
+            return;
         }
 
-        foreach (var service in services)
+        plan.Annotations[IngressClassAnnotations.ExistingServices] =
+            string.Join(',', plan.KeptServices.Select(service => service.Key));
+        if (main.Type == "LoadBalancer")
+            SelectTemporaryPool(main);
+        foreach (var service in plan.KeptServices)
         {
-            if (service == main)
-                ConvertMain(service);
-            else if (service.Type != "ClusterIP")
-                ReportAdditional(service);
-            ReportRestrictions(service);
+            if (service.Item is { } item)
+                context.GetReport(item).IsKeptService = true;
+            else
+                ReportAddressesOutsidePools(service);
+            ReportCrossedPorts(service);
         }
     }
 
-    /// <summary>Converts the Service that the class replaces. The allocator checks the result later.</summary>
-    public void ConvertMain(ControllerService service)
+    private ControllerService CompleteNamespace(ControllerService service)
     {
-        if (service.Item is { } item)
-        {
-            var replaced = context.GetReport(item);
-            replaced.IsProxyService = true;
-            replaced.NewService = null;
-        }
+        if (service.Key.Namespace.Length > 0)
+            return service;
+        var key = new ObjectKey(NginxChart.Name, service.Key.Name);
+        report.Notes.Add($"The old controller's Service is assumed to be {key}. If it is not, correct the annotation "
+            + $"{IngressClassAnnotations.ExistingServices}.");
+        return service with { Key = key };
+    }
 
-        var addresses = new List<IpAddress>();
-        var pool = PoolAnnotations.Select(name => service.Annotations.GetString(name)).OfType<string>()
-            .FirstOrDefault();
-        foreach (var text in service.GetAddresses())
-        {
-            if (!IpAddress.TryParse(text, out var address) || addresses.Exists(other => other.Family == address.Family))
-            {
-                report.Lose(service.Path, $"The class cannot request \"{text}\". It needs one IP for each family.",
-                    $"Set {IngressClassAnnotations.LoadBalancerIPs} on the class.", LossImpact.FixedIP);
-                continue;
-            }
+    private string? FindPool(string text) => IpAddress.TryParse(text, out var address)
+        ? context.GetPools().Find(pool => pool.Contains(address))?.Name.ToString()
+        : null;
 
-            addresses.Add(address);
-            pool = context.GetPools().Find(candidate => candidate.Contains(address))?.Name.ToString() ?? pool;
-        }
-
-        if (addresses.Count > 0)
-            plan.Annotations[IngressClassAnnotations.LoadBalancerIPs] = string.Join(',', addresses);
-
-        // The temporary IP of an internal class must not come from a public pool.
-        if (pool is not null)
+    /// <summary>The temporary IP of an internal class must not come from a public pool.</summary>
+    private void SelectTemporaryPool(ControllerService service)
+    {
+        var pools = service.GetAddresses().Select(FindPool)
+            .Concat(PoolAnnotations.Select(name => service.Annotations.GetString(name)));
+        if (pools.OfType<string>().FirstOrDefault() is { } pool)
         {
             plan.Annotations[IngressClassAnnotations.ServiceAnnotations] =
                 new JsonObject { [PoolAnnotations[0]] = pool }.ToJsonString();
         }
         else
         {
-            report.Notes.Add("The pool of the old IP is unknown, so the class gets its first IP from any pool. "
+            report.Notes.Add("The pool of the old IP is unknown, so the class gets its temporary IP from any pool. "
                 + $"For internal sites, select a pool with {IngressClassAnnotations.ServiceAnnotations}.");
         }
-
-        ReportAnnotations(service);
-        ReportPorts(service);
     }
 
-    private void ReportAnnotations(ControllerService service)
+    /// <summary>Checks the IPs in Helm values. The allocator checks those of Service objects.</summary>
+    private void ReportAddressesOutsidePools(ControllerService service)
     {
-        string[] handled =
-            [.. ServiceSource.RequestAnnotations, .. PoolAnnotations, ControllerService.SourceRangesAnnotation];
-        foreach (var name in (service.Annotations ?? []).Select(entry => entry.Key).Except(handled))
-        {
-            // A copy of external-dns's annotations would publish the temporary IP.
-            var isForDns = name.StartsWith("external-dns.", StringComparison.Ordinal);
-            var isStatus = name.Split('/')[^1] is "ip-allocated-from-pool" or "address-record" or "vipHost";
-            if (isStatus || (!isForDns && ToolAnnotations.IsHarmless(name)))
-                continue;
-            report.Lose($"{service.Path}.annotations[{name}]", "The Service of the class lacks this annotation.",
-                $"If you need it, add it to {IngressClassAnnotations.ServiceAnnotations} when you move the IP.");
-        }
-    }
-
-    private void ReportPorts(ControllerService service)
-    {
-        var ports = service.Spec.GetArray("ports").EnumerateObjects().Select(port => $"{port["port"]}").ToList();
-        if (service.Item is null && service.Spec.GetBoolean("enableHttp") != false)
-            ports.Add(service.Spec.GetObject("ports")?["http"]?.ToString() ?? "80");
-        if (service.Item is null && service.Spec.GetBoolean("enableHttps") != false)
-            ports.Add(service.Spec.GetObject("ports")?["https"]?.ToString() ?? "443");
-        if (ports.Contains("80") && ports.Contains("443"))
+        if (!context.ArePoolsKnown)
             return;
-        report.Lose($"{service.Path}.ports",
-            $"The class listens on ports 80 and 443 instead of {string.Join(" and ", ports)}.",
-            "Check that your sites may be reachable on both ports, or use a Gateway.", LossImpact.NotChecked);
+        foreach (var address in IpAddress.ParseDistinct(service.GetAddresses()).Where(ip => FindPool($"{ip}") is null))
+        {
+            report.Lose(service.Path, $"Service {service.Key} requests {address}, which is in no address pool.",
+                "Add the IP to a pool.", LossImpact.FixedIP);
+        }
     }
 
-    private void ReportAdditional(ControllerService service)
+    /// <summary>Reports an HTTPS port that leads to plain HTTP, as behind a device that terminates TLS.</summary>
+    private void ReportCrossedPorts(ControllerService service)
     {
-        var addresses = service.GetAddresses();
-        var suffix = addresses.Count > 0 ? $" with the IP {string.Join(',', addresses)}" : "";
-        report.Lose(service.Path, $"The class has one Service, and does not replace this {service.Type}{suffix}.",
-            "Move its clients to the IP of the class, or use a separate IngressClass for them.",
-            addresses.Count > 0 ? LossImpact.FixedIP : LossImpact.Setting);
-    }
-
-    private void ReportRestrictions(ControllerService service)
-    {
-        if (service.GetSourceRanges().Length > 0)
+        if (service.WebPorts.Any(port => port is (443, "http" or "80")))
         {
-            report.Lose($"{service.Path}.loadBalancerSourceRanges",
-                "The source ranges of ingress-nginx's Service do not apply to the Service of Clarion's IngressClass.",
-                "Use sourceRanges in the TrafficPolicy of the class.", LossImpact.AccessControl);
-        }
-
-        if (service.Spec.GetString("loadBalancerClass") is { Length: > 0 } name
-            && !name.Contains("metallb", StringComparison.Ordinal)
-            && !name.Contains("clarion", StringComparison.Ordinal))
-        {
-            report.Lose($"{service.Path}.loadBalancerClass",
-                $"The load balancer \"{name}\" may publish ingress-nginx only on a private network.",
-                "Check which clients can reach the pool of the class.", LossImpact.NotChecked);
-        }
-
-        if (service.Spec.GetArray("externalIPs") is { Count: > 0 } externalIPs)
-        {
-            report.Lose($"{service.Path}.externalIPs",
-                $"Clarion's IngressClass does not listen on {string.Join(", ", externalIPs.EnumerateStrings())}.",
-                $"Request an IP from a pool with {IngressClassAnnotations.LoadBalancerIPs}.", LossImpact.FixedIP);
+            report.Lose(service.Path, $"Clarion expects TLS on the HTTPS port of Service {service.Key}.",
+                "Send the decrypted requests to the HTTP port instead.", LossImpact.Invalid);
         }
     }
 }

@@ -1,18 +1,31 @@
 using System.Text.Json.Nodes;
+using Clarion.Api.Core;
+using Clarion.Api.Meta;
+using Clarion.Api.Networking;
 using Clarion.Schemas;
+using Clarion.Translation.Ingresses.Classes;
 
 namespace Clarion.Migration.Sources.Ingresses;
 
 /// <summary>A Service of an old ingress controller, or the Helm values that have the same fields.</summary>
+/// <param name="Key">The name, and the namespace if the input determines it.</param>
 /// <param name="Path">The location of <paramref name="Spec"/>, for the report.</param>
 /// <param name="Item">The Service, or null for Helm values.</param>
 internal sealed record ControllerService(
-    string Path, string Type, JsonObject? Spec, JsonObject? Annotations, InputObject? Item = null)
+    ObjectKey Key, string Path, string Type, JsonObject? Spec, JsonObject? Annotations, InputObject? Item = null)
 {
-    public const string SourceRangesAnnotation = "service.beta.kubernetes.io/load-balancer-source-ranges";
+    /// <summary>The HTTP and HTTPS ports. The admission webhook also uses port 443, but serves no sites.</summary>
+    public IEnumerable<(int ClassPort, string Target)> WebPorts =>
+        from port in Item is null ? GetChartPorts() : Spec.GetArray("ports").EnumerateObjects()
+        let name = port.GetString("name")
+        let classPort = ExistingService.FindClassPort(
+            new ServicePort(name, port.GetString("protocol"), int.CreateSaturating(port.GetInt64("port") ?? 0)))
+        where classPort is not null && !$"{name} {port["targetPort"]}".Contains("webhook", StringComparison.Ordinal)
+        select (classPort.Value, $"{port["targetPort"]}");
 
-    public static ControllerService Read(InputObject item) =>
-        new(item.Title, item.Spec.GetString("type") ?? "ClusterIP", item.Spec, item.Annotations, item);
+    public static ControllerService Read(InputObject item) => new(
+        new ObjectKey(item.Namespace, item.Name), item.Title, item.Spec.GetString("type") ?? "ClusterIP", item.Spec,
+        item.Annotations, item);
 
     /// <summary>Returns the assigned IPs, followed by the requested ones, which can be invalid.</summary>
     public List<string> GetAddresses() =>
@@ -20,18 +33,11 @@ internal sealed record ControllerService(
         .. (Item?.GetStatusAddresses() ?? [])
             .Concat(ServiceSource.RequestAnnotations.Select(name => $"{Annotations?[name]}"))
             .Append($"{Spec?["loadBalancerIP"]}")
-            .SelectMany(Split)
+            .SelectMany(AnnotationSyntax.Split)
             .Select(text => IpAddress.TryParse(text, out var address) ? $"{address}" : text).Distinct(),
     ];
 
-    /// <summary>Returns the allowed CIDRs. As in Kubernetes, the field takes precedence over the annotation.</summary>
-    public string[] GetSourceRanges() => Spec?["loadBalancerSourceRanges"] switch
-    {
-        JsonArray { Count: > 0 } ranges => [.. ranges.Select(range => $"{range}".Trim())],
-        JsonValue variable => Split($"{variable}"),
-        _ => Split($"{Annotations?[SourceRangesAnnotation]}"),
-    };
-
-    private static string[] Split(string list) =>
-        list.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+    private IEnumerable<JsonObject> GetChartPorts() =>
+        from name in (string[])["http", "https"]
+        select new JsonObject { ["name"] = name, ["targetPort"] = Spec.GetObject("targetPorts")?[name]?.DeepClone() };
 }

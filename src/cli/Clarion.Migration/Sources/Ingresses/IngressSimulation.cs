@@ -98,7 +98,8 @@ internal sealed class IngressSimulation(MigrationContext context)
     /// <summary>Returns the problems that the gateway controller would report for a class's annotations.</summary>
     public IEnumerable<Diagnostic> ValidateClass(IngressClass ingressClass) =>
         Translator.Translate(CreateObjects(ingressClass, [], policy: null) with { FindService = _ => null })
-            .Ingresses.Classes[ingressClass.Metadata.Name].Problems;
+            .Ingresses.Classes[ingressClass.Metadata.Name].Problems
+            .Where(problem => problem.Code != nameof(RoutingReason.AddressNotAssigned));
 
     /// <summary>Returns whether a Service needs a consent that the operator has not given.</summary>
     public bool IsForbiddenExternalName(ObjectKey key) =>

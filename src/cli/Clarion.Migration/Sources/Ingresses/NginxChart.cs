@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Schemas;
 
@@ -7,6 +8,9 @@ namespace Clarion.Migration.Sources.Ingresses;
 /// <summary>Derives the arguments, classes and Services that ingress-nginx's chart renders from its values.</summary>
 internal static class NginxChart
 {
+    /// <summary>The name of the chart, which is also the usual name of its release and namespace.</summary>
+    public const string Name = "ingress-nginx";
+
     private const string PodNamespace = "$(POD_NAMESPACE)";
 
     /// <summary>The top-level values that are read or that clients cannot notice.</summary>
@@ -37,7 +41,8 @@ internal static class NginxChart
 
     /// <param name="path">The location of the values, which is empty or ends with a dot.</param>
     /// <param name="ns">The namespace of the release, if it is known.</param>
-    public static NginxInstallation Read(ObjectReport report, JsonNode? node, string path, string? ns = null)
+    public static NginxInstallation Read(
+        ObjectReport report, JsonNode? node, string path, string? ns = null, string release = Name)
     {
         var values = node as JsonObject ?? [];
         var controller = values.GetObject("controller") ?? [];
@@ -60,13 +65,14 @@ internal static class NginxChart
         var className = FindText(resource, "name") ?? IngressClassSelector.NginxClassName;
         var hasClass = IsEnabled(resource, byDefault: true);
         var config = controller.GetObject("config") ?? [];
+        var key = new ObjectKey(podNamespace == PodNamespace ? "" : podNamespace, GetServiceName(values, release));
         return new NginxInstallation(report.Input, config, $"{path}controller.config", values)
         {
             Report = report,
             Arguments = new NginxArguments([.. words]),
             DeclaredClasses = hasClass ? [className, .. resource.GetArray("aliases").EnumerateStrings()] : [],
             DeclaresDefaultClass = hasClass && IsSet(resource?["default"]),
-            Services = [.. GetServices(controller.GetObject("service"), $"{path}controller.service")],
+            Services = [.. GetServices(key, controller.GetObject("service"), $"{path}controller.service")],
         };
     }
 
@@ -94,17 +100,26 @@ internal static class NginxChart
             yield return $"{value}".Length == 0 ? $"--{name}" : $"--{name}={value}";
     }
 
-    private static IEnumerable<ControllerService> GetServices(JsonObject? service, string path)
+    private static string GetServiceName(JsonObject values, string release)
+    {
+        var chart = FindText(values, "nameOverride") ?? Name;
+        var prefix = release.Contains(chart, StringComparison.Ordinal) ? release : $"{release}-{chart}";
+        var component = FindText(values.GetObject("controller"), "name") ?? "controller";
+        return $"{FindText(values, "fullnameOverride") ?? prefix}-{component}";
+    }
+
+    private static IEnumerable<ControllerService> GetServices(ObjectKey key, JsonObject? service, string path)
     {
         if (!IsEnabled(service, byDefault: true))
             yield break;
         var type = FindText(service, "type") ?? "LoadBalancer";
         if (IsEnabled(service.GetObject("external"), byDefault: true))
-            yield return new ControllerService(path, type, service, service.GetObject("annotations"));
+            yield return new ControllerService(key, path, type, service, service.GetObject("annotations"));
         if (service.GetObject("internal") is { } second && IsEnabled(second))
         {
             yield return new ControllerService(
-                $"{path}.internal", FindText(second, "type") ?? type, second, second.GetObject("annotations"));
+                new ObjectKey(key.Namespace, $"{key.Name}-internal"), $"{path}.internal",
+                FindText(second, "type") ?? type, second, second.GetObject("annotations"));
         }
     }
 

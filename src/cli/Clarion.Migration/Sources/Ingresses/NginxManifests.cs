@@ -124,6 +124,7 @@ internal sealed class NginxManifests
         var published = arguments.FindKey("publish-service");
         var services = context.Input.Objects.Where(workload.IsSelectedBy)
             .OrderByDescending(service => service.Name == published?.Name)
+            .ThenByDescending(service => service.Spec.GetString("type") == "LoadBalancer")
             .Select(ControllerService.Read);
         Installations.Add(new NginxInstallation(configMap ?? workload.Item, config, "data")
         {

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Clarion.Api.Vocabulary;
 using Clarion.Migration.Sources.Proxies;
 using Clarion.Schemas;
@@ -6,8 +5,8 @@ using Clarion.Translation.Exposure;
 
 namespace Clarion.Migration.Sources.Ingresses;
 
-/// <summary>Gives the class of a controller with unknown settings the IP and source ranges of its Service.</summary>
-internal sealed class OtherControllers(MigrationContext context, IngressSimulation simulation)
+/// <summary>Finds the Service of each controller whose settings are unknown, so that its class can keep it.</summary>
+internal sealed class OtherControllers(MigrationContext context)
 {
     private const string ReleaseLabel = "app.kubernetes.io/instance";
 
@@ -38,7 +37,7 @@ internal sealed class OtherControllers(MigrationContext context, IngressSimulati
         var subject = addresses.Count > 0 ? string.Join(" or ", addresses) : "the old IP";
         plan.Reports[0].Lose("",
             $"The Service of the class is unknown, so the new class does not get {subject}.",
-            $"Set {IngressClassAnnotations.LoadBalancerIPs} on the new class, and sourceRanges in its TrafficPolicy.",
+            $"Name the Service in the annotation {IngressClassAnnotations.ExistingServices} of the new class.",
             addresses.Count > 0 && plan.Existing is null ? LossImpact.FixedIP : LossImpact.NotChecked);
     }
 
@@ -48,7 +47,7 @@ internal sealed class OtherControllers(MigrationContext context, IngressSimulati
         && item.Spec.GetArray("ports").EnumerateObjects()
             .Any(port => port.GetInt64("port") is 80 or 443 && port.GetString("protocol") is null or "TCP")
         && FindLabel(item, GatewayService.GatewayNameLabel) is null
-        && !context.GetReport(item).IsProxyService
+        && !context.GetReport(item).IsKeptService
         && IsTrusted(item);
 
     /// <summary>Excludes the Services that a tenant has named after a proxy.</summary>
@@ -74,16 +73,8 @@ internal sealed class OtherControllers(MigrationContext context, IngressSimulati
     private void ConvertService(ClassPlan plan, ControllerService service)
     {
         var report = plan.Reports[0];
-        new ClassServiceConverter(context, plan, report).ConvertMain(service);
-        report.Notes.Add($"IngressClass {plan.Name} gets the IP and the source ranges of {service.Path}. They do not "
-            + "apply to Gateways or to other classes.");
-        if (service.GetSourceRanges() is not { Length: > 0 } ranges)
-            return;
-        var spec = new JsonObject();
-        spec.GetOrAddObject("sourceRanges")["allow"] = MigrationContext.ToArray(ranges);
-        var errors = simulation.ValidateClassPolicy(spec).ToList();
-        errors.ForEach(error => report.Lose(error, LossImpact.AccessControl));
-        if (errors.Count == 0)
-            plan.Policy = new ClassPolicy(plan.Name, spec);
+        new ClassServiceConverter(context, plan, report).Convert([service]);
+        report.Notes.Add($"After the cutover, {service.Path} serves only the Ingresses of IngressClass {plan.Name}, "
+            + "and no routes of other kinds.");
     }
 }

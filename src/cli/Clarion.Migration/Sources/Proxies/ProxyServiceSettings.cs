@@ -35,11 +35,10 @@ internal static class ProxyServiceSettings
     public static void ReportMove(
         MigrationContext context, ObjectReport report, string field, IEnumerable<string> addresses)
     {
-        var outputs = context.Reports.SelectMany(other => other.Output).Select(output => new InputObject(output.Json));
         foreach (var text in addresses.Select(text => text.Trim()))
         {
             var successor = IpAddress.TryParse(text, out var address)
-                ? outputs.Concat(context.Input.Objects).FirstOrDefault(item => GetRequests(item).Contains(address))
+                ? context.Input.Objects.FirstOrDefault(item => GetRequests(item).Contains(address))
                 : null;
             if (successor is not null)
             {

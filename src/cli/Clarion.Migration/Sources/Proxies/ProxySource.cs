@@ -115,15 +115,18 @@ internal sealed class ProxySource : IMigrationSource
         var requests = settings.Where(ProxyServiceSettings.IsRequestedIP).Select(setting => setting.Value);
         var addresses = IpAddress.ParseDistinct(requests
             .SelectMany(text => text.Split(',', StringSplitOptions.TrimEntries)).Concat(service.GetStatusAddresses()));
-        report.IsProxyService = true;
+        report.IsProxyService = !report.IsKeptService;
         if (product == ProxyNames.IngressNginx && workload is not null)
             return;
 
-        report.NewService = null;
         ProxyServiceSettings.Report(report, settings);
-        ProxyServiceSettings.ReportMove(context, report, "", addresses.Select(address => $"{address}"));
         if (workload is null)
             ReportUnknownSettings(report, product);
+        if (report.IsKeptService)
+            return;
+
+        report.NewService = null;
+        ProxyServiceSettings.ReportMove(context, report, "", addresses.Select(address => $"{address}"));
         if (type == "NodePort")
             ProxyServiceSettings.ReportNodeAddresses(report);
         else if (addresses.IsEmpty && !context.Input.IsCluster)

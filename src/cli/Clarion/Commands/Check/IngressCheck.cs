@@ -62,14 +62,15 @@ internal sealed class IngressCheck
             return (new IngressCheck(view, result, service), null);
         if (UnmanagedServiceFindings.FindForClass(dryRun, view, classResult).FirstOrDefault() is { } finding)
             return Fail(DiagnosticText.Format(finding));
-        var serviceKey = classResult.Service.Key;
+        var serviceKey = classResult.Service.ServingKey;
         if (dryRun.UnmanagedServices.Any(unmanaged => unmanaged.Metadata.Key == serviceKey))
         {
             return Fail($"Ingress {key} cannot be checked, because another load balancer handles Service {serviceKey}. "
                 + $"Run \"clarion explain {serviceKey}\".");
         }
 
-        return Fail($"IngressClass {result.ClassName} has no Service. Run \"clarion explain ingress/{key}\".");
+        return Fail(
+            $"IngressClass {result.ClassName} has no LoadBalancer Service. Run \"clarion explain ingress/{key}\".");
 
         static (IngressCheck?, CommandOutcome) Fail(string message) =>
             (null, CommandOutcome.Failed(message, ExitCode.ProblemFound));

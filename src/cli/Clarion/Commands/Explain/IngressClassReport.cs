@@ -48,8 +48,8 @@ internal static class IngressClassReport
 
     /// <summary>Returns the load balancer Service of a class, or null if Clarion manages none.</summary>
     public static ServiceView? FindService(DryRun dryRun, IngressClassResult result) =>
-        dryRun.Services.FirstOrDefault(service => service.Object.Metadata.Key == result.Service.Key
-            && GatewayService.IsOwnedBy(result.Service.StandIn, service.Object.Metadata));
+        dryRun.Services.FirstOrDefault(service => service.Object.Metadata.Key == result.Service.ServingKey
+            && (result.Service.IsCutOver || GatewayService.IsOwnedBy(result.Service.StandIn, service.Object.Metadata)));
 
     /// <summary>Returns the fact that names the IngressClasses which own any of the Services, or nothing.</summary>
     public static IEnumerable<Fact> GetOwnerFacts(IEnumerable<ServiceView> services) => services

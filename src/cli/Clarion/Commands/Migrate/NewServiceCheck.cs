@@ -45,8 +45,7 @@ internal static class NewServiceCheck
         if (candidates.Count == 0)
             return;
         var deleted = report.Objects.Where(item => item.IsProxyService)
-            .Select(item => new ObjectKey(item.Input.Namespace, item.Input.Name))
-            .Concat(candidates.Select(item => item.TemporaryService?.Metadata.Key).OfType<ObjectKey>()).ToHashSet();
+            .Select(item => new ObjectKey(item.Input.Namespace, item.Input.Name)).ToHashSet();
         var gateways = candidates.Where(item => item.Input.Kind == "Gateway")
             .Select(item => new ObjectKey(item.NewService!.Metadata.Key.Namespace, item.Input.Name)).ToHashSet();
         bool IsReplaced(Service service) => deleted.Contains(service.Metadata.Key)
@@ -64,21 +63,6 @@ internal static class NewServiceCheck
             var prefix = IsForProxy(item) ? "Clarion creates a new Service for the sites. " : "";
             foreach (var problem in problems[item.NewService!.Metadata.Key])
                 item.Lose(problem with { Field = "", Detail = prefix + problem.Message }, GetImpact(item, problem));
-            if (item.TemporaryService is { } temporary && !problems.Contains(item.NewService.Metadata.Key))
-                CheckTemporaryIP(item, temporary, migrated, services);
-        }
-    }
-
-    /// <summary>Checks that a class gets a second IP. Its final Service stands in for the old controller's.</summary>
-    private static void CheckTemporaryIP(
-        ObjectReport item, Service temporary, ClusterSnapshot snapshot, List<Service> services)
-    {
-        var metadata = temporary.Metadata with { Name = $"{temporary.Metadata.Name}-temporary" };
-        var problems = AllocationValidator.Validate(snapshot, [.. services, temporary with { Metadata = metadata }]);
-        foreach (var problem in problems[metadata.Key])
-        {
-            var detail = $"The class needs a temporary IP to run next to the old controller. {problem.Message}";
-            item.Lose(problem with { Field = "", Detail = detail }, LossImpact.Invalid);
         }
     }
 

@@ -25,9 +25,9 @@ internal static class IngressFindings
         var isExplained = result.Problems.Any(problem => problem.Code == nameof(RoutingReason.AddressNotAssigned));
         if (result.Addresses.Count == 0 && !isExplained && view.IsListed("Service"))
         {
-            var detail = view.Objects.FindService(result.Service.Key) is null
-                ? $"Service {result.Service.Key} does not exist, so the Ingresses of the class have no IP"
-                : $"Service {result.Service.Key} has no IP, so the Ingresses of the class have none";
+            var detail = view.Objects.FindService(result.Service.ServingKey) is null
+                ? $"Service {result.Service.ServingKey} does not exist, so the Ingresses of the class have no IP"
+                : $"Service {result.Service.ServingKey} has no IP, so the Ingresses of the class have none";
             var error = RoutingReason.AddressNotAssigned.ToDiagnostic(
                 detail, "Run clarion explain on the IngressClass, and check the gateway controller's log.");
             findings.AddRange(GatewayFindings.FromDiagnostics(

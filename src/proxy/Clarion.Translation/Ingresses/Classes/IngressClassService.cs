@@ -24,14 +24,21 @@ public sealed class IngressClassService
     private const int MaxNameLength = 63;
 
     private readonly List<Diagnostic> errors = [];
-    private readonly string externalTrafficPolicy = "Local";
+    private readonly string? externalTrafficPolicy;
 
     /// <param name="ns">The namespace of the proxies.</param>
-    public IngressClassService(IngressClass ingressClass, string ns)
+    /// <param name="findService">Returns a Service, or null if it does not exist.</param>
+    public IngressClassService(IngressClass ingressClass, string ns, Func<ObjectKey, Service?> findService)
     {
         ArgumentNullException.ThrowIfNull(ingressClass);
         Class = ingressClass;
         PortOwner = new ObjectKey(ns, $"{ingressClass.Metadata.Name} (IngressClass)");
+        Existing =
+        [
+            .. ReadServiceKeys(IngressClassAnnotations.ExistingServices)
+                .Select(key => new ExistingService(key, findService(key), ingressClass.Metadata.Name)),
+        ];
+        AuthServices = [.. ReadServiceKeys(IngressClassAnnotations.AuthServices)];
         var name = $"ingress-{ingressClass.Metadata.Name}";
         StandIn = new Gateway
         {
@@ -68,32 +75,50 @@ public sealed class IngressClassService
     /// </summary>
     public Gateway StandIn { get; }
 
-    /// <inheritdoc cref="IngressClassAnnotations.SideBySide"/>
-    internal bool IsSideBySide => FindAnnotation(IngressClassAnnotations.SideBySide) == "true";
+    /// <inheritdoc cref="IngressClassAnnotations.ExistingServices"/>
+    public IReadOnlyList<ExistingService> Existing { get; }
 
-    /// <summary>The errors of the annotations that configure the Service.</summary>
+    /// <summary>Whether clients reach the class through the first existing Service.</summary>
+    public bool IsCutOver => Existing is [{ IsServed: true }, ..];
+
+    /// <summary>The key of the Service through which clients reach the class.</summary>
+    public ObjectKey ServingKey => IsCutOver ? Existing[0].Key : Key;
+
+    /// <summary>Whether the class has the annotation for existing Services, even with an invalid value.</summary>
+    internal bool NamesExistingServices => FindAnnotation(IngressClassAnnotations.ExistingServices) is { Length: > 0 };
+
+    /// <inheritdoc cref="IngressClassAnnotations.AuthServices"/>
+    internal HashSet<ObjectKey> AuthServices { get; }
+
+    /// <summary>The errors of the annotations that name or configure Services.</summary>
     internal IReadOnlyList<Diagnostic> Errors => errors;
 
     /// <summary>Returns an instance for each of Clarion's classes.</summary>
-    public static IEnumerable<IngressClassService> CreateAll(IngressObjects objects)
+    public static IEnumerable<IngressClassService> CreateAll(GatewayObjects objects)
     {
         ArgumentNullException.ThrowIfNull(objects);
-        return new IngressClassSelector(objects.Classes).Managed
-            .Select(entry => new IngressClassService(entry, objects.ComponentNamespace));
+        return new IngressClassSelector(objects.Ingress.Classes).Managed
+            .Select(entry => new IngressClassService(entry, objects.Ingress.ComponentNamespace, objects.FindService));
     }
 
+    /// <summary>
+    /// Builds the class's own Service. It copies the restrictions of the first existing Service, so that the tests
+    /// before a cutover open the sites to no further clients.
+    /// </summary>
     public Service BuildService(string? loadBalancerClass = null)
     {
-        var settings = new GatewayServiceSettings(LoadBalancerClass: loadBalancerClass);
+        var original = Existing is [var first, ..] ? first.Service : null;
+        var settings = new GatewayServiceSettings(
+            ExternalTrafficPolicy: externalTrafficPolicy ?? original?.Spec.ExternalTrafficPolicy,
+            LoadBalancerClass: original is null ? loadBalancerClass : original.Spec.LoadBalancerClass);
         var service = GatewayService.Build(StandIn, Ports, Key.Name, settings);
-        return service with
-        {
-            Metadata = AssignToClass(service.Metadata),
-            Spec = service.Spec with { ExternalTrafficPolicy = externalTrafficPolicy },
-        };
+        var spec = service.Spec;
+        if (original is not null && spec.Type == "LoadBalancer")
+            spec = spec with { LoadBalancerSourceRanges = ExistingService.GetSourceRanges(original) };
+        return service with { Metadata = AssignToClass(service.Metadata), Spec = spec };
     }
 
-    /// <summary>Builds the signed slices. See <see cref="ProxyEndpointSlices.Build"/>.</summary>
+    /// <summary>Builds the slices of all Services in use. See <see cref="ProxyEndpointSlices.Build"/>.</summary>
     public IEnumerable<EndpointSlice> BuildSlices(
         ProxyEndpointSlices slices,
         IReadOnlyCollection<Pod> proxies,
@@ -101,8 +126,13 @@ public sealed class IngressClassService
         IReadOnlyCollection<EndpointSlice> existingSlices)
     {
         ArgumentNullException.ThrowIfNull(slices);
-        return slices.Build(StandIn, Key, Ports, proxies, FindProxyPort, existingSlices)
+        return Existing.Where(existing => existing.IsServed).SelectMany(existing => Build(existing.Key, existing.Ports))
+            .Concat(Build(Key, Ports))
             .Select(slice => slice with { Metadata = AssignToClass(slice.Metadata) });
+
+        IEnumerable<EndpointSlice> Build(ObjectKey service, IEnumerable<ExposedPort> ports) => slices.Build(
+            StandIn, service, ports, proxies, FindProxyPort,
+            [.. existingSlices.Where(slice => slice.Metadata.Namespace == service.Namespace)]);
 
         int? FindProxyPort(int port) => proxyPorts.TryGetValue(port, out var proxyPort) ? proxyPort : null;
     }
@@ -128,13 +158,37 @@ public sealed class IngressClassService
         return metadata with { Labels = labels, OwnerReferences = [owner] };
     }
 
+    private List<ObjectKey> ReadServiceKeys(string annotation)
+    {
+        var keys = new List<ObjectKey>();
+        foreach (var entry in AnnotationSyntax.Split(FindAnnotation(annotation) ?? "").Distinct())
+        {
+            if (entry.Split('/') is [var ns, var name] && new[] { ns, name }.All(AnnotationSyntax.IsDnsName))
+            {
+                keys.Add(new ObjectKey(ns, name));
+                continue;
+            }
+
+            errors.Add(RoutingReason.SettingIgnored.ToDiagnostic(
+                $"The invalid entry {UserText.Quote(entry)} in annotation {annotation} is ignored.",
+                "Use a comma-separated list of NAMESPACE/NAME.").AtAnnotation(annotation));
+        }
+
+        return keys;
+    }
+
     private List<GatewayAddress> ReadAddresses()
     {
         if (FindAnnotation(IngressClassAnnotations.LoadBalancerIPs) is not { } text)
-            return [];
+        {
+            // The temporary IP is released at the cutover, and a proxy that had no load balancer IP gets none.
+            var needsTemporaryIP = Existing is [{ IsServed: false, Service.Spec.Type: "LoadBalancer" }, ..];
+            return NamesExistingServices && !needsTemporaryIP ? [RequestedAddresses.AnyClusterIP] : [];
+        }
+
         var addresses = text.Split(',', StringSplitOptions.TrimEntries);
         if (addresses.All(address => IpAddress.TryParse(address, out _)))
-            return IsSideBySide ? [] : [.. addresses.Select(address => new GatewayAddress("IPAddress", address))];
+            return [.. addresses.Select(address => new GatewayAddress("IPAddress", address))];
         errors.Add(CreateAnnotationError(
             IngressClassAnnotations.LoadBalancerIPs, "Use a comma-separated list such as 192.0.2.10,2001:db8::10."));
         return [];

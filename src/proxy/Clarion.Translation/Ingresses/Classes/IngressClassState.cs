@@ -31,14 +31,13 @@ internal sealed class IngressClassState
         this.service = service;
         errors = [.. service.Errors];
         Gateway = service.PortOwner.ToString();
-        WritesStatusOfOtherClasses =
-            !service.IsSideBySide && service.FindAnnotation(IngressClassAnnotations.WriteNginxStatus) != "false";
+        WritesStatusOfOtherClasses = (service.IsCutOver || !service.NamesExistingServices)
+            && service.FindAnnotation(IngressClassAnnotations.WriteNginxStatus) != "false";
         IsNginxCompatible = service.FindAnnotation(IngressClassAnnotations.NginxCompatible) == "true";
         const TargetFeatures Features = (TargetFeatures.All & ~TargetFeatures.Service) | TargetFeatures.IngressClass;
         Policies = binder.Bind("IngressClass", service.Class.Metadata.Key, Features, _ => null);
         Tls = new ListenerPolicies([.. Policies.ForObject], []).FindTlsSettings();
         DefaultCertificate = ReadDefaultCertificate(objects);
-        AuthServices = ReadAuthServices();
         Tenancy = objects.Tenancy;
         MinimumProtection =
             Protection.Create([.. DefaultPolicies, new ProxyPolicy { Overrides = OverridableControls.AllowList }]);
@@ -59,10 +58,13 @@ internal sealed class IngressClassState
                 errors.Add(RoutingReason.NoResources.ToDiagnostic($"No proxy port is available for port {port}."));
         }
 
-        var existing = objects.FindService(service.Key);
-        var isOwned = existing is not null && GatewayService.IsOwnedBy(service.StandIn, existing.Metadata);
-        serviceAddresses = ExternalNames.GetGatewayAddresses(isOwned ? existing : null);
-        var addresses = ReadAddresses(objects);
+        errors.AddRange(service.Existing
+            .SelectMany(existing => existing.FindProblems(objects.GetEndpointSlices(existing.Key)))
+            .Select(problem => problem.AtAnnotation(IngressClassAnnotations.ExistingServices)));
+        var own = FindOwnService(objects);
+        var inUse = service.Existing.Where(existing => existing.IsServed).Select(existing => existing.Service);
+        serviceAddresses = [.. inUse.Prepend(own).SelectMany(ExternalNames.GetGatewayAddresses)];
+        var addresses = GetPublishedAddresses(service.IsCutOver ? service.Existing[0].Service : own);
         var problems = RoutingDiagnostics.ForObject(Kinds.IngressClass.Kind, service.Class.Metadata.Key, errors);
         Result = new IngressClassResult(service, addresses, proxyPorts, problems);
     }
@@ -93,7 +95,7 @@ internal sealed class IngressClassState
     public ListenerTlsSettings? Tls { get; }
 
     /// <summary>The Services that the Ingresses of all namespaces can use as authorization servers.</summary>
-    public HashSet<ObjectKey> AuthServices { get; }
+    public HashSet<ObjectKey> AuthServices => service.AuthServices;
 
     public Tenancy Tenancy { get; }
 
@@ -137,6 +139,18 @@ internal sealed class IngressClassState
     private static SnapshotPart CreatePolicy(string name, ProxyPolicy policy) =>
         new(new PartKey(PartKind.Policy, name), Policy: policy);
 
+    /// <summary>Returns the IPs that ingress-nginx publishes for a Service, so that both write the same.</summary>
+    private static List<string> GetPublishedAddresses(Service? service) => service?.Spec switch
+    {
+        { Type: "NodePort", ExternalIPs: { Count: > 0 } externalIPs } => [.. externalIPs],
+        { Type: "ClusterIP" or "NodePort", ClusterIP: { } clusterIP } => [clusterIP],
+        _ =>
+        [
+            .. (service?.Status.LoadBalancer.Ingress ?? []).Select(entry => entry.Ip).OfType<string>()
+                .Union(service?.Spec.ExternalIPs ?? []),
+        ],
+    };
+
     private PortSettings? FindPortSettings(PolicyField field) =>
         PolicyBinding.FindWinner(Policies.ForObject, field)?.PortSettings;
 
@@ -157,24 +171,6 @@ internal sealed class IngressClassState
             : RoutingReason.InvalidParameters.ToDiagnostic(
                 $"{prefix} TrafficPolicy {policy}, which does not exist.",
                 "Create the policy, or remove spec.parameters.");
-    }
-
-    private HashSet<ObjectKey> ReadAuthServices()
-    {
-        const string Annotation = IngressClassAnnotations.AuthServices;
-        var services = new HashSet<ObjectKey>();
-        foreach (var entry in AnnotationSyntax.Split(service.FindAnnotation(Annotation) ?? ""))
-        {
-            if (entry.Split('/') is not [var ns, var name] || !new[] { ns, name }.All(AnnotationSyntax.IsDnsName))
-            {
-                errors.Add(service.CreateAnnotationError(Annotation, "Use a comma-separated list of NAMESPACE/NAME."));
-                return [];
-            }
-
-            services.Add(new ObjectKey(ns, name));
-        }
-
-        return services;
     }
 
     private ListenerCertificate? ReadDefaultCertificate(GatewayObjects objects)
@@ -213,7 +209,6 @@ internal sealed class IngressClassState
         [
             IngressClassAnnotations.ServeNginxClass, IngressClassAnnotations.WriteNginxStatus,
             IngressClassAnnotations.NginxCompatible,
-            IngressClassAnnotations.SideBySide,
         ];
         errors.AddRange(switches.Where(name => service.FindAnnotation(name) is not (null or "true" or "false"))
             .Select(name => service.CreateAnnotationError(name, "Use \"true\" or \"false\".")));
@@ -223,6 +218,7 @@ internal sealed class IngressClassState
             .. switches, IngressClassAnnotations.DefaultCertificate, IngressClassAnnotations.LoadBalancerIPs,
             IngressClassAnnotations.ExternalTrafficPolicy, IngressClassAnnotations.ServiceAnnotations,
             IngressClassAnnotations.AuthServices, IngressClassAnnotations.ServeClasses,
+            IngressClassAnnotations.ExistingServices,
         ];
         errors.AddRange((service.Class.Metadata.Annotations?.Keys ?? []).Except(known)
             .Where(name => name.StartsWith(IngressClassAnnotations.Prefix, StringComparison.Ordinal))
@@ -239,7 +235,7 @@ internal sealed class IngressClassState
         }
     }
 
-    private List<string> ReadAddresses(GatewayObjects objects)
+    private Service? FindOwnService(GatewayObjects objects)
     {
         var existing = objects.FindService(service.Key);
         if (objects.FindServiceWriteError(service.Key) is { } apiError)
@@ -250,17 +246,18 @@ internal sealed class IngressClassState
         }
 
         if (existing is null)
-            return [];
+            return null;
         if (GatewayService.IsOwnedBy(service.StandIn, existing.Metadata))
         {
-            CheckLoadBalancerClass(existing, objects.DefaultLoadBalancerClass);
-            return [.. (existing.Status.LoadBalancer.Ingress ?? []).Select(entry => entry.Ip).OfType<string>()];
+            if (!service.NamesExistingServices)
+                CheckLoadBalancerClass(existing, objects.DefaultLoadBalancerClass);
+            return existing;
         }
 
         errors.Add(RoutingReason.AddressNotAssigned.ToDiagnostic(
             $"IngressClass {Name} cannot get an address because another Service {service.Key} already exists.",
             "Delete that Service."));
-        return [];
+        return null;
     }
 
     /// <summary>As for Gateways, any class is accepted if none is requested, because a webhook can set one.</summary>

@@ -1,10 +1,13 @@
+using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.CommandLine;
 using Clarion.Output;
 using Clarion.Tests.Integration.Commands.Reading;
 using Clarion.Translation;
+using Clarion.Translation.Ingresses.Classes;
 using Clarion.Translation.Inputs;
+
 using static Clarion.Tests.Integration.Commands.Migrate.ClassScenarios;
 
 namespace Clarion.Tests.Integration.Commands.Migrate;
@@ -33,11 +36,12 @@ public sealed class MigrateClassTests
     [InlineData("customTemplate: {configMapName: a}", ExitCode.Inconclusive)]
     [InlineData("extraContainers: [{name: login}]", ExitCode.Inconclusive)]
     [InlineData("extraVolumeMounts: [{mountPath: /etc/nginx/lua}]", ExitCode.Inconclusive)]
-    [InlineData("service: {type: ClusterIP}", ExitCode.Inconclusive)]
+    [InlineData("service: {type: ClusterIP}", ExitCode.Success)]
+    [InlineData("service: {enabled: false}", ExitCode.Inconclusive)]
     [InlineData("nginxplus: true", ExitCode.Inconclusive)]
     [InlineData("extraArgs: {annotations-prefix: a.example}", ExitCode.ProblemFound)]
     [InlineData("scope: {enabled: true}", ExitCode.ProblemFound)]
-    [InlineData("service: {loadBalancerSourceRanges: [10.0.0.0/8]}", ExitCode.ProblemFound)]
+    [InlineData("service: {loadBalancerSourceRanges: [10.0.0.0/8]}", ExitCode.Success)]
     public async Task Class_serves_nothing_while_an_access_control_may_be_lost(string values, int exitCode)
     {
         var service = values.StartsWith("service:", StringComparison.Ordinal) ? "" : $", service: {{{FixedIP}}}";
@@ -60,12 +64,12 @@ public sealed class MigrateClassTests
     }
 
     [Theory]
-    [InlineData("office", "true", "clarion-office", null)]
-    [InlineData("office", "false", "clarion-office", "203.0.113.5")]
-    [InlineData("public", "false", "clarion-public", "203.0.113.6")]
-    [InlineData(null, "false", "clarion-public", "203.0.113.6")]
-    public async Task Each_class_keeps_its_policy_and_takes_its_IP_and_the_status_only_after_the_switch(
-        string? oldName, string sideBySide, string newName, string? address)
+    [InlineData("office", false, "clarion-office")]
+    [InlineData("office", true, "clarion-office")]
+    [InlineData("public", true, "clarion-public")]
+    [InlineData(null, true, "clarion-public")]
+    public async Task Each_class_keeps_its_policy_and_writes_the_status_only_after_the_cutover(
+        string? oldName, bool isCutOver, string newName)
     {
         var run = await MigrateAsync("""
             controller: {ingressClassResource: {name: office}, config: {whitelist-source-range: 192.0.2.0/24},
@@ -74,24 +78,42 @@ public sealed class MigrateClassTests
             controller: {ingressClassResource: {name: public}, config: {use-gzip: true},
               watchIngressWithoutClass: true, service: {loadBalancerIP: 203.0.113.6}}
             """);
-        var classes = GetClasses(run.Output.Replace(
-            "side-by-side\": \"true", $"side-by-side\": \"{sideBySide}", StringComparison.Ordinal));
+        var classes = GetClasses(run.Output);
+        var labels = new Dictionary<string, string> { [isCutOver ? ExistingService.Label : "app"] = newName };
         var ingress = new Ingress
         {
             Metadata = new ObjectMeta { Namespace = "shop", Name = "web" },
             Spec = new IngressSpec { IngressClassName = oldName },
         };
 
-        var results = Translator.Translate(
-            GatewayObjects.Empty with { Ingress = new IngressObjects(classes, [ingress], "proxies") }).Ingresses;
+        var results = Translator.Translate(GatewayObjects.Empty with
+        {
+            Ingress = new IngressObjects(classes, [ingress], "proxies"),
+            FindService = _ => new Service { Metadata = new ObjectMeta { Labels = labels } },
+        }).Ingresses;
 
         var served = results.Served[ingress.Metadata.Key];
-        Assert.Equal((newName, address is not null), (served.ClassName, served.WritesStatus));
+        Assert.Equal((newName, isCutOver), (served.ClassName, served.WritesStatus));
         var service = results.Classes[newName].Service;
-        Assert.Equal(address, service.StandIn.Spec.Addresses?.SingleOrDefault()?.Value);
         var policy = GetOutput(run.Output, "TrafficPolicy")
             .Single(item => (string?)item["metadata"]!["name"] == service.Class.Spec.Parameters!.Name);
         Assert.Equal(oldName == "office", policy["spec"]!["sourceRanges"] is not null);
+    }
+
+    [Theory]
+    [InlineData("", "edge/front-ingress-nginx-controller")]
+    [InlineData("targetNamespace: lb", "lb/lb-front-ingress-nginx-controller")]
+    [InlineData("releaseName: ingress-nginx-lan", "edge/ingress-nginx-lan-controller")]
+    [InlineData(
+        "values: {fullnameOverride: a, controller: {name: b, service: {internal: {enabled: true}}}}",
+        "edge/a-b,edge/a-b-internal")]
+    public async Task Class_names_the_Services_that_the_chart_renders(string field, string services)
+    {
+        var run = await MigrateAsync($$"""
+            {apiVersion: helm.toolkit.fluxcd.io/v2, kind: HelmRelease, metadata: {name: front, namespace: edge},
+             spec: {chart: {spec: {chart: ingress-nginx} }, {{field}} } }
+            """);
+        Assert.Equal(services, FindAnnotation(Assert.Single(GetClasses(run.Output)), "existing-services"));
     }
 
     [Fact]
@@ -127,7 +149,7 @@ public sealed class MigrateClassTests
         var converted = Assert.Single(GetClasses(run.Output));
         Assert.Equal("nginx", FindAnnotation(converted, "serve-classes"));
         Assert.Equal("edge/wildcard", FindAnnotation(converted, "default-certificate"));
-        Assert.Equal("192.0.2.7", FindAnnotation(converted, "load-balancer-ips"));
+        Assert.Equal("edge/front", FindAnnotation(converted, "existing-services"));
         Assert.Contains("\"first\"", FindAnnotation(converted, "service-annotations"));
         var policy = Assert.Single(GetOutput(run.Output, "TrafficPolicy")).ToJsonString();
         Assert.All(["10.0.0.0/8", "X-Frame-Options", "errorPages"], text => Assert.Contains(text, policy));

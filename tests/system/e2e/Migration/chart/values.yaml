@@ -1,0 +1,6 @@
+controller:
+  podAnnotations: {}
+  service:
+    labels: {}
+    annotations: {}
+    externalTrafficPolicy: Cluster
