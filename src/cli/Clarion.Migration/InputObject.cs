@@ -16,6 +16,8 @@ public sealed record InputObject(JsonObject Json, string? Origin = null)
 
     public string Namespace => Json.GetObject("metadata").GetString("namespace") ?? "";
 
+    public JsonObject Labels => Json.GetObject("metadata").GetObject("labels") ?? [];
+
     public JsonObject Annotations => Json.GetObject("metadata").GetObject("annotations") ?? [];
 
     public JsonObject Spec => Json.GetObject("spec") ?? [];

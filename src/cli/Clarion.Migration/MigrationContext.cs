@@ -11,6 +11,9 @@ internal sealed class MigrationContext(MigrationInput input)
 {
     public const string MetalLbGroup = "metallb.io";
 
+    private readonly ILookup<(string Group, string Kind), InputObject> objectsByKind =
+        input.Objects.ToLookup(item => (item.Group, item.Kind));
+
     private readonly HashSet<(string Kind, string Name)> createdNames = [];
     private readonly Dictionary<InputObject, ObjectReport> reportsByObject = [];
 
@@ -48,8 +51,7 @@ internal sealed class MigrationContext(MigrationInput input)
     }
 
     /// <summary>Returns the input objects of a resource, in any API version.</summary>
-    public IEnumerable<InputObject> Find(SourceResource resource) =>
-        input.Objects.Where(item => item.Kind == resource.Kind && item.Group == resource.Group);
+    public IEnumerable<InputObject> Find(SourceResource resource) => objectsByKind[(resource.Group, resource.Kind)];
 
     /// <summary>Returns the accepted objects of a kind that are in Clarion's namespace.</summary>
     public IEnumerable<InputObject> FindAccepted(string kind) =>

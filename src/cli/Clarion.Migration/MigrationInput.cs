@@ -21,6 +21,12 @@ public sealed record MigrationInput(
     /// <summary>Whether the objects come from a cluster, so that a missing object is known not to exist.</summary>
     public bool IsCluster { get; init; }
 
+    /// <summary>The IDs of the entries that the user has reviewed.</summary>
+    public IReadOnlySet<string> Reviewed { get; init; } = ImmutableHashSet<string>.Empty;
+
+    /// <summary>All ConfigMaps of a cluster. They are searched for names, and never read as settings.</summary>
+    public IReadOnlyList<InputObject> AllConfigMaps { get; init; } = [];
+
     /// <summary>The kinds that could not be listed in the cluster.</summary>
     public IReadOnlyList<string> UnreadKinds { get; init; } = [];
 

@@ -24,18 +24,14 @@ public static class Migrator
         new ProxySource(),
         new GatewaySource(),
         new UnrecognizedSource(),
+        new ServiceNameSource(),
     ];
 
     /// <summary>The resources to read from a cluster. The report is incomplete without any one of them.</summary>
     public static IEnumerable<SourceResource> Resources => Sources.SelectMany(source => source.Resources).Distinct();
 
-    /// <summary>Returns whether a cluster's API group can have resources that affect traffic.</summary>
-    public static bool IsRelevantGroup(string group) => !HarmlessResources.ContainsGroup(group, isCluster: true);
-
-    /// <summary>Returns whether a resource of a relevant group is neither read by a source nor harmless.</summary>
-    public static bool IsUnknown(SourceResource resource) =>
-        !HarmlessResources.ContainsKind(resource.Group, resource.Kind)
-        && !Resources.Any(known => known.Group == resource.Group && known.Kind == resource.Kind);
+    /// <summary>Returns whether the input has a workload of another product's proxy.</summary>
+    public static bool HasProxy(MigrationInput input) => Workload.FindProxies(new MigrationContext(input)).Count > 0;
 
     /// <summary>Returns the single objects that the input references. Those can reference further objects.</summary>
     public static IEnumerable<SourceResource> GetReferences(MigrationInput input) =>
@@ -131,7 +127,8 @@ public static class Migrator
 
     /// <summary>Returns whether a problem is an error in a field that the source has not reported as invalid.</summary>
     private static bool IsNewError(ObjectReport report, Diagnostic problem) => problem.IsError && !report.Lost.Exists(
-        setting => setting.Impact == LossImpact.Invalid && setting.Diagnostic.Field == problem.Field);
+        setting => setting.Impact is LossImpact.Invalid or LossImpact.StopsWorking
+            && setting.Diagnostic.Field == problem.Field);
 
     /// <param name="output">The output object that has the problem, or null if the input object has it.</param>
     private static void Record(ObjectReport report, InputObject? output, Diagnostic problem)
@@ -155,13 +152,4 @@ public static class Migrator
 /// <summary>The result of a migration.</summary>
 /// <param name="Objects">The reports, in the order in which to apply their output.</param>
 /// <param name="Skipped">The input objects that are not relevant to the migration.</param>
-public sealed record MigrationReport(IReadOnlyList<ObjectReport> Objects, IReadOnlyList<InputObject> Skipped)
-{
-    /// <summary>Whether an access control, an IP or an announcement would be lost, or a setting is invalid.</summary>
-    public bool HasProblem =>
-        Objects.SelectMany(report => report.Lost).Any(setting => setting.Diagnostic.IsError);
-
-    /// <summary>Whether a setting that could be an access control or a fixed IP was not checked.</summary>
-    public bool IsIncomplete =>
-        Objects.SelectMany(report => report.Lost).Any(setting => setting.Impact == LossImpact.NotChecked);
-}
+public sealed record MigrationReport(IReadOnlyList<ObjectReport> Objects, IReadOnlyList<InputObject> Skipped);

@@ -8,6 +8,8 @@ namespace Clarion.Migration;
 /// <summary>The result of migrating one input object. A source adds to the report while it reads the object.</summary>
 public sealed class ObjectReport(InputObject input)
 {
+    private string? content;
+
     public InputObject Input => input;
 
     /// <summary>The objects that replace the input object, in the order to apply them.</summary>
@@ -22,8 +24,11 @@ public sealed class ObjectReport(InputObject input)
     /// <summary>Complete sentences about differences in behavior and manual steps.</summary>
     public List<string> Notes { get; } = [];
 
-    /// <summary>Notes about what the whole input lacks. Several objects can have the same note.</summary>
-    public List<string> InputNotes { get; } = [];
+    /// <summary>The losses that the user has accepted, and that are no longer in <see cref="Lost"/>.</summary>
+    public List<LostSetting> Reviewed { get; } = [];
+
+    /// <summary>The steps that move the traffic. Each one ends with a command of kubectl or Clarion.</summary>
+    public List<string> CutoverSteps { get; } = [];
 
     /// <summary>Whether output was omitted because the input already contains the same objects.</summary>
     public bool IsAlreadyConverted { get; internal set; }
@@ -34,7 +39,7 @@ public sealed class ObjectReport(InputObject input)
         {
             if (Output.Count > 0 || IsAlreadyConverted)
                 return MigrationOutcome.Converted;
-            return Lost.Max(setting => (LossImpact?)setting.Impact) switch
+            return Lost.Concat(Reviewed).Max(setting => (LossImpact?)setting.Impact) switch
             {
                 null or LossImpact.Tuning => MigrationOutcome.Unchanged,
                 LossImpact.NotChecked => MigrationOutcome.NotChecked,
@@ -54,11 +59,21 @@ public sealed class ObjectReport(InputObject input)
     /// <summary>Whether the object is the Service of a proxy that Clarion replaces.</summary>
     public bool IsProxyService { get; internal set; }
 
+    /// <summary>Whether the object is an old proxy's Service through which a class continues to serve.</summary>
+    internal bool IsKeptService { get; set; }
+
     /// <summary>Whether the object is a policy that may protect all sites of a proxy.</summary>
     internal bool AppliesToProxy { get; set; }
 
     internal bool MayLoseAccessControl =>
         Lost.Exists(setting => setting.Impact is LossImpact.AccessControl or LossImpact.NotChecked);
+
+    /// <summary>Moves the losses that have one of the given IDs to <see cref="Reviewed"/>.</summary>
+    public void ApplyReviews(IReadOnlySet<string> ids)
+    {
+        Reviewed.AddRange(Lost.Where(setting => ids.Contains(setting.Id)));
+        Lost.RemoveAll(setting => ids.Contains(setting.Id));
+    }
 
     /// <summary>Reports the object as not checked, unless it already may lose an access control.</summary>
     internal void MarkUnchecked(string detail, string fix)
@@ -76,6 +91,7 @@ public sealed class ObjectReport(InputObject input)
         var effect = impact switch
         {
             LossImpact.Invalid => DiagnosticEffect.Rejected,
+            LossImpact.StopsWorking => DiagnosticEffect.Down,
             LossImpact.NotChecked => DiagnosticEffect.NotChecked,
             _ => DiagnosticEffect.Ignored,
         };
@@ -88,8 +104,14 @@ public sealed class ObjectReport(InputObject input)
     {
         var severity = impact <= LossImpact.NotChecked ? DiagnosticSeverity.Warning : DiagnosticSeverity.Error;
         var subject = new ObjectId(input.Kind, input.Namespace, input.Name);
-        Lost.Add(new LostSetting(diagnostic with { Subject = subject, Severity = severity }, impact));
+        content ??= ReviewIds.GetContent(input);
+        var id = ReviewIds.Create(content, diagnostic);
+        Lost.Add(new LostSetting(diagnostic with { Subject = subject, Severity = severity }, impact, id));
     }
+
+    /// <summary>Adds the value in question to the detail of a loss, on one line.</summary>
+    internal static string AppendValue(string detail, string value) =>
+        $"{detail} The value is {UserText.Quote(value.Trim().ReplaceLineEndings(" "))}.";
 
     /// <summary>Reports each field that is set and that the caller does not handle.</summary>
     internal void LoseOtherFields(JsonObject? value, string path, params IReadOnlyList<string> handled)
@@ -103,7 +125,8 @@ public sealed class ObjectReport(InputObject input)
 }
 
 /// <summary>A setting that has no effect in Clarion, with the category under which the report lists it.</summary>
-public sealed record LostSetting(Diagnostic Diagnostic, LossImpact Impact);
+/// <param name="Id">The ID with which the user marks the loss as reviewed.</param>
+public sealed record LostSetting(Diagnostic Diagnostic, LossImpact Impact, string Id);
 
 /// <summary>The consequence of losing a setting, from the least to the most severe.</summary>
 public enum LossImpact
@@ -116,6 +139,9 @@ public enum LossImpact
 
     /// <summary>The setting was not read or not understood, so it could be an access control or a fixed IP.</summary>
     NotChecked,
+
+    /// <summary>Requests or connections that succeed with the old proxy would fail.</summary>
+    StopsWorking,
 
     /// <summary>The setting is invalid, or its converted form would be rejected.</summary>
     Invalid,

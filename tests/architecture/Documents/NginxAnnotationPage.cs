@@ -8,8 +8,13 @@ internal static partial class NginxAnnotationPage
 {
     public static string Render() =>
         "## Differences from ingress-nginx\n\n"
-        + "`clarion migrate` reports each difference for the objects that it affects.\n\n"
-        + string.Concat(NginxDifferences.General.Select(text => $"- {FormatText(text)}\n")) + "\n"
+        + "- Clarion does not follow a backend's X-Accel-Redirect header.\n"
+        + "- An Ingress that fails closed, or whose Service is missing, responds with 500 instead of 503.\n"
+        + "- Redirects to HTTPS and to or from www keep a trailing slash and omit a default port. HTTP-01 challenges "
+        + "are never redirected to HTTPS, even if they match the path /.\n"
+        + "- Clarion removes `Forwarded`, `X-Forwarded-*`, `X-Original-URL`, `X-Original-URI`, `X-Original-Method` and "
+        + "`Proxy-Authorization` from incoming requests. The server of `auth-url` receives `Proxy-Authorization`.\n\n"
+        + "`clarion migrate` reports each of the following differences for the objects that it affects.\n\n"
         + RenderDifferences("Annotation", NginxDifferences.Annotations)
         + RenderDifferences("ConfigMap key", NginxDifferences.ConfigKeys)
         + RenderGroup(

@@ -7,7 +7,7 @@ namespace Clarion.Migration.Sources;
 /// </summary>
 internal sealed class UnrecognizedSource : IMigrationSource
 {
-    /// <summary>No resources, because API discovery finds the unknown ones in a cluster.</summary>
+    /// <summary>No resources, because <see cref="UnknownResourceFilter"/> selects those of a cluster.</summary>
     public IReadOnlyList<SourceResource> Resources => [];
 
     public IEnumerable<ObjectReport> Analyze(MigrationContext context)
@@ -37,7 +37,6 @@ internal sealed class UnrecognizedSource : IMigrationSource
         // On a cluster, the proxy's workload shows which ConfigMaps it reads.
         if (item.Kind == "ConfigMap" && !context.Input.IsCluster && ProxyNames.Find(item) is not null)
             return ProxyNames.Find(item) == ProxyNames.IngressNginx;
-        return HarmlessResources.ContainsKind(item.Group, item.Kind)
-            || HarmlessResources.ContainsGroup(item.Group, context.Input.IsCluster);
+        return HarmlessResources.Contains(item.Group, item.Kind);
     }
 }

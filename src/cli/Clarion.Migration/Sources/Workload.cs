@@ -17,6 +17,9 @@ internal sealed record Workload(InputObject Item)
     private static readonly SourceResource Bindings =
         new(RbacGroup, "ClusterRoleBinding", "clusterrolebindings", "v1");
 
+    private static readonly SourceResource LocalRoles = new(RbacGroup, "Role", "roles", "v1");
+    private static readonly SourceResource LocalBindings = new(RbacGroup, "RoleBinding", "rolebindings", "v1");
+
     private static readonly SourceResource[] Workloads =
     [
         new SourceResource("apps", "Deployment", "deployments", "v1"),
@@ -24,7 +27,8 @@ internal sealed record Workload(InputObject Item)
         new SourceResource("apps", "StatefulSet", "statefulsets", "v1"),
     ];
 
-    public static IReadOnlyList<SourceResource> Resources { get; } = [.. Workloads, Roles, Bindings];
+    public static IReadOnlyList<SourceResource> Resources { get; } =
+        [.. Workloads, Roles, Bindings, LocalRoles, LocalBindings];
 
     public JsonObject? PodMetadata => Pod.GetObject("metadata");
 
@@ -56,18 +60,24 @@ internal sealed record Workload(InputObject Item)
     {
         if (!context.Input.IsCluster || Item.Namespace == SystemNamespace)
             return true;
-        var roleNames = context.Find(Bindings)
-            .Where(binding => binding.Json.GetArray("subjects").EnumerateObjects().Any(IsServiceAccount))
-            .Select(binding => binding.Json.GetObject("roleRef").GetString("name")).ToHashSet();
-        return context.Find(Roles).Where(role => roleNames.Contains(role.Name))
-            .SelectMany(role => role.Json.GetArray("rules").EnumerateObjects())
-            .Any(rule => Includes(rule, "resources", resource) && Includes(rule, "verbs", "update")
-                && rule.GetArray("apiGroups").EnumerateStrings().Any(name => name is "*" or "" or "networking.k8s.io")
-                && rule.GetArray("resourceNames") is not { Count: > 0 });
-
-        static bool Includes(JsonObject rule, string field, string value) =>
-            rule.GetArray(field).EnumerateStrings().Any(entry => entry == value || entry == "*");
+        return GetRules(context, includesRoleBindings: false).Any(rule => Grants(rule, "resources", resource)
+            && Grants(rule, "verbs", "update") && Grants(rule, "apiGroups", "", "networking.k8s.io")
+            && rule.GetArray("resourceNames") is not { Count: > 0 });
     }
+
+    /// <summary>Returns whether a list in an RBAC rule has a wildcard or one of the given values.</summary>
+    public static bool Grants(JsonObject rule, string field, params string[] values) =>
+        rule.GetArray(field).EnumerateStrings().Any(entry => entry == "*" || values.Contains(entry));
+
+    /// <summary>Returns the RBAC rules of the workload's service account.</summary>
+    public IEnumerable<JsonObject> GetRules(MigrationContext context, bool includesRoleBindings) =>
+        from binding in context.Find(Bindings).Concat(includesRoleBindings ? context.Find(LocalBindings) : [])
+        where binding.Json.GetArray("subjects").EnumerateObjects().Any(subject => IsSubject(subject, binding))
+        let reference = binding.Json.GetObject("roleRef")
+        from role in context.Find(reference.GetString("kind") == LocalRoles.Kind ? LocalRoles : Roles)
+        where role.Name == reference.GetString("name") && role.MayShareNamespace(binding)
+        from rule in role.Json.GetArray("rules").EnumerateObjects()
+        select rule;
 
     /// <summary>Returns the environment variables of a container whose values the manifest determines.</summary>
     public Dictionary<string, string> GetEnvironment(JsonObject container)
@@ -94,7 +104,18 @@ internal sealed record Workload(InputObject Item)
         && (labels ?? []).All(
             label => JsonNode.DeepEquals(label.Value, PodMetadata.GetObject("labels")?[label.Key.Split(':')[^1]]));
 
-    private bool IsServiceAccount(JsonObject subject) =>
-        subject.GetString("kind") == "ServiceAccount" && subject.GetString("namespace") == Item.Namespace
-        && subject.GetString("name") == (PodSpec.GetString("serviceAccountName") ?? "default");
+    private bool IsSubject(JsonObject subject, InputObject binding)
+    {
+        var account = PodSpec.GetString("serviceAccountName") ?? "default";
+        var name = subject.GetString("name");
+        var ns = subject.GetString("namespace") ?? binding.Namespace;
+        return subject.GetString("kind") switch
+        {
+            "ServiceAccount" => name == account && ns == Item.Namespace,
+            "User" => name == $"system:serviceaccount:{Item.Namespace}:{account}",
+            "Group" => name is "system:authenticated" or "system:serviceaccounts"
+                || name == $"system:serviceaccounts:{Item.Namespace}",
+            _ => false,
+        };
+    }
 }

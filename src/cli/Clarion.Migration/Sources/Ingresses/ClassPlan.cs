@@ -43,7 +43,10 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
 
     public bool HasDefaultCertificate => FinalAnnotations.ContainsKey(IngressClassAnnotations.DefaultCertificate);
 
-    public bool MayLoseGlobalAccessControl => Reports.Exists(report => report.MayLoseAccessControl);
+    /// <summary>The reports on the network and mesh policies that may protect all sites of the controller.</summary>
+    public List<ObjectReport> PodPolicies { get; } = [];
+
+    private bool MayLoseGlobalAccessControl => Reports.Concat(PodPolicies).Any(report => report.MayLoseAccessControl);
 
     private bool HasNginxBehavior => oldNames[0] == IngressClassSelector.NginxClassName
         || FinalAnnotations.GetValueOrDefault(IngressClassAnnotations.NginxCompatible) == "true";
@@ -54,9 +57,7 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
     /// <summary>Whether serving the old classes could admit a client that the old controller rejects.</summary>
     private bool MayOpenSites => Installation is null
         || MayLoseGlobalAccessControl
-        || Ingresses.SelectMany(ingress => ingress.Report.Lost).Any(loss => loss
-            is { Impact: LossImpact.NotChecked }
-            or { Impact: LossImpact.AccessControl, Diagnostic.Effect: not DiagnosticEffect.FailsClosed });
+        || Ingresses.Exists(ingress => ingress.Report.MayLoseAccessControl);
 
     /// <summary>Returns the class as it will be after the migration, without its policy.</summary>
     public IngressClass CreateFinalClass() => new()

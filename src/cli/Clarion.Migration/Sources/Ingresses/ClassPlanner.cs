@@ -46,7 +46,6 @@ internal sealed class ClassPlanner
         {
             ConvertInstallation(plan, plan.Installation!);
             ReportAmbiguity(plan, plan.Installation!);
-            ReportUncertainty(plan);
             plan.Ingresses.ForEach(ingress => CheckArguments(ingress, plan.Installation!.Arguments));
             ReportLegacyClass(plan, ingresses.Except(plan.Ingresses));
         }
@@ -54,16 +53,6 @@ internal sealed class ClassPlanner
         new OtherControllers(context, simulation).Convert(
             plans.FindAll(plan => plan is { Installation: null, Reports.Count: > 0 }));
         return plans;
-    }
-
-    /// <summary>Ensures that no Ingress counts as unchanged while its controller's settings are in doubt.</summary>
-    private static void ReportUncertainty(ClassPlan plan)
-    {
-        if (!plan.MayLoseGlobalAccessControl)
-            return;
-        plan.Ingresses.ForEach(ingress => ingress.Report.Lose(ClassField,
-            $"The controller for {Describe(plan.OldNames[0])} has settings that are lost or were not checked.",
-            "Resolve the entries for that controller.", LossImpact.NotChecked));
     }
 
     /// <summary>Reports the Ingresses of other classes that a controller serves through --ingress-class.</summary>
@@ -150,7 +139,8 @@ internal sealed class ClassPlanner
             ? "For ingress-nginx, run the command on the cluster, or add its Helm values or rendered manifests. For "
                 + "another controller, review its settings, and run \"clarion migrate verify\"."
             : "Review its settings, and run \"clarion migrate verify\".";
-        ingresses.ForEach(ingress => ingress.Report.Lose(ClassField,
+        var causes = plan.Reports.Count > 0 ? plan.Reports : ingresses.ConvertAll(ingress => ingress.Report);
+        causes.ForEach(cause => cause.Lose("",
             $"The installation-wide settings of {subject} for {Describe(name)} were not checked. They could include a "
                 + "login, for example on an entry point.",
             fix, LossImpact.NotChecked));
@@ -199,11 +189,8 @@ internal sealed class ClassPlanner
         if (installation.Services is { } services)
             new ClassServiceConverter(context, plan, report).Convert(services);
         installation.Arguments.ReportDifferences(report);
-        if (context.Reports.Exists(policy => policy.AppliesToProxy && policy.Input.MayShareNamespace(report.Input)))
-        {
-            report.Lose("", "A policy for the controller's pods may protect all of its sites.",
-                "Resolve what the report lists for that policy.", LossImpact.NotChecked);
-        }
+        plan.PodPolicies.AddRange(context.Reports.Where(policy => policy.AppliesToProxy
+            && policy.Input.MayShareNamespace(installation.ChartPod?.Item ?? report.Input)));
 
         if (installation.Arguments.Find("default-ssl-certificate") is { } certificate)
         {

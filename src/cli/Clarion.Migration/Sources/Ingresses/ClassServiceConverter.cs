@@ -37,6 +37,7 @@ internal sealed class ClassServiceConverter(MigrationContext context, ClassPlan 
         {
             var replaced = context.GetReport(item);
             replaced.IsProxyService = true;
+            replaced.IsKeptService = true;
             replaced.NewService = null;
         }
 

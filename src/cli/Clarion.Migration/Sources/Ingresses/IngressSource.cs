@@ -49,6 +49,7 @@ internal sealed class IngressSource : IMigrationSource
         var manifests = new NginxManifests(context);
         var plans = new ClassPlanner(context, simulation).Plan(
             manifests.Installations, [.. reports.Select(Read).OfType<IngressCandidate>()]);
+        var portServices = new List<ObjectReport?>();
         foreach (var plan in plans)
         {
             // Files can have several versions of an Ingress, for example in overlays. Each round has one of them.
@@ -58,18 +59,25 @@ internal sealed class IngressSource : IMigrationSource
                 Report(simulation.Translate([.. round], plan, plans), [.. round], plan);
             foreach (var candidate in plan.Ingresses)
             {
-                CheckAnnotations(candidate);
+                CheckAnnotations(candidate, plan);
                 CheckSecrets(candidate, simulation.Secrets, context.Input.IsCluster);
                 CheckCertificates(candidate, plan);
             }
 
+            // A reviewed entry no longer keeps the class from serving.
+            var ingressReports = plan.Ingresses.Select(candidate => candidate.Report);
+            foreach (var report in plan.Reports.Concat(plan.PodPolicies).Concat(ingressReports))
+                report.ApplyReviews(context.Input.Reviewed);
+            if (plan.Installation is { } installation)
+                portServices.AddRange(installation.Ports.Select(port => port.Convert(context, plan, installation)));
             plan.Complete(context);
         }
 
         NginxRequestSettings.CheckLoginServers([.. plans.SelectMany(plan => plan.Ingresses)]);
         var controllers = plans.Where(plan => plan.Installation is not null).SelectMany(plan => plan.Reports);
         var otherClasses = plans.Where(plan => plan.Installation is null).SelectMany(plan => plan.Reports);
-        return [.. controllers, .. manifests.Ignored, .. reports, .. otherClasses];
+        var newServices = portServices.OfType<ObjectReport>();
+        return [.. controllers, .. manifests.Ignored, .. reports, .. otherClasses, .. newServices];
     }
 
     private static List<ObjectReport> CreateReports(MigrationContext context) =>
@@ -145,7 +153,7 @@ internal sealed class IngressSource : IMigrationSource
         var report = candidate.Report;
         foreach (var problem in candidate.Settings.Problems)
         {
-            var diagnostic = problem.Diagnostic;
+            var diagnostic = AddValue(problem);
             if (problem.FailsClosed)
             {
                 report.Lose(
@@ -154,11 +162,11 @@ internal sealed class IngressSource : IMigrationSource
                         Detail = $"{diagnostic.Message} {Rejection}",
                         Effect = DiagnosticEffect.FailsClosed,
                     },
-                    LossImpact.AccessControl);
+                    LossImpact.StopsWorking);
             }
             else if (plan.IsNginx && IsIgnoredByNginx(problem))
             {
-                report.Notes.Add($"{diagnostic.Message} ingress-nginx ignores it too, so you can remove it.");
+                report.Notes.Add($"{problem.Diagnostic.Message} ingress-nginx ignores it too, so you can remove it.");
             }
             else if (IsImpliedByTls(problem, candidate.Ingress))
             {
@@ -180,8 +188,12 @@ internal sealed class IngressSource : IMigrationSource
                 nameof(RoutingReason.HostNotAssigned) when !served.Protection.IsOpen => LossImpact.AccessControl,
                 // The old controller also serves a duplicate path only once.
                 nameof(RoutingReason.PathNotServed) => LossImpact.Setting,
-                nameof(RoutingReason.InvalidCertificateRef) when !plan.HasDefaultCertificate => LossImpact.Invalid,
-                _ when problem.Effect == DiagnosticEffect.Rejected || NeedsPermission(problem) => LossImpact.Invalid,
+                nameof(RoutingReason.InvalidCertificateRef) when !plan.HasDefaultCertificate => LossImpact.StopsWorking,
+                _ when problem.Effect is DiagnosticEffect.Rejected or DiagnosticEffect.FailsClosed =>
+                    LossImpact.StopsWorking,
+                // If no annotation explains why the Ingress fails closed, these problems do.
+                _ when NeedsPermission(problem) || (failsClosed && !candidate.Settings.FailsClosed) =>
+                    LossImpact.StopsWorking,
                 _ => LossImpact.Setting,
             };
             report.Lose(NeedsPermission(problem) ? DescribeDecision(problem, plan) : problem, impact);
@@ -189,11 +201,22 @@ internal sealed class IngressSource : IMigrationSource
 
         if (plan.IsNginx)
             NginxRequestSettings.CheckIngress(candidate.Ingress, candidate.Settings, report);
-        if (failsClosed && !report.LosesAccessControl && !served.Problems.Any(NeedsPermission))
+        if (failsClosed && !report.Lost.Exists(loss => loss.Impact == LossImpact.StopsWorking))
         {
             var problem = RoutingReason.Invalid.ToDiagnostic(Rejection, "Resolve the other problems of the Ingress.");
-            report.Lose(problem with { Effect = DiagnosticEffect.FailsClosed }, LossImpact.AccessControl);
+            report.Lose(problem with { Effect = DiagnosticEffect.FailsClosed }, LossImpact.StopsWorking);
         }
+    }
+
+    /// <summary>Quotes the value of an annotation that no parser reads. The parsers quote what they reject.</summary>
+    private static Diagnostic AddValue(AnnotationProblem problem)
+    {
+        var info = NginxAnnotationCatalog.Find(
+            problem.Annotation.Replace(NginxAnnotations.Prefix, "", StringComparison.Ordinal));
+        var diagnostic = problem.Diagnostic;
+        return info?.Support == AnnotationSupport.Supported
+            ? diagnostic
+            : diagnostic with { Detail = ObjectReport.AppendValue(diagnostic.Message, problem.Value) };
     }
 
     private static bool NeedsPermission(Diagnostic problem) => problem
@@ -231,14 +254,21 @@ internal sealed class IngressSource : IMigrationSource
             && ingress.Spec.Rules.All(rule => ingress.Spec.Tls.Any(entry => (entry.Hosts ?? []).Contains(rule.Host)));
     }
 
-    private static void CheckAnnotations(IngressCandidate candidate)
+    private static void CheckAnnotations(IngressCandidate candidate, ClassPlan plan)
     {
-        foreach (var (name, _) in candidate.Report.Input.Annotations)
+        foreach (var (name, value) in candidate.Report.Input.Annotations)
         {
             if (IngressAnnotationPrefixes.IsKnown(name) || OwnAnnotations.Contains(name)
                 || ToolAnnotations.IsHarmless(name))
                 continue;
-            candidate.Report.Lose($"metadata.annotations[{name}]", $"Clarion ignores the unknown annotation {name}.",
+            if (plan.Installation is not null && !NginxAnnotations.ResemblesAccessControl(name, $"{value}"))
+            {
+                candidate.Report.Notes.Add($"Neither ingress-nginx nor Clarion reads the annotation {name}.");
+                continue;
+            }
+
+            candidate.Report.Lose($"metadata.annotations[{name}]",
+                ObjectReport.AppendValue($"Clarion ignores the unknown annotation {name}.", $"{value}"),
                 "Check that the tool that reads it does not restrict access.", LossImpact.NotChecked);
         }
     }
@@ -251,7 +281,7 @@ internal sealed class IngressSource : IMigrationSource
         if (isCluster)
             candidate.Report.Lose("", Detail, "Grant the permission to list those Secrets.", LossImpact.NotChecked);
         else
-            candidate.Report.InputNotes.Add($"{Detail} Run the command on the cluster to check them.");
+            candidate.Report.Notes.Add($"{Detail} Run the command on the cluster to check them.");
     }
 
     private static void CheckCertificates(IngressCandidate candidate, ClassPlan plan)
@@ -261,7 +291,11 @@ internal sealed class IngressSource : IMigrationSource
         if (plan.HasDefaultCertificate || settings.IsPassthrough || !settings.Redirects.ForcesSsl
             || candidate.Ingress.Spec.Tls.Count > 0)
             return;
+
+        // An unknown controller may have a default certificate, and a trusted proxy may terminate TLS.
+        var isCertain = plan.Installation is not null && plan.Policy?.Spec["clientIP"] is null;
         candidate.Report.Lose("spec.tls", "The Ingress redirects to HTTPS but has no certificate.",
-            $"Set {Annotation} on the class. If another proxy terminates TLS, list it in clientIP.trustedProxies.");
+            $"Set {Annotation} on the class. If another proxy terminates TLS, list it in clientIP.trustedProxies.",
+            isCertain ? LossImpact.StopsWorking : LossImpact.Setting);
     }
 }

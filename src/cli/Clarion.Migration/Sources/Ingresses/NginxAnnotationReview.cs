@@ -49,8 +49,6 @@ internal sealed class NginxAnnotationReview(IEnumerable<(Ingress Ingress, NginxS
             if (GetValue(info.Name).Length > 0 && !reported.Contains(info.Name))
                 report.Lose(GetField(info.Name), info.Description, "No action is needed.", LossImpact.Tuning);
         }
-
-        report.InputNotes.AddRange(NginxDifferences.General);
     }
 
     private static string GetField(string name) =>

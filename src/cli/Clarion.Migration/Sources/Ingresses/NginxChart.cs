@@ -7,6 +7,9 @@ namespace Clarion.Migration.Sources.Ingresses;
 /// <summary>Derives the arguments, classes and Services that ingress-nginx's chart renders from its values.</summary>
 internal static class NginxChart
 {
+    /// <summary>The name of the chart, which is also the usual name of its release and namespace.</summary>
+    public const string Name = "ingress-nginx";
+
     private const string PodNamespace = "$(POD_NAMESPACE)";
 
     /// <summary>The top-level values that are read or that clients cannot notice.</summary>
@@ -37,7 +40,8 @@ internal static class NginxChart
 
     /// <param name="path">The location of the values, which is empty or ends with a dot.</param>
     /// <param name="ns">The namespace of the release, if it is known.</param>
-    public static NginxInstallation Read(ObjectReport report, JsonNode? node, string path, string? ns = null)
+    public static NginxInstallation Read(
+        ObjectReport report, JsonNode? node, string path, string? ns = null, string release = Name)
     {
         var values = node as JsonObject ?? [];
         var controller = values.GetObject("controller") ?? [];
@@ -49,8 +53,6 @@ internal static class NginxChart
                 NginxPod.ReportCustomization(report, $"{path}controller.{name}", "A value that is not a mapping");
         }
 
-        NginxInstallation.ReportPorts(report, values.GetObject("tcp"), $"{path}tcp", "TCP");
-        NginxInstallation.ReportPorts(report, values.GetObject("udp"), $"{path}udp", "UDP");
         ReadPod(controller).Report(report, $"{path}controller");
 
         var podNamespace = FindText(values, "namespaceOverride") ?? (ns is { Length: > 0 } ? ns : PodNamespace);
@@ -63,11 +65,34 @@ internal static class NginxChart
         return new NginxInstallation(report.Input, config, $"{path}controller.config", values)
         {
             Report = report,
+            ChartPod = podNamespace == PodNamespace ? null : CreatePod(values, podNamespace, release),
+            Ports =
+            [
+                .. NginxPort.ReadAll(values.GetObject("tcp"), $"{path}tcp", "TCP"),
+                .. NginxPort.ReadAll(values.GetObject("udp"), $"{path}udp", "UDP"),
+            ],
             Arguments = new NginxArguments([.. words]),
             DeclaredClasses = hasClass ? [className, .. resource.GetArray("aliases").EnumerateStrings()] : [],
             DeclaresDefaultClass = hasClass && IsSet(resource?["default"]),
             Services = [.. GetServices(controller.GetObject("service"), $"{path}controller.service")],
         };
+    }
+
+    private static Workload CreatePod(JsonObject values, string ns, string release)
+    {
+        var labels = new JsonObject
+        {
+            ["app.kubernetes.io/name"] = FindText(values, "nameOverride") ?? Name,
+            ["app.kubernetes.io/instance"] = release,
+            ["app.kubernetes.io/component"] = "controller",
+        };
+        var controller = values.GetObject("controller");
+        JsonObject?[] additions =
+            [values.GetObject("commonLabels"), controller.GetObject("labels"), controller.GetObject("podLabels")];
+        foreach (var (name, value) in additions.SelectMany(entries => entries ?? []))
+            labels.SetCopy(name, value);
+        var metadata = new JsonObject { ["namespace"] = ns, ["labels"] = labels };
+        return new Workload(new InputObject(new JsonObject { ["metadata"] = metadata }));
     }
 
     private static NginxPod ReadPod(JsonObject controller) => new(

@@ -97,8 +97,8 @@ internal static class NginxConfigKeys
         ["use-port-in-redirects"] = "false",
     };
 
-    /// <summary>Describes the consequence of losing a key. A key that no list has is not checked.</summary>
-    public static (LossImpact Impact, string Detail, string Fix) Classify(string key, string value)
+    /// <summary>Describes the consequence of losing a key, or returns null if ingress-nginx ignores it.</summary>
+    public static (LossImpact Impact, string Detail, string Fix)? Classify(string key, string value)
     {
         var difference = NginxDifferences.ConfigKeys.FirstOrDefault(entry => entry.Names.Split(' ').Contains(key));
         if (value.Length > 0 && difference?.Affects(value) == true)
@@ -121,10 +121,12 @@ internal static class NginxConfigKeys
             return (LossImpact.Setting, NotApplied, alternative);
         }
 
-        var nextStep = key.EndsWith(".yaml", StringComparison.Ordinal)
-            ? "Save these Helm values in a file, and check that file."
-            : "Check whether your version uses the key to restrict access, and remove the key if it does not.";
-        return (LossImpact.NotChecked, "The key is not a setting of ingress-nginx v1.15.", nextStep);
+        const string Unknown = "The key is not a setting of ingress-nginx v1.15.";
+        if (key.EndsWith(".yaml", StringComparison.Ordinal))
+            return (LossImpact.NotChecked, Unknown, "Save these Helm values in a file, and check that file.");
+        if (NginxAnnotations.ResemblesAccessControl(key, value))
+            return (LossImpact.NotChecked, Unknown, "It resembles an access control, so correct or remove it.");
+        return null;
     }
 
     private static bool MatchesClarion(string key, string value)
@@ -144,8 +146,8 @@ internal static class NginxConfigKeys
             or "global-auth-snippet" => "Express the snippet as a TrafficPolicy.",
         "block-user-agents" or "block-referers" =>
             "Use externalAuth with a server that checks the header in a TrafficPolicy.",
-        "bind-address" or "plugins" or "global-auth-method" or "global-auth-request-redirect" =>
-            Equivalent.Unknown.Alternative,
+        "bind-address" or "bind-address-ipv4" or "bind-address-ipv6" or "plugins" or "global-auth-method"
+            or "global-auth-request-redirect" => Equivalent.Unknown.Alternative,
         _ => null,
     };
 }

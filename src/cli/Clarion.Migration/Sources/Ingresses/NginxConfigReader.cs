@@ -56,8 +56,13 @@ internal sealed class NginxConfigReader(NginxInstallation installation, ObjectRe
     {
         foreach (var (key, value) in installation.Config.Where(entry => !readKeys.Contains(entry.Key)))
         {
-            var (impact, detail, fix) = NginxConfigKeys.Classify(key, Format(value));
-            Lose(key, detail, fix, impact);
+            var text = Format(value);
+            if (NginxConfigKeys.Classify(key, text) is not var (impact, detail, fix))
+                report.Notes.Add($"ingress-nginx v1.15 ignores the unknown key {key} too, so you can remove it.");
+            else if (impact == LossImpact.Tuning || key.EndsWith(".yaml", StringComparison.Ordinal))
+                Lose(key, detail, fix, impact);
+            else
+                Lose(key, ObjectReport.AppendValue(detail, text), fix, impact);
         }
     }
 

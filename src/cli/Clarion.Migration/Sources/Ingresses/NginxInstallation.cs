@@ -24,6 +24,11 @@ internal sealed record NginxInstallation(InputObject Item, JsonObject Config, st
     /// <summary>The Services that select the controller's pods, or null if the pods are unknown.</summary>
     public IReadOnlyList<ControllerService>? Services { get; init; }
 
+    public IReadOnlyList<NginxPort> Ports { get; init; } = [];
+
+    /// <summary>The namespace and the labels of the chart's pods, or null if the namespace is unknown.</summary>
+    public Workload? ChartPod { get; init; }
+
     /// <summary>Returns whether an object's name or labels suggest that it is a part of ingress-nginx.</summary>
     public static bool BelongsToNginx(InputObject item)
     {
@@ -35,16 +40,6 @@ internal sealed record NginxInstallation(InputObject Item, JsonObject Config, st
     public static bool IsNginxName(string? name) => name is not null
         && (name.Contains("ingress-nginx", StringComparison.Ordinal)
             || name.Contains("nginx-ingress", StringComparison.Ordinal));
-
-    /// <summary>Reports the entries of <c>tcp-services</c> or <c>udp-services</c>.</summary>
-    public static void ReportPorts(ObjectReport report, JsonObject? ports, string path, string protocol)
-    {
-        foreach (var (port, target) in ports ?? [])
-        {
-            report.Lose($"{path}.{port}", $"An IngressClass does not forward {protocol} port {port} to {target}.",
-                $"Create a LoadBalancer Service for those pods, or a {protocol}Route on a Gateway.");
-        }
-    }
 
     /// <summary>Returns the class names that the controller serves, starting with its main class.</summary>
     public List<string> GetClassNames(IReadOnlyList<IngressClass> classes)

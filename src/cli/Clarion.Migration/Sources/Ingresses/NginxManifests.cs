@@ -106,11 +106,12 @@ internal sealed class NginxManifests
 
         var report = new ObjectReport(workload.Item);
         ReadPod(workload, container).Report(report, "spec.template");
+        var ports = new List<NginxPort>();
         foreach (var protocol in (string[])["TCP", "UDP"])
         {
             var name = $"{protocol.ToLowerInvariant()}-services-configmap";
-            var ports = FindConfigMap(report, arguments, name)?.Json.GetObject("data");
-            NginxInstallation.ReportPorts(report, ports, $"--{name} data", protocol);
+            var data = FindConfigMap(report, arguments, name)?.Json.GetObject("data");
+            ports.AddRange(NginxPort.ReadAll(data, $"--{name} data", protocol));
         }
 
         var configMap = FindConfigMap(report, arguments, "configmap");
@@ -129,6 +130,7 @@ internal sealed class NginxManifests
         {
             Report = report,
             Arguments = arguments,
+            Ports = ports,
             Services = [.. services],
         });
     }

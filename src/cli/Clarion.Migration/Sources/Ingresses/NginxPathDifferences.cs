@@ -6,13 +6,9 @@ namespace Clarion.Migration.Sources.Ingresses;
 /// <summary>Reports where Clarion deliberately redirects or rewrites paths differently from ingress-nginx.</summary>
 internal static class NginxPathDifferences
 {
-    private const string HealthNote = "ingress-nginx responds to /healthz on unknown hosts with 200, and Clarion does "
-        + "not. If an external load balancer probes that path, use a TCP probe or the URL of a site.";
-
     /// <summary>Adds the differences to the report of an Ingress.</summary>
     public static void Report(Ingress ingress, NginxSettings settings, ObjectReport report)
     {
-        report.InputNotes.Add(HealthNote);
         if (settings.Rewrite?.Target.Contains('$', StringComparison.Ordinal) == true)
         {
             report.Lose("metadata.annotations",

@@ -54,8 +54,9 @@ internal static class NginxReleases
             return null;
         ReportUnreadLists(report, item.Spec, "spec", "valuesFrom", "postRenderers");
         ReportUnreadLists(report, chart, "spec.chart.spec", "valuesFiles");
-        var ns = item.Spec.GetString("targetNamespace") ?? item.Namespace;
-        return NginxChart.Read(report, item.Spec["values"], "spec.values.", ns);
+        var target = item.Spec.GetString("targetNamespace");
+        var release = item.Spec.GetString("releaseName") ?? (target is null ? item.Name : $"{target}-{item.Name}");
+        return NginxChart.Read(report, item.Spec["values"], "spec.values.", target ?? item.Namespace, release);
     }
 
     private static NginxInstallation? FindInArgoSource(
@@ -65,9 +66,10 @@ internal static class NginxReleases
             return null;
         var helm = source.GetObject("helm");
         var ns = item.Spec.GetObject("destination").GetString("namespace");
+        var release = helm.GetString("releaseName") ?? item.Name;
         ReportUnreadLists(report, helm, $"{path}.helm", "valueFiles", "parameters", "fileParameters");
         if (helm.GetObject("valuesObject") is { } values)
-            return NginxChart.Read(report, values, $"{path}.helm.valuesObject.", ns);
+            return NginxChart.Read(report, values, $"{path}.helm.valuesObject.", ns, release);
         var (root, error) = context.Input.ParseYaml(helm.GetString("values") ?? "{}");
         if (error is not null)
         {
@@ -75,7 +77,7 @@ internal static class NginxReleases
                 $"{path}.helm.values", $"The YAML is invalid: {error.TrimEnd('.')}.", Remedy, LossImpact.NotChecked);
         }
 
-        return NginxChart.Read(report, root, $"{path}.helm.values.", ns);
+        return NginxChart.Read(report, root, $"{path}.helm.values.", ns, release);
     }
 
     /// <summary>Creates the report on a release, or returns null if its chart belongs to another product.</summary>

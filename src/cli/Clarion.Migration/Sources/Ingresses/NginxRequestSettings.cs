@@ -31,11 +31,6 @@ internal static class NginxRequestSettings
         var isBuffered = settings is { BuffersBody: not false, Backend.UsesHttp2: false, IsPassthrough: false };
         if (isBuffered && ExceedsBuffer(ingress.Metadata.Annotations?.GetValueOrDefault(Annotation)))
             report.Lose($"metadata.annotations[{Annotation}]", StreamingDetail, StreamingFix);
-
-        // No object shows whether an application depends on these headers.
-        report.InputNotes.Add("Unlike ingress-nginx, Clarion removes Forwarded, X-Forwarded-*, X-Original-URL, "
-            + "X-Original-URI, X-Original-Method and Proxy-Authorization from incoming requests before it adds its own "
-            + "headers. The server of auth-url receives Proxy-Authorization.");
     }
 
     /// <summary>Adds a note to each Ingress that appears to expose a login server.</summary>

@@ -34,8 +34,6 @@ internal sealed class GatewaySource : IMigrationSource
         if (reports.Count == 0)
             return reports;
         Translate(context, reports);
-        var policies = context.Input.Objects.Where(item => GetTargets(item).Any() && MayControlAccess(context, item))
-            .ToList();
         foreach (var report in reports)
         {
             if (report.Input.Kind == Kinds.Gateway.Kind)
@@ -46,12 +44,6 @@ internal sealed class GatewaySource : IMigrationSource
             }
 
             CheckExtensions(context, report);
-            if (policies.Exists(policy => MayTarget(policy, report.Input)))
-            {
-                report.MarkUnchecked("Another product's policy, which Clarion does not apply, may protect the object.",
-                    "Resolve what the report lists for that policy.");
-            }
-
             CheckParents(report, reports);
         }
 
@@ -85,8 +77,7 @@ internal sealed class GatewaySource : IMigrationSource
 
     private static LossImpact GetImpact(Diagnostic problem) => problem switch
     {
-        { Effect: DiagnosticEffect.FailsClosed } => LossImpact.AccessControl,
-        { IsError: true } => LossImpact.Invalid,
+        { Effect: DiagnosticEffect.FailsClosed } or { IsError: true } => LossImpact.StopsWorking,
         { Code: nameof(ValidationReason.Duplicate) } => LossImpact.NotChecked,
         // An ignored option of a listener can require client certificates.
         { Code: nameof(RoutingReason.SettingIgnored), Subject.Kind: "Gateway" or "ListenerSet" } =>
@@ -169,33 +160,14 @@ internal sealed class GatewaySource : IMigrationSource
             report.MarkUnchecked("The route has no parentRefs.", "Name a Gateway, or render the patch.");
         foreach (var reference in references)
         {
-            var parents = reports.FindAll(other => other.Input.Kind == (reference.GetString("kind") ?? "Gateway")
+            var hasParent = reports.Exists(other => other.Input.Kind == (reference.GetString("kind") ?? "Gateway")
                 && other.Input.Name == reference.GetString("name")
                 && other.Input.Namespace == (reference.GetString("namespace") ?? item.Namespace));
-            if (parents.Count == 0)
+            if (!hasParent)
             {
                 report.MarkUnchecked("The parent Gateway is not in the input, so its policies are unknown.",
                     "Include the Gateway with its namespace, or run \"clarion migrate\" against the cluster.");
             }
-            else if (parents.Exists(parent => parent.MayLoseAccessControl))
-            {
-                report.MarkUnchecked("The parent Gateway may have an access control that Clarion would not apply.",
-                    "Resolve what the report lists for the Gateway.");
-            }
         }
     }
-
-    private static IEnumerable<JsonObject> GetTargets(InputObject policy) =>
-        policy.Spec.GetArray("targetRefs").EnumerateObjects()
-            .Concat(policy.Spec.GetArray("targetSelectors").EnumerateObjects())
-            .Append(policy.Spec.GetObject("targetRef")).OfType<JsonObject>();
-
-    private static bool MayControlAccess(MigrationContext context, InputObject policy) =>
-        policy.Group != Kinds.TrafficPolicy.Group
-        && (!context.HasReport(policy) || context.GetReport(policy).MayLoseAccessControl);
-
-    /// <summary>Returns whether a policy may target an object. Label selectors are assumed to match.</summary>
-    private static bool MayTarget(InputObject policy, InputObject item) => GetTargets(policy).Any(target =>
-        target.GetString("kind") == item.Kind && (target.GetString("name") ?? item.Name) == item.Name
-        && (policy.MayShareNamespace(item) || (target["namespace"] ?? target["namespaces"]) is not null));
 }

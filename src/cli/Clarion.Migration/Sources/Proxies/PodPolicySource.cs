@@ -5,8 +5,7 @@ using Clarion.Schemas;
 namespace Clarion.Migration.Sources.Proxies;
 
 /// <summary>
-/// Reports the network and mesh policies that select the old proxy's pods, because they will not select Clarion's.
-/// A policy for an application's pods remains in effect.
+/// Reports the network and mesh policies that select or name the old proxy's pods, because Clarion's pods differ.
 /// </summary>
 internal sealed class PodPolicySource : IMigrationSource
 {
@@ -17,7 +16,7 @@ internal sealed class PodPolicySource : IMigrationSource
 
     private static readonly SourceResource[] NetworkPolicies =
     [
-        Create("networking.k8s.io", "NetworkPolicy", "networkpolicies", "v1"),
+        NetworkPolicyPlanner.Policies,
         Create("cilium.io", "CiliumNetworkPolicy", "ciliumnetworkpolicies", "v2"),
         Create("crd.projectcalico.org", "NetworkPolicy", "networkpolicies", "v1"),
     ];
@@ -38,31 +37,50 @@ internal sealed class PodPolicySource : IMigrationSource
         Create("extensions.istio.io", "WasmPlugin", "wasmplugins", "v1alpha1"),
     ];
 
-    public IReadOnlyList<SourceResource> Resources { get; } = [.. NetworkPolicies, .. ClusterPolicies, .. MeshPolicies];
+    private static readonly SourceResource[] Policies = [.. NetworkPolicies, .. ClusterPolicies, .. MeshPolicies];
+
+    public IReadOnlyList<SourceResource> Resources { get; } = [.. Policies, NetworkPolicyPlanner.Namespaces];
 
     public IEnumerable<ObjectReport> Analyze(MigrationContext context)
     {
         var proxies = Workload.FindProxies(context);
+        proxies.AddRange(NginxReleases.FindAll(context).Select(release => release.ChartPod).OfType<Workload>());
+        var planner = new NetworkPolicyPlanner(context, proxies);
+        var cniCheck = new CniPolicyCheck(context, proxies);
         var mayHaveProxy = !context.Input.IsCluster || proxies.Count > 0
             || context.Input.Objects.Any(item => item.Kind is "Ingress" or "Gateway");
-        foreach (var resource in Resources)
+        foreach (var resource in Policies)
         {
-            foreach (var policy in context.Find(resource))
+            foreach (var policy in FindPolicies(context, resource))
             {
                 var report = context.GetReport(policy);
                 if (mayHaveProxy && policy.Namespace != IngressSimulation.ComponentNamespace)
-                {
-                    // Cilium also accepts a list of specs.
-                    foreach (var spec in policy.Json.GetArray("specs").EnumerateObjects().Append(policy.Spec))
-                        Check(context, report, resource, spec, proxies);
-                }
-
+                    CheckPolicy(report, resource);
                 yield return report;
+            }
+        }
+
+        void CheckPolicy(ObjectReport report, SourceResource resource)
+        {
+            // Cilium also accepts a list of specs.
+            foreach (var spec in report.Input.Json.GetArray("specs").EnumerateObjects().Append(report.Input.Spec))
+            {
+                if (resource == NetworkPolicyPlanner.Policies)
+                    planner.Check(report);
+                else if (!MeshPolicies.Contains(resource))
+                    cniCheck.Check(report, spec);
+                CheckSelectedPods(context, report, resource, spec, proxies);
             }
         }
     }
 
-    private static void Check(
+    /// <summary>Includes the group that Calico's policies have in files. A cluster stores them in the CRDs.</summary>
+    private static IEnumerable<InputObject> FindPolicies(MigrationContext context, SourceResource resource) =>
+        resource.Group == "crd.projectcalico.org"
+            ? context.Find(resource).Concat(context.Find(resource with { Group = "projectcalico.org" }))
+            : context.Find(resource);
+
+    private static void CheckSelectedPods(
         MigrationContext context,
         ObjectReport report,
         SourceResource resource,
@@ -71,7 +89,11 @@ internal sealed class PodPolicySource : IMigrationSource
     {
         var isMesh = MeshPolicies.Contains(resource);
         var rules = $"{spec["ingress"]}{spec["ingressDeny"]}";
-        if (!isMesh && rules.Length == 0)
+
+        // The policy of ingress-nginx's chart lists only ports.
+        var admitsAllClients = resource == NetworkPolicyPlanner.Policies
+            && spec.GetArray("ingress").EnumerateObjects().All(rule => rule.GetArray("from") is not { Count: > 0 });
+        if (admitsAllClients || (!isMesh && rules.Length == 0))
             return;
         var selectsProxy = SelectsProxy(context, report.Input, spec, proxies);
         var listsClients = AddressFields.Any(field => rules.Contains(field, StringComparison.Ordinal));
@@ -83,15 +105,10 @@ internal sealed class PodPolicySource : IMigrationSource
             report.Lose("spec", "The policy restricts access at the old proxy's pods, and does not apply to Clarion's.",
                 Fix, LossImpact.AccessControl);
         }
-        else if (selectsProxy || maySelectProxy)
+        else if (selectsProxy || (maySelectProxy && report.Lost.Count == 0))
         {
             report.MarkUnchecked("The policy may apply to the old proxy's pods, but not to Clarion's.",
                 "If it restricts the clients of a site, recreate the restriction in a TrafficPolicy.");
-        }
-        else if (ProxyNames.Find(rules) is not null || rules.Contains("\"ingress\"", StringComparison.Ordinal))
-        {
-            report.Lose("spec.ingress", "The policy admits the old proxy's pods, and may block Clarion's.",
-                $"Also admit the namespace {IngressSimulation.ComponentNamespace}.");
         }
 
         report.AppliesToProxy |= report.MayLoseAccessControl && (selectsProxy || isMesh);

@@ -16,7 +16,6 @@ internal sealed class ProxySource : IMigrationSource
         var workloads = Workload.FindProxies(context);
         var traefik = workloads.FindAll(workload => workload.Product == ProxyNames.Traefik);
         var reports = traefik.ConvertAll(workload => ReportTraefik(context, workload));
-        var isTraefikChecked = reports.Count > 0 && !reports.Exists(report => report.MayLoseAccessControl);
         reports.AddRange(workloads.Except(traefik).Where(workload => workload.Product != ProxyNames.IngressNginx)
             .Select(workload => ReportUnknownSettings(context.GetReport(workload.Item), workload.Product)));
 
@@ -28,7 +27,7 @@ internal sealed class ProxySource : IMigrationSource
                 ReportService(context, item, workloads, siteAddresses);
             else if (ReportValues(context, item) is { } report)
                 reports.Add(report);
-            else if (!isTraefikChecked && item.Kind.StartsWith("IngressRoute", StringComparison.Ordinal))
+            else if (traefik.Count == 0 && item.Kind.StartsWith("IngressRoute", StringComparison.Ordinal))
                 reports.Add(ReportTraefikRoute(context.GetReport(item)));
         }
 
@@ -65,7 +64,7 @@ internal sealed class ProxySource : IMigrationSource
     private static ObjectReport ReportTraefikRoute(ObjectReport report)
     {
         report.MarkUnchecked("Traefik's entry points may add a login or other middlewares to these sites.",
-            "Include Traefik's Deployment in the input, and resolve what the report lists for it.");
+            "Include Traefik's Deployment in the input.");
         return report;
     }
 

@@ -24,6 +24,18 @@ internal sealed class MigrateCommand : DocumentedCommand
         HelpName = "DIR",
     };
 
+    private readonly Setting<string> reviewFile = new(
+        "--reviewed", null, "File with the lines from --list-open that you accept. Default: none.",
+        "", OptionParsers.ParseText)
+    {
+        HelpName = "FILE",
+    };
+
+    private readonly Option<bool> listsOpenEntries = new("--list-open")
+    {
+        Description = "Print one line for each open entry, instead of the report.",
+    };
+
     private readonly Argument<string[]> paths = new("path")
     {
         Description = "Manifests, Helm values files, or directories that contain them. Use - for standard input. "
@@ -49,69 +61,85 @@ internal sealed class MigrateCommand : DocumentedCommand
             + "objects go to standard output. With --output json or yaml, standard output has the report, the values "
             + "and the objects.",
             "The exit code is 1 if an access control, an IP or an announcement would be lost, or if a setting is "
-            + "invalid. Otherwise, it is 4 if a part of the input was not checked.",
+            + "invalid. Otherwise, it is 5 if something stops working, and 4 if a part of the input was not checked. "
+            + "A reviewed entry does not count until its object changes.",
         ];
         Add(paths);
         Add(output);
         Add(outputDirectory);
+        Add(reviewFile);
+        Add(listsOpenEntries);
         cluster.AddTo(this);
         SetAction(RunAsync);
     }
 
     private async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
-        var format = parsed.GetValue(output);
-        var files = parsed.GetValue(outputDirectory) is { Length: > 0 } path ? new MigrationFiles(path) : null;
+        if (parsed.GetValue(listsOpenEntries) && parsed.GetValue(output) != OutputFormat.Table)
+            return invocation.Fail("--list-open has its own format. Remove --output.", ExitCode.UsageError);
+        var (reviewed, reviewError) =
+            await ReviewFile.ReadAsync(parsed.GetValue(reviewFile) ?? "", invocation.Terminal, cancellationToken);
+        if (reviewError is not null)
+            return invocation.Fail(reviewError, ExitCode.UsageError);
         if (parsed.GetValue(paths) is not { Length: > 0 } names)
         {
             return await cluster.RunInSessionAsync(
-                parsed, invocation, session => MigrateClusterAsync(session, format, files, cancellationToken));
+                parsed, invocation, session => MigrateClusterAsync(session, parsed, reviewed, cancellationToken));
         }
 
         var reader = new MigrationReader();
-        if (await reader.ReadPathsAsync(names, files, invocation.Terminal, cancellationToken) is { } error)
+        if (await reader.ReadPathsAsync(names, GetFiles(parsed), invocation.Terminal, cancellationToken) is { } error)
             return invocation.Fail(error, ExitCode.UsageError);
         var ns = parsed.GetRequiredValue(cluster.Namespace);
-        var report = Migrator.Run(CreateInput(reader, ns));
+        var report = Migrator.Run(CreateInput(reader, ns, reviewed));
         NewServiceCheck.RunOnFiles(report, reader.Objects, ns);
-        return Print(new MigrationPlan(report, reader.Gaps, ns), format, files);
+        return Print(new MigrationPlan(report, reader.Gaps, ns), parsed, reviewed);
     }
 
     private async Task<int> MigrateClusterAsync(
-        ClusterSession session, OutputFormat format, MigrationFiles? files, CancellationToken cancellationToken)
+        ClusterSession session, ParseResult parsed, HashSet<string> reviewed, CancellationToken cancellationToken)
     {
         if (await session.ConnectAsync(cancellationToken) is { } error)
-            return invocation.Print(CommandOutcome.Failed(error), format);
+            return invocation.Print(CommandOutcome.Failed(error), parsed.GetValue(output));
         var reader = new MigrationReader();
-        await reader.ReadClusterAsync(session, cancellationToken);
-        var input = CreateInput(reader, session.Namespace) with
-        {
-            IsCluster = true,
-            UnreadKinds = reader.Gaps.ConvertAll(gap => gap.Subject),
-        };
+        var input = await reader.ReadClusterAsync(
+            session, CreateInput(reader, session.Namespace, reviewed), cancellationToken);
         var report = Migrator.Run(await reader.ReadReferencesAsync(session, input, cancellationToken));
         reader.Gaps.AddRange(await MigrationDryRun.RunAsync(session, input, report, cancellationToken));
         session.Progress.Dispose();
-        return Print(new MigrationPlan(report, reader.Gaps, session.Namespace), format, files);
+        return Print(new MigrationPlan(report, reader.Gaps, session.Namespace), parsed, reviewed);
     }
 
-    private static MigrationInput CreateInput(MigrationReader reader, string ns) =>
+    private static MigrationInput CreateInput(MigrationReader reader, string ns, HashSet<string> reviewed) =>
         new(reader.Objects, ns, ParseYaml, objects => Validate(objects, ns), Translate)
         {
+            Reviewed = reviewed,
             ParseCertificate = CertificateReader.Read,
             ParseCaBundle = CertificateReader.ReadCaCertificates,
         };
 
-    private int Print(MigrationPlan plan, OutputFormat format, MigrationFiles? files)
+    private MigrationFiles? GetFiles(ParseResult parsed) =>
+        parsed.GetValue(outputDirectory) is { Length: > 0 } path ? new MigrationFiles(path) : null;
+
+    private int Print(MigrationPlan plan, ParseResult parsed, HashSet<string> reviewed)
     {
+        plan.ApplyReviews(reviewed);
+        var format = parsed.GetValue(output);
+        var files = GetFiles(parsed);
         if (files?.Write(plan) is { } error)
             return invocation.Fail(error, ExitCode.UsageError);
         var terminal = invocation.Terminal;
-        if (format == OutputFormat.Table)
+        if (parsed.GetValue(listsOpenEntries))
+        {
+            terminal.Output.Write(ReviewFile.FormatOpenEntries(plan));
+        }
+        else if (format == OutputFormat.Table)
         {
             if (files is null && plan.HasOutput)
                 terminal.Output.Write(MigrationFiles.FormatManifest(plan));
-            new MigrationPrinter(plan, files, terminal.Error).Print();
+            var words = parsed.Tokens.Select(token => token.Value).ToList();
+            var steps = new MigrationSteps(plan, files, invocation.ProgramName, words);
+            new MigrationPrinter(plan, files, terminal.Error).Print(steps.Create());
         }
         else
         {

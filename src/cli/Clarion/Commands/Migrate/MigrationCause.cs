@@ -30,7 +30,7 @@ internal sealed record MigrationCause(string Text, IReadOnlyList<InputObject> Ob
 
     public static IEnumerable<MigrationCause> GroupNotes(IEnumerable<ObjectReport> reports) =>
         from report in reports
-        from note in report.Notes.Union(report.InputNotes)
+        from note in report.Notes
         group report.Input by note into objects
         select new MigrationCause(objects.Key, [.. objects.Distinct()]);
 

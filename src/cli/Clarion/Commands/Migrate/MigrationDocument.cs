@@ -11,7 +11,7 @@ internal static class MigrationDocument
     [
         new Column("OBJECT", "object"), new Column("SOURCE", "source"), new Column("OUTCOME", "outcome"),
         new Column("ACCESS CONTROL", "losesAccessControl"), new Column("LOST", "lost"), new Column("NOTES", "notes"),
-        new Column("OUTPUT", "output"),
+        new Column("REVIEWED", "reviewed"), new Column("OUTPUT", "output"),
     ];
 
     private static readonly Column[] GapColumns =
@@ -37,8 +37,12 @@ internal static class MigrationDocument
             CreateFact("skipped", plan.Skipped.Count),
             CreateFact("losingAccessControl", plan.Objects.Count(item => item.LosesAccessControl)),
         ]),
-        new FactsSection(
-            "result", [CreateFact("hasProblem", plan.HasProblem), CreateFact("isComplete", !plan.IsIncomplete)]));
+        new FactsSection("result",
+        [
+            CreateFact("hasProblem", plan.HasProblem),
+            CreateFact("stopsWorking", plan.StopsWorking),
+            CreateFact("isComplete", !plan.IsIncomplete),
+        ]));
 
     private static Fact CreateFact(string key, Cell value) => new(key, key, value);
 
@@ -49,7 +53,8 @@ internal static class MigrationDocument
         JsonNamingPolicy.CamelCase.ConvertName(item.Outcome.ToString()),
         item.LosesAccessControl,
         new Cell("", new JsonArray([.. item.Lost.Select(ToJson)])),
-        Cell.FromList(item.Notes.Union(item.InputNotes)),
+        Cell.FromList(item.Notes.Distinct()),
+        new Cell("", new JsonArray([.. item.Reviewed.Select(ToJson)])),
         new Cell("", new JsonArray([.. item.Output.Select(output => output.Json.DeepClone())])),
     ];
 
@@ -60,6 +65,7 @@ internal static class MigrationDocument
 
     private static JsonObject ToJson(LostSetting setting) => new()
     {
+        ["id"] = setting.Id,
         ["code"] = setting.Diagnostic.Code,
         ["field"] = setting.Diagnostic.Field,
         ["impact"] = JsonNamingPolicy.CamelCase.ConvertName(setting.Impact.ToString()),

@@ -8,6 +8,8 @@ namespace Clarion.Commands.Migrate;
 /// <param name="ns">The namespace of Clarion's Helm release.</param>
 internal sealed class MigrationPlan(MigrationReport report, IReadOnlyList<InputGap> gaps, string ns)
 {
+    private readonly List<InputGap> reviewedGaps = [];
+
     public string Namespace => ns;
 
     public IReadOnlyList<ObjectReport> Objects => report.Objects;
@@ -15,10 +17,10 @@ internal sealed class MigrationPlan(MigrationReport report, IReadOnlyList<InputG
     public JsonObject HelmValues { get; } = CreateHelmValues(report.Objects);
 
     /// <summary>The parts of the input that could not be read and that could hide a loss.</summary>
-    public IEnumerable<InputGap> Gaps => gaps.Where(gap => gap.ExitCode != ExitCode.Success);
+    public IEnumerable<InputGap> Gaps => gaps.Except(Remarks).Where(gap => !reviewedGaps.Contains(gap));
 
     /// <summary>The limits of the checks that do not affect the exit code.</summary>
-    public IEnumerable<InputGap> Remarks => gaps.Except(Gaps);
+    public IEnumerable<InputGap> Remarks => gaps.Where(gap => gap.ExitCode == ExitCode.Success);
 
     /// <summary>The input objects that are not relevant to the migration.</summary>
     public IReadOnlyList<InputObject> Skipped => report.Skipped;
@@ -28,9 +30,29 @@ internal sealed class MigrationPlan(MigrationReport report, IReadOnlyList<InputG
 
     public bool HasOutput => Objects.Any(item => item.Output.Count > 0);
 
-    public bool HasProblem => report.HasProblem;
+    /// <summary>Whether an access control, an IP or an announcement would be lost, or a setting is invalid.</summary>
+    public bool HasProblem => Impacts.Any(impact => impact >= LossImpact.Invalid);
 
-    public bool IsIncomplete => report.IsIncomplete || Gaps.Any();
+    public bool StopsWorking => Impacts.Contains(LossImpact.StopsWorking);
+
+    public bool IsIncomplete => Impacts.Contains(LossImpact.NotChecked) || Gaps.Any();
+
+    public int ReviewedCount => Objects.Sum(item => item.Reviewed.Count) + reviewedGaps.Count;
+
+    /// <summary>The reviewed IDs whose entry was resolved or whose object has changed.</summary>
+    public List<string> OutdatedReviews { get; } = [];
+
+    private IEnumerable<LossImpact> Impacts => Objects.SelectMany(item => item.Lost, (_, loss) => loss.Impact);
+
+    /// <summary>Takes the entries that the user has reviewed out of the report and the exit code.</summary>
+    public void ApplyReviews(IReadOnlySet<string> ids)
+    {
+        foreach (var item in Objects)
+            item.ApplyReviews(ids);
+        reviewedGaps.AddRange(gaps.Where(gap => gap.Id is { } id && ids.Contains(id)));
+        var used = Objects.SelectMany(item => item.Reviewed, (_, loss) => loss.Id);
+        OutdatedReviews.AddRange(ids.Except(used).Except(reviewedGaps.Select(gap => gap.Id!)));
+    }
 
     public int Count(MigrationOutcome outcome) => Objects.Count(item => item.Outcome == outcome);
 
@@ -39,6 +61,8 @@ internal sealed class MigrationPlan(MigrationReport report, IReadOnlyList<InputG
     {
         if (HasProblem)
             return ExitCode.ProblemFound;
+        if (StopsWorking)
+            return ExitCode.RequestsBroken;
         if (gaps.Any(gap => gap.ExitCode == ExitCode.Unreachable))
             return ExitCode.Unreachable;
         return IsIncomplete ? ExitCode.Inconclusive : ExitCode.Success;

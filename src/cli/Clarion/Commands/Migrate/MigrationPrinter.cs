@@ -10,23 +10,25 @@ internal sealed class MigrationPrinter(MigrationPlan plan, MigrationFiles? files
     /// <summary>The number of objects that are named for one cause. The JSON report has all of them.</summary>
     private const int MaxNames = 5;
 
-    public void Print()
+    public void Print(IEnumerable<string> steps)
     {
         PrintSection("Access controls that would be lost", DescribeLosses(LossImpact.AccessControl));
         PrintSection(
             "IPs and announcements that would be lost", DescribeLosses(LossImpact.FixedIP, LossImpact.Announcement));
         PrintSection("Invalid settings", DescribeLosses(LossImpact.Invalid));
+        PrintSection("Stops working", DescribeLosses(LossImpact.StopsWorking));
         PrintSection("Not checked", DescribeLosses(LossImpact.NotChecked).Concat(Describe(plan.Gaps)));
         PrintSection("Differences in behavior", DescribeLosses(LossImpact.Setting));
         PrintSection("Notes", Describe(MigrationCause.GroupNotes(plan.Objects)).Concat(Describe(plan.Remarks)));
         PrintSection("Tuning that needs no action", DescribeLosses(LossImpact.Tuning));
+        PrintSection("Reviewed IDs that match no entry and can be deleted", plan.OutdatedReviews);
         var skipped = plan.SkippedKinds.OrderByDescending(kind => kind.Value).Select(FormatCount);
         PrintSection("Skipped", [FormatNames([.. skipped])]);
         var generated = plan.Objects.SelectMany(item => item.Output).CountBy(output => $"{output.Json["kind"]}");
         PrintSection("Generated objects", [string.Join(", ", generated.Select(FormatCount))]);
         if (files is null && plan.HelmValues.Count > 0)
             PrintSection("Helm values", YamlText.Write(plan.HelmValues).TrimEnd('\n').Split('\n'));
-        PrintSection("Next steps", GetSteps().Select((step, index) => $"{index + 1}. {step}"));
+        PrintSection("Next steps", steps.Select((step, index) => $"{index + 1}. {step}"));
         writer.Write($"{FormatOutcomes()}.\n{string.Join(' ', GetConclusions())}\n");
     }
 
@@ -76,36 +78,6 @@ internal sealed class MigrationPrinter(MigrationPlan plan, MigrationFiles? files
         return names.Count > MaxNames ? $"{listed} and {names.Count - MaxNames} more (see -o yaml)" : listed;
     }
 
-    private IEnumerable<string> GetSteps()
-    {
-        if (plan.HasProblem)
-            yield return "Resolve the losses and invalid settings above, and run this command again.";
-        if (plan.IsIncomplete)
-            yield return "Supply the input that was not checked, or review it manually.";
-        if (files is not null)
-        {
-            if (plan.HelmValues.Count > 0)
-            {
-                yield return $"Update Clarion's Helm release: helm upgrade RELEASE CHART -n {plan.Namespace} "
-                    + $"--reset-then-reuse-values -f {files.ValuesPath}";
-            }
-
-            if (plan.HasOutput)
-                yield return $"Create the objects: kubectl apply -f {files.ManifestPath}";
-        }
-        else if (plan.HelmValues.Count > 0)
-        {
-            yield return "Add --output-dir DIR to write the Helm values and the objects to files, and apply both.";
-        }
-        else if (plan.HasOutput)
-        {
-            yield return "Save standard output to a file, and create the objects: kubectl apply -f FILE";
-        }
-
-        if (plan.Objects.Any(item => item.Input.Kind is "Ingress" or "HTTPRoute" or "IngressRoute"))
-            yield return "Compare the old proxy with Clarion before you move traffic: clarion migrate verify";
-    }
-
     private string FormatOutcomes()
     {
         (int Count, string Label)[] counts =
@@ -129,6 +101,7 @@ internal sealed class MigrationPrinter(MigrationPlan plan, MigrationFiles? files
             (LossImpact.FixedIP, "would lose an IP"),
             (LossImpact.Announcement, "would lose an announcement"),
             (LossImpact.Invalid, "would have invalid settings"),
+            (LossImpact.StopsWorking, "would cause an outage"),
         ];
         foreach (var (impact, consequence) in consequences)
         {
@@ -137,9 +110,11 @@ internal sealed class MigrationPrinter(MigrationPlan plan, MigrationFiles? files
                 yield return $"{Cell.FormatCount(count, "object")} {consequence}.";
         }
 
+        if (plan.ReviewedCount > 0)
+            yield return $"Reviewed entries, which are not shown: {plan.ReviewedCount}.";
         if (plan.IsIncomplete)
             yield return "The result is incomplete: what was not checked could include an access control or an IP.";
-        else if (!plan.HasProblem)
+        else if (plan.GetExitCode() == ExitCode.Success && plan.ReviewedCount == 0)
             yield return "No loss of an access control, an IP or an announcement was found.";
     }
 }

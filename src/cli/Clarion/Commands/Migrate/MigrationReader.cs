@@ -47,15 +47,10 @@ internal sealed class MigrationReader
 
         foreach (var file in files)
         {
-            if (IsTemplate(file) && !paths.Contains(file))
-            {
-                Gaps.Add(InputGap.Create(file, "Templates are not rendered.", ExitCode.Inconclusive,
-                    "Pass the rendered manifests, or omit the paths to read the cluster."));
-                continue;
-            }
-
             var (text, readError) = await TextFile.ReadAsync(file, terminal, cancellationToken);
-            if (text is not null)
+            if (text is not null && IsTemplate(file) && !paths.Contains(file))
+                AddTemplate(file, text);
+            else if (text is not null)
                 ReadText(file, text);
             else if (paths.Contains(file))
                 return readError;
@@ -74,24 +69,30 @@ internal sealed class MigrationReader
     }
 
     /// <summary>Lists the resources of all sources, and every other resource that could affect traffic.</summary>
-    public async Task ReadClusterAsync(ClusterSession session, CancellationToken cancellationToken)
+    /// <returns>The input with those objects.</returns>
+    public async Task<MigrationInput> ReadClusterAsync(
+        ClusterSession session, MigrationInput input, CancellationToken cancellationToken)
     {
-        var versions =
-            from apiGroup in await DiscoverAsync(session, "", "groups", cancellationToken)
-            where Migrator.IsRelevantGroup($"{apiGroup["name"]}")
-            from version in apiGroup.GetArray("versions").EnumerateObjects()
-            select ($"{apiGroup["name"]}", $"{version["version"]}");
-        var served = new List<SourceResource>();
-        foreach (var (apiGroup, version) in versions)
-        {
-            served.AddRange(
-                from entry in await DiscoverAsync(session, $"{apiGroup}/{version}", "resources", cancellationToken)
-                where entry.GetArray("verbs").EnumerateStrings().Contains("list")
-                select new SourceResource(apiGroup, $"{entry["kind"]}", $"{entry["name"]}", version));
-        }
+        input = input with { Objects = Objects, IsCluster = true };
+        var groups = (await DiscoverAsync(session, "", "groups", cancellationToken)).ToList();
+        var knownGroups = groups.FindAll(entry => Migrator.Resources.Any(known => known.Group == $"{entry["name"]}"));
+        var served = await DiscoverResourcesAsync(session, knownGroups, cancellationToken);
+        await ReadResourcesAsync(session, Migrator.Resources.Select(AddVersions), cancellationToken);
 
-        var unknown = served.Where(Migrator.IsUnknown).DistinctBy(resource => (resource.Group, resource.Kind));
-        await ReadResourcesAsync(session, Migrator.Resources.Select(AddVersions).Concat(unknown), cancellationToken);
+        var filter = new UnknownResourceFilter(input);
+        var otherGroups = groups.Except(knownGroups).Where(entry => filter.IncludesGroup($"{entry["name"]}"));
+        served.AddRange(await DiscoverResourcesAsync(session, otherGroups, cancellationToken));
+        var unknown = served.Where(filter.Includes).DistinctBy(resource => (resource.Group, resource.Kind));
+        await ReadResourcesAsync(session, unknown, cancellationToken);
+
+        input = input with { UnreadKinds = Gaps.ConvertAll(entry => entry.Subject) };
+        if (!Migrator.HasProxy(input))
+            return input;
+        var (configMaps, gap) =
+            await ListAsync(session, new SourceResource("", "ConfigMap", "configmaps", "v1"), cancellationToken);
+        if (gap is not null)
+            Gaps.Add(gap);
+        return input with { AllConfigMaps = configMaps };
 
         // A version that no source knows must not hide the objects.
         SourceResource AddVersions(SourceResource known)
@@ -139,6 +140,25 @@ internal sealed class MigrationReader
         static bool IsValidName(string? name) => !StringFormats.Validate("dns1123Subdomain", name ?? "").Any();
     }
 
+    private async Task<List<SourceResource>> DiscoverResourcesAsync(
+        ClusterSession session, IEnumerable<JsonObject> groups, CancellationToken cancellationToken)
+    {
+        var versions =
+            from apiGroup in groups
+            from version in apiGroup.GetArray("versions").EnumerateObjects()
+            select ($"{apiGroup["name"]}", $"{version["version"]}");
+        var served = new List<SourceResource>();
+        foreach (var (apiGroup, version) in versions)
+        {
+            served.AddRange(
+                from entry in await DiscoverAsync(session, $"{apiGroup}/{version}", "resources", cancellationToken)
+                where entry.GetArray("verbs").EnumerateStrings().Contains("list")
+                select new SourceResource(apiGroup, $"{entry["kind"]}", $"{entry["name"]}", version));
+        }
+
+        return served;
+    }
+
     /// <summary>Returns the entries of a list in a discovery document, and records a failure as a gap.</summary>
     private async Task<IEnumerable<JsonObject>> DiscoverAsync(
         ClusterSession session, string name, string field, CancellationToken cancellationToken)
@@ -166,6 +186,13 @@ internal sealed class MigrationReader
             .Order(StringComparer.Ordinal);
     }
 
+    private void AddTemplate(string file, string text)
+    {
+        var gap = InputGap.Create(file, "Templates are not rendered.", ExitCode.Inconclusive,
+            "Pass the rendered manifests, or omit the paths to read the cluster.");
+        Gaps.Add(gap.WithContent(text));
+    }
+
     private void ReadText(string file, string text)
     {
         var documents = YamlText.ParseFile(text, out var errors);
@@ -176,7 +203,8 @@ internal sealed class MigrationReader
             var (exitCode, fix) = error.IsWarning
                 ? (ExitCode.Success, "Remove the duplicate.")
                 : (ExitCode.Inconclusive, "Fix the YAML, or render the file if it is a template.");
-            Gaps.Add(InputGap.Create($"{file}:{error.Line}", CommandOutcome.ToSentence(error.Message), exitCode, fix));
+            var gap = InputGap.Create($"{file}:{error.Line}", CommandOutcome.ToSentence(error.Message), exitCode, fix);
+            Gaps.Add(gap.WithContent(text));
         }
     }
 
@@ -254,6 +282,11 @@ internal sealed class MigrationReader
 /// <param name="ExitCode">The exit code unless a loss is known. It is nonzero if the gap could hide a loss.</param>
 internal sealed record InputGap(string Subject, Diagnostic Diagnostic, int ExitCode)
 {
+    /// <summary>The ID for a review, or null if the content is unknown, so that a change would go unnoticed.</summary>
+    public string? Id { get; private init; }
+
+    public InputGap WithContent(string content) => this with { Id = ReviewIds.Create(content, Diagnostic) };
+
     public static InputGap Create(string subject, string detail, int exitCode, string fix = "")
     {
         var diagnostic = new Diagnostic(FindingReasons.Catalog[FindingReason.InputNotChecked], detail)

@@ -11,6 +11,10 @@ public static class NginxAnnotations
     /// <summary>The limit on reported problems. It exceeds the number of annotations that ingress-nginx has.</summary>
     internal const int MaxProblems = 200;
 
+    /// <summary>Returns whether a setting that ingress-nginx ignores may be meant to restrict access.</summary>
+    public static bool ResemblesAccessControl(string name, string value) =>
+        UnreadAnnotations.ResemblesAccessControl(name, value, UnreadAnnotations.FindSuggestion(name));
+
     /// <summary>Reads the annotations of an Ingress. No input causes an exception.</summary>
     /// <param name="ingress">The Ingress, whose namespace is the default for references.</param>
     /// <param name="annotations">All annotations of the Ingress, or null if it has none.</param>

@@ -14,15 +14,6 @@ public static class NginxDifferences
     /// <summary>The start of the names that cert-manager generates for the Services of its solvers.</summary>
     internal const string SolverPrefix = "cm-acme-http-solver-";
 
-    /// <summary>The differences that do not depend on a setting.</summary>
-    public static IReadOnlyList<string> General { get; } =
-    [
-        "Clarion does not follow a backend's X-Accel-Redirect header.",
-        "An Ingress that fails closed, or whose Service is missing, responds with 500 instead of 503.",
-        "Redirects to HTTPS and to or from www keep a trailing slash and omit a default port. HTTP-01 challenges "
-            + "are never redirected to HTTPS, even if they match the path /.",
-    ];
-
     public static IReadOnlyList<NginxDifference<AnnotationUse>> Annotations { get; } =
     [
         Minor(

@@ -12,12 +12,20 @@ internal static class UnreadAnnotations
     /// <summary>Kubernetes' limit on the length of an annotation's name without its prefix.</summary>
     private const int MaxNameLength = 63;
 
-    /// <summary>
-    /// The parts of names that indicate an access control, or free-form configuration that can be one.
-    /// </summary>
+    /// <summary>The parts of names that indicate free-form configuration, which can be an access control.</summary>
+    private static readonly string[] FreeFormKeywords = ["snippet", "config-", "lua"];
+
+    /// <summary>The beginnings of the nginx directives that restrict access.</summary>
+    private static readonly string[] AccessDirectives =
+        ["allow", "deny", "auth_", "access_by", "internal", "return 4", "ssl_verify_client"];
+
+    /// <summary>The terms that indicate an access control only as whole words of a name.</summary>
+    private static readonly string[] AccessWords = ["login", "signin", "sso", "block", "cidr", "cidrs", "ips"];
+
+    /// <summary>The parts of names that indicate an access control.</summary>
     private static readonly string[] AccessKeywords =
     [
-        "auth", "jwt", "oidc", "snippet", "config-", "lua", "middlewares", "policies", "tls.options", "client-ca",
+        "auth", "jwt", "oidc", "middlewares", "policies", "tls.options", "client-ca",
         "allowlist", "allow-list", "whitelist", "denylist", "deny-list", "blacklist", "blocklist", "source-range",
         "waf", "modsec", "owasp", "app-protect", "acl", "satisfy",
     ];
@@ -89,16 +97,12 @@ internal static class UnreadAnnotations
 
     private static AnnotationProblem DescribeUnknown(string annotation, string name, string value, bool suggests)
     {
-        var suggestion = suggests && name.Length <= MaxNameLength
-            ? SpellingSuggestions.FindClosestMatch(name, NginxAnnotationCatalog.All.Select(info => info.Name))
-            : null;
-        var resemblesAccessControl = suggestion is not null
-            && NginxAnnotationCatalog.Find(suggestion)!.CouldRestrictAccess;
+        var suggestion = suggests ? FindSuggestion(name) : null;
         return new AnnotationProblem(
             AnnotationProblemKind.Unsupported, annotation, value, $"Annotation {annotation} is unknown.",
             suggestion is null ? "Correct the name or remove the annotation." : $"Did you mean \"{suggestion}\"?")
         {
-            CouldRestrictAccess = resemblesAccessControl || HasAccessKeyword(name),
+            CouldRestrictAccess = ResemblesAccessControl(name, value, suggestion),
         };
     }
 
@@ -114,5 +118,24 @@ internal static class UnreadAnnotations
 
     /// <summary>Returns whether the name of an annotation suggests an access control.</summary>
     public static bool HasAccessKeyword(string name) =>
-        AccessKeywords.Any(keyword => name.Contains(keyword, StringComparison.OrdinalIgnoreCase));
+        HasKeyword(name, AccessKeywords) || HasKeyword(name, FreeFormKeywords);
+
+    public static string? FindSuggestion(string name) => name.Length <= MaxNameLength
+        ? SpellingSuggestions.FindClosestMatch(name, NginxAnnotationCatalog.All.Select(info => info.Name))
+        : null;
+
+    /// <summary>Judges an unknown setting by its name, and a misspelled snippet by its directives.</summary>
+    /// <param name="suggestion">The known annotation with a similar name, or null.</param>
+    public static bool ResemblesAccessControl(string name, string value, string? suggestion)
+    {
+        if (HasKeyword(name, AccessKeywords) || name.Split('-', '_', '.', '/').Any(word => AccessWords.Contains(word)))
+            return true;
+        if (!HasKeyword(suggestion ?? name, FreeFormKeywords))
+            return suggestion is not null && NginxAnnotationCatalog.Find(suggestion)!.CouldRestrictAccess;
+        return value.Split([';', '{', '}', '\n'], StringSplitOptions.TrimEntries).Any(
+            statement => AccessDirectives.Any(start => statement.StartsWith(start, StringComparison.Ordinal)));
+    }
+
+    private static bool HasKeyword(string name, string[] keywords) =>
+        keywords.Any(keyword => name.Contains(keyword, StringComparison.OrdinalIgnoreCase));
 }

@@ -29,7 +29,6 @@ internal static class ClassScenarios
         Add("ConfigMap", "settings",
             "data: {whitelist-source-range: 10.0.0.0/8, add-headers: edge/headers, custom-http-errors: '404'}");
         Add("ConfigMap", "headers", "data: {X-Frame-Options: DENY}");
-        Add("ConfigMap", "ports", "data: {'22': 'git/ssh:22'}");
         Add("Secret", "wildcard", CreateKeyPair("*.example"));
         Add("Service", "web", "spec: {ports: [{port: 80}]}");
         Add("Service", "front", "spec: {type: LoadBalancer, loadBalancerIP: 192.0.2.7, clusterIPs: [10.96.0.9], "
@@ -58,6 +57,22 @@ internal static class ClassScenarios
         {kind: ClusterRole, metadata: {name: {{ns}} },
          rules: [{apiGroups: ['*'], resources: [{{allowedResource}}], verbs: [update]}]}
         """);
+
+    /// <summary>Adds a workload that may list and update resources, through a Role or a ClusterRole.</summary>
+    public static void AddReader(RecordedApiServer api, string image, string resources, string role = "ClusterRole")
+    {
+        var metadata = role == "Role" ? "{name: reader, namespace: tools}" : "{name: reader}";
+        api.Add($$"""
+            {kind: Deployment, metadata: {name: reader, namespace: tools},
+             spec: {template: {spec: {serviceAccountName: reader, containers: [{image: {{image}} }]} } } }
+            """).Add($$"""
+            {kind: {{role}}Binding, metadata: {{metadata}}, roleRef: {kind: {{role}}, name: reader},
+             subjects: [{kind: ServiceAccount, name: reader, namespace: tools}]}
+            """).Add($$"""
+            {kind: {{role}}, metadata: {{metadata}},
+             rules: [{apiGroups: ['*'], resources: [{{resources}}], verbs: [list, update]}]}
+            """);
+    }
 
     public static string CreateIngress(string className, string annotations = "") => $$"""
         apiVersion: networking.k8s.io/v1

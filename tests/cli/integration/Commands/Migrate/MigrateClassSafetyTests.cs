@@ -20,12 +20,12 @@ public sealed class MigrateClassSafetyTests
         var controller = CreateGatewayController("clarion-gateway", MultiTenancy);
         var run = await MigrateAsync(Values, CreateIngress("nginx", $"{Nginx}auth-url: '{url}'"), controller);
         Assert.Equal(GetPlan(await MigrateAsync(Values, controller)), GetPlan(run));
-        Assert.Contains(permission, GetLosses(run.Output, "invalid"));
+        Assert.Contains(permission, GetLosses(run.Output, "stopsWorking"));
     }
 
     [Theory]
     [InlineData("clarion-gateway", "--ingress", ExitCode.Success)]
-    [InlineData("clarion-gateway", MultiTenancy, ExitCode.ProblemFound)]
+    [InlineData("clarion-gateway", MultiTenancy, ExitCode.RequestsBroken)]
     [InlineData("clarion-gateway", $"{MultiTenancy}, --allow-external-names", ExitCode.Success)]
     [InlineData("blog", MultiTenancy, ExitCode.Success)]
     public async Task External_server_needs_consent_only_with_multi_tenancy(string ns, string arguments, int exitCode)
@@ -92,7 +92,7 @@ public sealed class MigrateClassSafetyTests
         var run = await MigrateAsync(
             "controller: {config: {global-auth-url: 'http://a.b.svc/'}, extraArgs: {enable-ssl-passthrough: true}}",
             CreateIngress("nginx", $"{Nginx}ssl-passthrough: 'true'"));
-        Assert.Equal(ExitCode.ProblemFound, run.ExitCode);
+        Assert.Equal(ExitCode.RequestsBroken, run.ExitCode);
     }
 
     [Theory]
@@ -206,7 +206,8 @@ public sealed class MigrateClassSafetyTests
         var data = host is null ? "data: {tls.crt: YQ==, tls.key: YQ==}" : CreateKeyPair(host);
         api.Add($"{{kind: Secret, metadata: {{name: site, namespace: edge}}, {data}}}")
             .Add($"{CreateIngress("nginx")}\n  tls: [{{hosts: [shop.example], secretName: site}}]");
-        Assert.Matches(pattern, GetLosses((await RecordedCli.RunAsync(api, "migrate -o json")).Output, "invalid"));
+        var run = await RecordedCli.RunAsync(api, "migrate -o json");
+        Assert.Matches(pattern, GetLosses(run.Output, "stopsWorking"));
     }
 
     private static string GetPlan(CliRun run) =>

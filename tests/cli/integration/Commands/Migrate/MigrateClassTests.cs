@@ -131,7 +131,6 @@ public sealed class MigrateClassTests
         Assert.Contains("\"first\"", FindAnnotation(converted, "service-annotations"));
         var policy = Assert.Single(GetOutput(run.Output, "TrafficPolicy")).ToJsonString();
         Assert.All(["10.0.0.0/8", "X-Frame-Options", "errorPages"], text => Assert.Contains(text, policy));
-        Assert.Contains("TCP port 22", run.Output);
         Assert.Equal(ExitCode.Success, run.ExitCode);
     }
 
@@ -161,7 +160,7 @@ public sealed class MigrateClassTests
 
     [Theory]
     [InlineData("{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g=", "none", ExitCode.Success)]
-    [InlineData("$6$salt$digest", "none", ExitCode.ProblemFound)]
+    [InlineData("$6$salt$digest", "none", ExitCode.RequestsBroken)]
     [InlineData("$6$salt$digest", "secrets", ExitCode.Inconclusive)]
     public async Task Password_hashes_are_checked_and_never_printed(string hash, string forbidden, int exitCode)
     {

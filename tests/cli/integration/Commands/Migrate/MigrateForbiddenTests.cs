@@ -43,6 +43,7 @@ public sealed class MigrateForbiddenTests
     public async Task Unknown_resource_that_cannot_be_read_is_not_checked(string resource, string phrase)
     {
         await using var api = await RecordedApiServer.StartAsync("healthy");
+        ClassScenarios.AddReader(api, "metallb/controller", "logins");
         api.Add("{apiVersion: example.com/v1, kind: Login, metadata: {name: a}}").Forbid(resource);
 
         var run = await RecordedCli.RunAsync(api, "migrate");

@@ -39,27 +39,27 @@ public sealed class MigrateIngressTests
     }
 
     [Theory]
-    [InlineData("nginx", "N/server-snippet: 'deny all;'", "accessControl")]
+    [InlineData("nginx", "N/server-snippet: 'deny all;'", "stopsWorking")]
     [InlineData("nginx", "N/server-snippet: x, clarion-lb.dev/acknowledge-unsupported: server-snippet", "setting")]
-    [InlineData("nginx", "N/whitelist-source-range: 10.0.0/8", "accessControl")]
-    [InlineData("nginx", "N/auth-type: basic, N/auth-secret: other/users", "setting accessControl")]
+    [InlineData("nginx", "N/whitelist-source-range: 10.0.0/8", "stopsWorking")]
+    [InlineData("nginx", "N/auth-type: basic, N/auth-secret: other/users", "stopsWorking")]
     [InlineData("nginx", "N/proxy-cookie-path: / /shop", "setting")]
-    [InlineData("traefik", "traefik.ingress.kubernetes.io/router.middlewares: login@file", "notChecked accessControl")]
-    [InlineData("nginx", "appprotect.f5.com/app-protect-enable: 'True'", "accessControl")]
+    [InlineData("traefik", "traefik.ingress.kubernetes.io/router.middlewares: login@file", "stopsWorking")]
+    [InlineData("nginx", "appprotect.f5.com/app-protect-enable: 'True'", "stopsWorking")]
     [InlineData("tailscale", "", "notChecked")]
-    [InlineData("nginx", "N/force-ssl-redirect: 'true'", "setting")]
+    [InlineData("nginx", "N/force-ssl-redirect: 'true'", "stopsWorking")]
     public async Task Unsupported_Ingress_fails_the_command_only_if_it_would_reject_all_requests(
         string className, string annotations, string impacts)
     {
         var (exitCode, reports) = await MigrateIngressesAsync(CreateIngress(annotations, className));
         Assert.Equal(impacts, GetImpacts(reports[0]));
-        Assert.Equal(impacts.Contains("accessControl", StringComparison.Ordinal), exitCode == ExitCode.ProblemFound);
+        Assert.Equal(impacts.Contains("stopsWorking", StringComparison.Ordinal), exitCode == ExitCode.RequestsBroken);
     }
 
     [Theory]
     [InlineData("websecure", "shop.example", "")]
     [InlineData("websecure", "other.example", "setting setting")]
-    [InlineData("internal", "shop.example", "accessControl")]
+    [InlineData("internal", "shop.example", "stopsWorking")]
     public async Task Tls_section_without_a_Secret_replaces_only_the_HTTPS_entry_point_of_Traefik(
         string entryPoint, string tlsHost, string impacts)
     {
@@ -148,7 +148,7 @@ public sealed class MigrateIngressTests
               service: {loadBalancerIP: 192.0.2.7, loadBalancerSourceRanges: [10.0.0.0/8]}}}}}
             """);
         Assert.Equal(ExitCode.ProblemFound, exitCode);
-        Assert.Equal("setting accessControl notChecked", GetImpacts(reports[0]));
+        Assert.Equal("accessControl stopsWorking notChecked", GetImpacts(reports[0]));
         AssertPolicy("headers: {response: {set: [{name: X-Frame-Options, value: DENY}]}}", reports[0]);
         Assert.Contains("192.0.2.7", reports[0]!["output"]!.ToJsonString(), StringComparison.Ordinal);
         Assert.Contains("HSTS", GetNotes(reports[0]), StringComparison.Ordinal);
@@ -220,7 +220,7 @@ public sealed class MigrateIngressTests
         var (_, reports) = await MigrateAsync(
             $"{{apiVersion: v1, kind: ConfigMap, metadata: {{name: {name}}}, data: {{{data}}}}}", CreateIngress(""));
         Assert.Equal(isSettings ? $"ConfigMap/{name}" : "Ingress/a", (string?)reports[0]!["object"]);
-        Assert.All(reports, report => Assert.Contains("notChecked", GetImpacts(report), StringComparison.Ordinal));
+        Assert.Single(reports, report => GetImpacts(report).Contains("notChecked", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -296,7 +296,7 @@ public sealed class MigrateIngressTests
 
         var (_, reports) = await MigrateAsync(CreateIngress("N/auth-url: 'http://login.example/check'"), login);
 
-        Assert.Equal(failsClosed, reports.ToJsonString().Contains("reject all requests", StringComparison.Ordinal));
+        Assert.Equal(failsClosed, GetImpacts(reports[0]).Contains("stopsWorking", StringComparison.Ordinal));
     }
 
     private static string CreateIngress(string annotations, string className = "nginx", string name = "a") => $$"""

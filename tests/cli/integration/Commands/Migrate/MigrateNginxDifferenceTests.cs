@@ -37,7 +37,7 @@ public sealed class MigrateNginxDifferenceTests
     [InlineData("upstream-keepalive-connections: 8, proxy-http-version: '1.1'", "tuning tuning")]
     [InlineData("upstream-keepalive-connections: 0, proxy-http-version: '1.0'", "setting setting")]
     [InlineData("global-auth-cache-key: a, annotations-risk-level: Low, hsts: 'on'", "setting setting setting")]
-    [InlineData("geoip-block: DE, login-url: /a, custom-buffer: 1", "notChecked notChecked notChecked")]
+    [InlineData("geoip-block: DE, login-url: /a, custom-buffer: 1", "notChecked notChecked")]
     [InlineData("keep-alive: 75, server-tokens: false, ssl-reject-handshake: false", "tuning tuning tuning")]
     [InlineData("keep-alive: 0, server-tokens: true, ssl-reject-handshake: true", "setting setting setting")]
     [InlineData("gzip-disable: msie6, no-tls-redirect-locations: /.well-known/acme-challenge", "tuning tuning")]
@@ -126,14 +126,6 @@ public sealed class MigrateNginxDifferenceTests
     [InlineData("enable-real-ip: true, proxy-real-ip-cidr: 10.0.0.0/8", "forwardedHost", false)]
     public async Task Trust_in_a_proxy_is_converted_or_reported(string config, string phrase, bool isPresent) =>
         Assert.Equal(isPresent, Mentions(await MigrateAsync(CreateValues(config)), phrase));
-
-    [Fact]
-    public async Task General_differences_are_printed()
-    {
-        var run = await CliRun.RunAsync(["migrate", "-"], CreateIngress(Ranges));
-
-        Assert.Contains("X-Accel-Redirect", run.Error, StringComparison.Ordinal);
-    }
 
     private static string CreateValues(string config) =>
         $"controller: {{config: {{{config}}}, service: {{{FixedIP}}}}}\n---\n{Pool}";

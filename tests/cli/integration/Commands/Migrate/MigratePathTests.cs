@@ -17,10 +17,6 @@ public sealed class MigratePathTests
         Assert.DoesNotContain(text, await MigrateAsync(Create("a", "/", "")), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task Missing_health_endpoint_is_reported() =>
-        Assert.Contains("/healthz", await MigrateAsync(Create("a", "/", "")), StringComparison.Ordinal);
-
     [Theory]
     [InlineData("/(.*)", $"{Nginx}use-regex: 'true'", true)]
     [InlineData("/", $"{Nginx}use-regex: 'true'", false)]
@@ -36,11 +32,11 @@ public sealed class MigratePathTests
     [InlineData("pomerium", "ingress.pomerium.io/allow_any_authenticated_user")]
     [InlineData("kong", "konghq.com/plugins")]
     [InlineData("apisix", "k8s.apisix.apache.org/allowlist-source-range")]
-    public async Task Access_control_of_another_proxy_is_reported_as_lost(string className, string annotation)
+    public async Task Access_control_of_another_proxy_closes_the_site(string className, string annotation)
     {
         var output = await MigrateAsync(Create("a", "/", $"{annotation}: x", className));
 
-        Assert.Contains("accessControl", GetImpacts(output, annotation));
+        Assert.Contains("stopsWorking", GetImpacts(output, annotation));
     }
 
     private static IEnumerable<string?> GetImpacts(string output, string text) =>

@@ -24,6 +24,7 @@ public sealed class MigratePlanTests : IDisposable
     [InlineData(MigrationOutcome.Unsupported, ExitCode.Success, LossImpact.Setting)]
     [InlineData(MigrationOutcome.NotChecked, ExitCode.Inconclusive, LossImpact.NotChecked, LossImpact.Setting)]
     [InlineData(MigrationOutcome.Unsupported, ExitCode.ProblemFound, LossImpact.NotChecked, LossImpact.FixedIP)]
+    [InlineData(MigrationOutcome.Unsupported, ExitCode.RequestsBroken, LossImpact.NotChecked, LossImpact.StopsWorking)]
     public void Most_severe_impact_determines_the_outcome_and_the_conclusion(
         MigrationOutcome outcome, int exitCode, params LossImpact[] impacts)
     {
@@ -41,7 +42,7 @@ public sealed class MigratePlanTests : IDisposable
     {
         var lines = Print(CreatePlan(CreateReport(Enum.GetValues<LossImpact>()))).Split('\n');
         Assert.Equal(
-            ["AccessControl", "FixedIP", "Announcement", "Invalid", "NotChecked", "Setting", "Tuning"],
+            ["AccessControl", "FixedIP", "Announcement", "Invalid", "StopsWorking", "NotChecked", "Setting", "Tuning"],
             lines.Where(line => line.StartsWith("  - ", StringComparison.Ordinal)).Select(line => line[4..^1]));
     }
 
@@ -92,7 +93,7 @@ public sealed class MigratePlanTests : IDisposable
     {
         await using var api = await RecordedApiServer.StartAsync("healthy");
         api.Add(CreateIngress(1, "server-snippet: 'deny all;'")).Forbid("securitypolicies");
-        Assert.Equal(ExitCode.ProblemFound, (await RecordedCli.RunAsync(api, "migrate")).ExitCode);
+        Assert.Equal(ExitCode.RequestsBroken, (await RecordedCli.RunAsync(api, "migrate")).ExitCode);
     }
 
     [Theory]
@@ -204,7 +205,7 @@ public sealed class MigratePlanTests : IDisposable
     private static string Print(MigrationPlan plan)
     {
         using var writer = new StringWriter();
-        new MigrationPrinter(plan, null, writer).Print();
+        new MigrationPrinter(plan, null, writer).Print([]);
         return writer.ToString();
     }
 }

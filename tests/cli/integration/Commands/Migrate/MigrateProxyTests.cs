@@ -56,7 +56,7 @@ public sealed class MigrateProxyTests
         {
             Assert.NotEqual(ExitCode.Success, run.ExitCode);
             AssertLoss(run, "Deployment/", impact, "");
-            AssertLoss(run, "IngressRoute/", "notChecked", "entry points");
+            Assert.DoesNotContain("entry points may add", run.Output, StringComparison.Ordinal);
         }
     }
 
@@ -173,7 +173,7 @@ public sealed class MigrateProxyTests
 
     [Theory]
     [InlineData("filters: [{type: ExtensionRef, extensionRef: {group: a.io, kind: B, name: c}}]", "accessControl")]
-    [InlineData("matches: [{path: {type: RegularExpression, value: '('}}]", "invalid")]
+    [InlineData("matches: [{path: {type: RegularExpression, value: '('}}]", "stopsWorking")]
     public async Task Route_that_Clarion_would_reject_is_reported(string rule, string impact)
     {
         var runs = await MigrateBothAsync(CreateGateway("cilium"), CreateRoute(rule));
@@ -187,16 +187,16 @@ public sealed class MigrateProxyTests
         foreach (var run in await MigrateBothAsync(input))
         {
             AssertLoss(run, "Deployment/", "notChecked", "envoy-gateway-config");
-            AssertLoss(run, "HTTPRoute/", "notChecked", "parent Gateway");
+            Assert.DoesNotContain("parent Gateway", run.Output, StringComparison.Ordinal);
         }
     }
 
     [Theory]
-    [InlineData("example.com/v1", "Login", ExitCode.Inconclusive, ExitCode.Inconclusive)]
-    [InlineData("cilium.io/v2", "CiliumEnvoyConfig", ExitCode.Inconclusive, ExitCode.Inconclusive)]
+    [InlineData("example.com/v1", "Login", ExitCode.Inconclusive, ExitCode.Success)]
+    [InlineData("cilium.io/v2", "CiliumEnvoyConfig", ExitCode.Inconclusive, ExitCode.Success)]
     [InlineData("cilium.io/v2", "CiliumIdentity", ExitCode.Success, ExitCode.Success)]
     [InlineData("helm.toolkit.fluxcd.io/v2", "HelmRelease", ExitCode.Inconclusive, ExitCode.Success)]
-    public async Task Custom_resource_passes_only_if_it_is_known_to_be_harmless(
+    public async Task Custom_resource_passes_if_it_is_harmless_or_no_product_can_read_it(
         string apiVersion, string kind, int inFiles, int inCluster)
     {
         var runs = await MigrateBothAsync(Create(apiVersion, kind, ""));

@@ -172,7 +172,8 @@ Generated objects
   BFDProfile (1), Community (1), BGPPeer (3), Secret (1), IPAddressPool (3), BGPAdvertisement (3), L2Advertisement (1)
 
 Next steps
-  1. Save standard output to a file, and create the objects: kubectl apply -f FILE
+  1. Write the plan: clarion migrate everything.yaml --output-dir migration
+  2. Create the objects: kubectl apply -f migration/resources.yaml
 
 1 converted.
 No loss of an access control, an IP or an announcement was found.

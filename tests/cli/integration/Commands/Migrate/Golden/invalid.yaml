@@ -44,8 +44,10 @@ Generated objects
   IPAddressPool (1), L2Advertisement (2)
 
 Next steps
-  1. Resolve the losses and invalid settings above, and run this command again.
-  2. Save standard output to a file, and create the objects: kubectl apply -f FILE
+  1. Resolve the entries above. List the remaining ones, and copy those that you accept to reviewed.txt: touch reviewed.txt && clarion migrate invalid.yaml --reviewed reviewed.txt --list-open
+  2. Write the plan: clarion migrate invalid.yaml --reviewed reviewed.txt --output-dir migration
+  3. Create the objects: kubectl apply -f migration/resources.yaml
+  4. Check that no entry remains: clarion migrate invalid.yaml --reviewed reviewed.txt
 
 1 converted.
 1 object would have invalid settings.

@@ -207,8 +207,10 @@ Generated objects
   IPAddressPool (5), L2Advertisement (4), BGPAdvertisement (2), BFDProfile (1), BGPPeer (1), Secret (1)
 
 Next steps
-  1. Resolve the losses and invalid settings above, and run this command again.
-  2. Save standard output to a file, and create the objects: kubectl apply -f FILE
+  1. Resolve the entries above. List the remaining ones, and copy those that you accept to reviewed.txt: touch reviewed.txt && clarion migrate products.yaml --reviewed reviewed.txt --list-open
+  2. Write the plan: clarion migrate products.yaml --reviewed reviewed.txt --output-dir migration
+  3. Create the objects: kubectl apply -f migration/resources.yaml
+  4. Check that no entry remains: clarion migrate products.yaml --reviewed reviewed.txt
 
 2 unchanged, 6 converted, 4 unsupported, 1 skipped.
 1 object would lose an access control. 1 object would lose an IP.

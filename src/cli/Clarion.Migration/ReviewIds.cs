@@ -1,0 +1,29 @@
+using System.Security.Cryptography;
+using System.Text;
+using Clarion.Migration.Sources;
+using Clarion.Schemas;
+
+namespace Clarion.Migration;
+
+/// <summary>Computes the IDs with which the user marks entries as reviewed. An ID changes with its subject.</summary>
+public static class ReviewIds
+{
+    /// <summary>The number of hexadecimal digits. A tenant must not be able to find two versions with one ID.</summary>
+    public const int Length = 32;
+
+    public static string Create(string content, Diagnostic diagnostic)
+    {
+        var bytes = Encoding.UTF8.GetBytes($"{diagnostic.Field}\n{diagnostic.Message}\n{content}");
+        return Convert.ToHexStringLower(SHA256.HashData(bytes))[..Length];
+    }
+
+    /// <summary>Returns an object as text, without the fields that change although no user edits it.</summary>
+    internal static string GetContent(InputObject item)
+    {
+        var copy = item.Json.DeepClone().AsObject();
+        copy.Remove("status");
+        copy.GetObject("spec")?.Remove("replicas");
+        copy["metadata"] = copy.GetObject("metadata")?.CopyFields("name", "namespace", "labels", "annotations");
+        return copy.ToJsonString();
+    }
+}

@@ -1,0 +1,98 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Clarion.Api;
+using Clarion.Model.Legacy.Migration;
+using Clarion.Schemas;
+
+namespace Clarion.Migration.Sources.Ingresses;
+
+/// <summary>An entry of <c>tcp-services</c> or <c>udp-services</c>, which a separate Service replaces.</summary>
+/// <param name="Target">The backend as NAMESPACE/SERVICE:PORT, followed by the options for the PROXY protocol.</param>
+internal sealed record NginxPort(string Path, string Protocol, string Port, string Target)
+{
+    private const string PoolAnnotation = "metallb.io/address-pool";
+    private const string SourceRangesAnnotation = "service.beta.kubernetes.io/load-balancer-source-ranges";
+
+    public static IEnumerable<NginxPort> ReadAll(JsonObject? ports, string path, string protocol) =>
+        (ports ?? []).Select(entry => new NginxPort($"{path}.{entry.Key}", protocol, entry.Key, $"{entry.Value}"));
+
+    /// <summary>Reports that the port closes, and returns the report with the new Service if there is one.</summary>
+    public ObjectReport? Convert(MigrationContext context, ClassPlan plan, NginxInstallation installation)
+    {
+        var parts = Target.Split(':');
+        var backend = context.Input.Objects.FirstOrDefault(item => item.Title == $"Service/{parts[0]}");
+        var backendPort = backend?.Spec.GetArray("ports").EnumerateObjects()
+            .FirstOrDefault(port => parts.Length > 1 && IsPort(port, parts[1]));
+        if (parts.Contains("PROXY"))
+        {
+            Report("It uses the PROXY protocol, so replace it with a TCPRoute on a Gateway.");
+            return null;
+        }
+
+        if (backend?.Spec["selector"] is null || backendPort is null
+            || !int.TryParse(Port, CultureInfo.InvariantCulture, out var number))
+        {
+            Report("Add that Service with its selector and port to the input, so that the output gets a replacement, "
+                + $"or create a {Protocol}Route on a Gateway.");
+            return null;
+        }
+
+        if (plan.PodPolicies.Exists(policy => policy.MayLoseAccessControl))
+        {
+            Report("Resolve the policies for the controller's pods, so that the output gets a replacement.");
+            return null;
+        }
+
+        var json = CreateService(context, installation.Services?.FirstOrDefault(IsPublishedBy));
+        var name = $"{plan.Name}-{Protocol.ToLowerInvariant()}-{number}";
+        json["metadata"]!["name"] = name;
+        json["metadata"]!["namespace"] = backend.Namespace;
+        var service = new InputObject(json);
+        var newPort = new JsonObject { ["protocol"] = Protocol, ["port"] = number };
+        newPort.SetCopy("targetPort", backendPort["targetPort"] ?? backendPort["port"]);
+        service.Spec.SetCopy("selector", backend.Spec["selector"]);
+        service.Spec["ports"] = new JsonArray(newPort);
+        Report($"{service.Title} replaces it on another IP. Move the clients there, admit them in the backend's "
+            + "network policies, and remove the entry.");
+        if (context.Input.Objects.Any(item => item.Title == service.Title))
+            return null;
+        var report = new ObjectReport(service);
+        if (service.Spec.GetString("type") == "LoadBalancer")
+            report.NewService = IngressSimulation.Read(json, Kinds.Service).Value;
+        report.Output.Add(new MigratedObject(json, []));
+        return report;
+
+        void Report(string fix) => installation.Report.Lose(Path,
+            $"An IngressClass does not forward {Protocol} port {Port} to {Target}.", fix, LossImpact.StopsWorking);
+    }
+
+    /// <summary>Creates a Service that no more clients can reach than the old one.</summary>
+    /// <param name="old">The LoadBalancer Service that has the port, or null.</param>
+    private static JsonObject CreateService(MigrationContext context, ControllerService? old)
+    {
+        var json = context.CreateObject("v1", "Service", "");
+        var spec = json.GetOrAddObject("spec");
+        spec["type"] = old?.Type ?? "ClusterIP";
+        if (old is null)
+            return json;
+        spec.SetCopy("loadBalancerClass", old.Spec?["loadBalancerClass"]);
+        spec.SetCopy("loadBalancerSourceRanges", old.Spec?["loadBalancerSourceRanges"]);
+        var annotations = json.GetOrAddObject("metadata").GetOrAddObject("annotations");
+        annotations.SetCopy(SourceRangesAnnotation, old.Annotations?[SourceRangesAnnotation]);
+        var addresses = IpAddress.ParseDistinct(old.GetAddresses());
+        var pool = context.GetPools().Find(entry => addresses.Any(address => entry.Contains(address)))?.Name.ToString()
+            ?? old.Annotations.GetString(PoolAnnotation)
+            ?? old.Annotations.GetString("metallb.universe.tf/address-pool");
+        annotations.SetCopy(PoolAnnotation, pool);
+        if (addresses.Any(address => address.BitCount > 32))
+            spec["ipFamilyPolicy"] = "PreferDualStack";
+        return json;
+    }
+
+    /// <summary>Returns whether a load balancer has the port. The chart adds each port to all its Services.</summary>
+    private bool IsPublishedBy(ControllerService service) => service.Type == "LoadBalancer"
+        && (service.Item is null || service.Spec.GetArray("ports").EnumerateObjects().Any(port => IsPort(port, Port)));
+
+    private bool IsPort(JsonObject port, string nameOrNumber) => (port.GetString("protocol") ?? "TCP") == Protocol
+        && ($"{port["port"]}" == nameOrNumber || port.GetString("name") == nameOrNumber);
+}

@@ -1,0 +1,70 @@
+using Clarion.Migration;
+using Clarion.Schemas;
+
+namespace Clarion.Commands.Migrate;
+
+/// <summary>Creates the commands of the section "Next steps", for the input and the cluster of this run.</summary>
+/// <param name="files">The files that were written, or null if the manifest went to standard output.</param>
+/// <param name="program">The name under which the user runs the CLI.</param>
+/// <param name="words">The command line after the program's name, with each option and value as one word.</param>
+internal sealed class MigrationSteps(MigrationPlan plan, MigrationFiles? files, string program, List<string> words)
+{
+    private const string DefaultDirectory = "migration";
+
+    /// <summary>The options that select the cluster, for Clarion and kubectl.</summary>
+    private string Connection => Repeat("--kubeconfig") + Repeat("--context");
+
+    public IEnumerable<string> Create()
+    {
+        var command = $"{program} {string.Join(' ', RemoveOptions("--output-dir", "--reviewed").Select(Quote))}";
+        var reviewed = Quote(FindValue("--reviewed") ?? "reviewed.txt");
+        var isOpen = plan.GetExitCode() != ExitCode.Success;
+        if (isOpen)
+        {
+            yield return "Resolve the entries above. List the remaining ones, and copy those that you accept to "
+                + $"{reviewed}: touch {reviewed} && {command} --reviewed {reviewed} --list-open";
+        }
+
+        var rerun = command + (isOpen ? $" --reviewed {reviewed}" : Repeat("--reviewed"));
+        var directory = FindValue("--output-dir") ?? DefaultDirectory;
+        var output = files ?? new MigrationFiles(directory);
+        if ((isOpen || files is null) && (plan.HasOutput || plan.HelmValues.Count > 0))
+            yield return $"Write the plan: {rerun} --output-dir {Quote(directory)}";
+        if (plan.HelmValues.Count > 0)
+            yield return CreateHelmStep(Quote(output.ValuesPath));
+        if (plan.HasOutput)
+            yield return $"Create the objects: kubectl apply -f {Quote(output.ManifestPath)}{Connection}";
+        if (isOpen)
+            yield return $"Check that no entry remains: {rerun}";
+        if (plan.Objects.Any(item => item.Input.Kind is "Ingress" or "HTTPRoute" or "IngressRoute"))
+            yield return $"Compare the old proxy with Clarion: {program} migrate verify{Connection}";
+        foreach (var step in plan.Objects.SelectMany(item => item.CutoverSteps))
+            yield return step + Connection;
+    }
+
+    private static string Quote(string word) =>
+        word.Length > 0 && word.All(character => char.IsAsciiLetterOrDigit(character) || "-_./:@".Contains(character))
+            ? word
+            : $"'{word.Replace("'", "'\\''", StringComparison.Ordinal)}'";
+
+    private string CreateHelmStep(string valuesPath)
+    {
+        var speakers = plan.Skipped.FirstOrDefault(item => item.Kind == "DaemonSet" && item.Namespace == plan.Namespace
+            && item.Name.EndsWith("speaker", StringComparison.Ordinal)) ?? new InputObject([]);
+        if (speakers.Labels.GetString("helm.toolkit.fluxcd.io/name") is { } name)
+            return $"Add the contents of {valuesPath} to spec.values of HelmRelease {name}.";
+        var release = speakers.Annotations.GetString("meta.helm.sh/release-name") ?? "clarion";
+        return $"Update Clarion, with the chart from which you installed it: helm upgrade {Quote(release)} "
+            + $"deploy/chart -n {plan.Namespace} --reset-then-reuse-values --wait -f {valuesPath}"
+            + Repeat("--kubeconfig") + Repeat("--context", "--kube-context");
+    }
+
+    private string? FindValue(string option) => words.SkipWhile(word => word != option).ElementAtOrDefault(1);
+
+    /// <summary>Returns an option of this run after a space, or an empty string if the user did not pass it.</summary>
+    private string Repeat(string option, string? newName = null) =>
+        FindValue(option) is { } value ? $" {newName ?? option} {Quote(value)}" : "";
+
+    private IEnumerable<string> RemoveOptions(params string[] options) =>
+        words.Where((word, index) => !options.Contains(word) && (index == 0 || !options.Contains(words[index - 1])));
+}
