@@ -47,7 +47,10 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
 
     public bool HasDefaultCertificate => FinalAnnotations.ContainsKey(IngressClassAnnotations.DefaultCertificate);
 
-    public bool MayLoseGlobalAccessControl => Reports.Exists(report => report.MayLoseAccessControl);
+    /// <summary>The reports on the network and mesh policies that may protect all sites of the controller.</summary>
+    public List<ObjectReport> PodPolicies { get; } = [];
+
+    private bool MayLoseGlobalAccessControl => Reports.Concat(PodPolicies).Any(report => report.MayLoseAccessControl);
 
     private bool HasNginxBehavior => oldNames[0] == IngressClassSelector.NginxClassName
         || FinalAnnotations.GetValueOrDefault(IngressClassAnnotations.NginxCompatible) == "true";
@@ -58,9 +61,7 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
     /// <summary>Whether serving the old classes could admit a client that the old controller rejects.</summary>
     private bool MayOpenSites => Installation is null
         || MayLoseGlobalAccessControl
-        || Ingresses.SelectMany(ingress => ingress.Report.Lost).Any(loss => loss
-            is { Impact: LossImpact.NotChecked }
-            or { Impact: LossImpact.AccessControl, Diagnostic.Effect: not DiagnosticEffect.FailsClosed });
+        || Ingresses.Exists(ingress => ingress.Report.MayLoseAccessControl);
 
     /// <summary>Returns the class as it will be after the migration, without its policy.</summary>
     public IngressClass CreateFinalClass() => new()
@@ -82,10 +83,11 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
         if (Reports is not [.., var report])
             return;
         report.HelmValues["ingress.enabled"] = true;
+        var servesOldClasses = Existing is not null || (!MayOpenSites && context.Input.UnreadKinds.Count == 0);
         if (Existing is null)
         {
             // The class rejects all requests until its policy exists, so it can be applied first.
-            AddClass(report, servesOldClasses: !MayOpenSites && context.Input.UnreadKinds.Count == 0);
+            AddClass(report, servesOldClasses);
             AddPolicy(report);
         }
         else
@@ -96,6 +98,24 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
 
         if (Existing is null && KeptServices is [] or [{ Type: "LoadBalancer" }, ..])
             report.NewService = BuildOwnService();
+        if (servesOldClasses)
+            report.CutoverSteps.AddRange(KeptServices.SelectMany(GetCutoverSteps));
+    }
+
+    private string[] GetCutoverSteps(ControllerService service)
+    {
+        if (service.Spec.GetObject("selector")?.ContainsKey(ExistingService.Label) == true)
+            return [];
+        var className = Existing?.Metadata.Name ?? name;
+        var target = $"-n {service.Key.Namespace} service/{service.Key.Name}";
+        return
+        [
+            $"Start the cutover: kubectl label {target} {ExistingService.Label}={className}",
+            $"Wait for Clarion's endpoints: kubectl wait -n {service.Key.Namespace} "
+                + $"endpointslice/{service.Key.Name}-v4 --for=create",
+            $"Remove the old endpoints: kubectl patch {target} "
+                + $"-p 'spec: {{selector: {{{ExistingService.Label}: {className}}}}}'",
+        ];
     }
 
     /// <summary>Returns the Service that the class has before the cutover.</summary>

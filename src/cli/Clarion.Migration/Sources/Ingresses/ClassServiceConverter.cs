@@ -85,7 +85,7 @@ internal sealed class ClassServiceConverter(MigrationContext context, ClassPlan 
         if (service.WebPorts.Any(port => port is (443, "http" or "80")))
         {
             report.Lose(service.Path, $"Clarion expects TLS on the HTTPS port of Service {service.Key}.",
-                "Send the decrypted requests to the HTTP port instead.", LossImpact.Invalid);
+                "Send the decrypted requests to the HTTP port instead.", LossImpact.StopsWorking);
         }
     }
 }

@@ -54,8 +54,6 @@ internal static class NginxChart
                 NginxPod.ReportCustomization(report, $"{path}controller.{name}", "A value that is not a mapping");
         }
 
-        NginxInstallation.ReportPorts(report, values.GetObject("tcp"), $"{path}tcp", "TCP");
-        NginxInstallation.ReportPorts(report, values.GetObject("udp"), $"{path}udp", "UDP");
         ReadPod(controller).Report(report, $"{path}controller");
 
         var podNamespace = FindText(values, "namespaceOverride") ?? (ns is { Length: > 0 } ? ns : PodNamespace);
@@ -69,11 +67,34 @@ internal static class NginxChart
         return new NginxInstallation(report.Input, config, $"{path}controller.config", values)
         {
             Report = report,
+            ChartPod = podNamespace == PodNamespace ? null : CreatePod(values, podNamespace, release),
+            Ports =
+            [
+                .. NginxPort.ReadAll(values.GetObject("tcp"), $"{path}tcp", "TCP"),
+                .. NginxPort.ReadAll(values.GetObject("udp"), $"{path}udp", "UDP"),
+            ],
             Arguments = new NginxArguments([.. words]),
             DeclaredClasses = hasClass ? [className, .. resource.GetArray("aliases").EnumerateStrings()] : [],
             DeclaresDefaultClass = hasClass && IsSet(resource?["default"]),
             Services = [.. GetServices(key, controller.GetObject("service"), $"{path}controller.service")],
         };
+    }
+
+    private static Workload CreatePod(JsonObject values, string ns, string release)
+    {
+        var labels = new JsonObject
+        {
+            ["app.kubernetes.io/name"] = FindText(values, "nameOverride") ?? Name,
+            ["app.kubernetes.io/instance"] = release,
+            ["app.kubernetes.io/component"] = "controller",
+        };
+        var controller = values.GetObject("controller");
+        JsonObject?[] additions =
+            [values.GetObject("commonLabels"), controller.GetObject("labels"), controller.GetObject("podLabels")];
+        foreach (var (name, value) in additions.SelectMany(entries => entries ?? []))
+            labels.SetCopy(name, value);
+        var metadata = new JsonObject { ["namespace"] = ns, ["labels"] = labels };
+        return new Workload(new InputObject(new JsonObject { ["metadata"] = metadata }));
     }
 
     private static NginxPod ReadPod(JsonObject controller) => new(

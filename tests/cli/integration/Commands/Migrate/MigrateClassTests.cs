@@ -117,6 +117,16 @@ public sealed class MigrateClassTests
     }
 
     [Fact]
+    public async Task Ingress_whose_backend_is_a_kept_Service_stops_working()
+    {
+        var run = await MigrateAsync(
+            $"namespaceOverride: edge\n{Values}",
+            CreateIngress("nginx").Replace("name: web", "name: ingress-nginx-controller", StringComparison.Ordinal));
+        Assert.Contains("cannot be a backend", run.Output);
+        Assert.NotEqual(ExitCode.Success, run.ExitCode);
+    }
+
+    [Fact]
     public async Task Converted_class_of_any_name_shares_hosts_as_ingress_nginx_does()
     {
         var login = CreateIngress("office").Replace("edge", "sso", StringComparison.Ordinal);
@@ -153,7 +163,6 @@ public sealed class MigrateClassTests
         Assert.Contains("\"first\"", FindAnnotation(converted, "service-annotations"));
         var policy = Assert.Single(GetOutput(run.Output, "TrafficPolicy")).ToJsonString();
         Assert.All(["10.0.0.0/8", "X-Frame-Options", "errorPages"], text => Assert.Contains(text, policy));
-        Assert.Contains("TCP port 22", run.Output);
         Assert.Equal(ExitCode.Success, run.ExitCode);
     }
 
@@ -183,7 +192,7 @@ public sealed class MigrateClassTests
 
     [Theory]
     [InlineData("{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g=", "none", ExitCode.Success)]
-    [InlineData("$6$salt$digest", "none", ExitCode.ProblemFound)]
+    [InlineData("$6$salt$digest", "none", ExitCode.RequestsBroken)]
     [InlineData("$6$salt$digest", "secrets", ExitCode.Inconclusive)]
     public async Task Password_hashes_are_checked_and_never_printed(string hash, string forbidden, int exitCode)
     {
