@@ -8,8 +8,6 @@ namespace Clarion.Migration.Sources.Ingresses;
 /// <summary>Lets a class serve through the Services of the old controller, which keep all of their settings.</summary>
 internal sealed class ClassServiceConverter(MigrationContext context, ClassPlan plan, ObjectReport report)
 {
-    private static readonly string[] PoolAnnotations = ["metallb.io/address-pool", "metallb.universe.tf/address-pool"];
-
     /// <param name="services">The Services of the old controller, starting with the one that it publishes.</param>
     public void Convert(IEnumerable<ControllerService> services)
     {
@@ -46,19 +44,13 @@ internal sealed class ClassServiceConverter(MigrationContext context, ClassPlan 
         return service with { Key = key };
     }
 
-    private string? FindPool(string text) => IpAddress.TryParse(text, out var address)
-        ? context.GetPools().Find(pool => pool.Contains(address))?.Name.ToString()
-        : null;
-
     /// <summary>The temporary IP of an internal class must not come from a public pool.</summary>
     private void SelectTemporaryPool(ControllerService service)
     {
-        var pools = service.GetAddresses().Select(FindPool)
-            .Concat(PoolAnnotations.Select(name => service.Annotations.GetString(name)));
-        if (pools.OfType<string>().FirstOrDefault() is { } pool)
+        if (service.FindPool(context) is { } pool)
         {
             plan.Annotations[IngressClassAnnotations.ServiceAnnotations] =
-                new JsonObject { [PoolAnnotations[0]] = pool }.ToJsonString();
+                new JsonObject { [ControllerService.PoolAnnotation] = pool }.ToJsonString();
         }
         else
         {
@@ -72,8 +64,10 @@ internal sealed class ClassServiceConverter(MigrationContext context, ClassPlan 
     {
         if (!context.ArePoolsKnown)
             return;
-        foreach (var address in IpAddress.ParseDistinct(service.GetAddresses()).Where(ip => FindPool($"{ip}") is null))
+        foreach (var address in IpAddress.ParseDistinct(service.GetAddresses()))
         {
+            if (context.GetPools().Exists(pool => pool.Contains(address)))
+                continue;
             report.Lose(service.Path, $"Service {service.Key} requests {address}, which is in no address pool.",
                 "Add the IP to a pool.", LossImpact.FixedIP);
         }

@@ -14,6 +14,8 @@ namespace Clarion.Migration.Sources.Ingresses;
 internal sealed record ControllerService(
     ObjectKey Key, string Path, string Type, JsonObject? Spec, JsonObject? Annotations, InputObject? Item = null)
 {
+    public const string PoolAnnotation = "metallb.io/address-pool";
+
     /// <summary>The HTTP and HTTPS ports. The admission webhook also uses port 443, but serves no sites.</summary>
     public IEnumerable<(int ClassPort, string Target)> WebPorts =>
         from port in Item is null ? GetChartPorts() : Spec.GetArray("ports").EnumerateObjects()
@@ -36,6 +38,15 @@ internal sealed record ControllerService(
             .SelectMany(AnnotationSyntax.Split)
             .Select(text => IpAddress.TryParse(text, out var address) ? $"{address}" : text).Distinct(),
     ];
+
+    /// <summary>Returns the name of the pool that has the Service's IP, or null if it is unknown.</summary>
+    public string? FindPool(MigrationContext context)
+    {
+        var addresses = IpAddress.ParseDistinct(GetAddresses());
+        return context.GetPools().Find(pool => addresses.Any(address => pool.Contains(address)))?.Name.ToString()
+            ?? Annotations.GetString(PoolAnnotation)
+            ?? Annotations.GetString("metallb.universe.tf/address-pool");
+    }
 
     private IEnumerable<JsonObject> GetChartPorts() =>
         from name in (string[])["http", "https"]

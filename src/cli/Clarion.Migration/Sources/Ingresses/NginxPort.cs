@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Clarion.Api;
+using Clarion.Api.Core;
 using Clarion.Model.Legacy.Migration;
 using Clarion.Schemas;
 
@@ -10,9 +11,6 @@ namespace Clarion.Migration.Sources.Ingresses;
 /// <param name="Target">The backend as NAMESPACE/SERVICE:PORT, followed by the options for the PROXY protocol.</param>
 internal sealed record NginxPort(string Path, string Protocol, string Port, string Target)
 {
-    private const string PoolAnnotation = "metallb.io/address-pool";
-    private const string SourceRangesAnnotation = "service.beta.kubernetes.io/load-balancer-source-ranges";
-
     public static IEnumerable<NginxPort> ReadAll(JsonObject? ports, string path, string protocol) =>
         (ports ?? []).Select(entry => new NginxPort($"{path}.{entry.Key}", protocol, entry.Key, $"{entry.Value}"));
 
@@ -78,13 +76,9 @@ internal sealed record NginxPort(string Path, string Protocol, string Port, stri
         spec.SetCopy("loadBalancerClass", old.Spec?["loadBalancerClass"]);
         spec.SetCopy("loadBalancerSourceRanges", old.Spec?["loadBalancerSourceRanges"]);
         var annotations = json.GetOrAddObject("metadata").GetOrAddObject("annotations");
-        annotations.SetCopy(SourceRangesAnnotation, old.Annotations?[SourceRangesAnnotation]);
-        var addresses = IpAddress.ParseDistinct(old.GetAddresses());
-        var pool = context.GetPools().Find(entry => addresses.Any(address => entry.Contains(address)))?.Name.ToString()
-            ?? old.Annotations.GetString(PoolAnnotation)
-            ?? old.Annotations.GetString("metallb.universe.tf/address-pool");
-        annotations.SetCopy(PoolAnnotation, pool);
-        if (addresses.Any(address => address.BitCount > 32))
+        annotations.SetCopy(Service.SourceRangesAnnotation, old.Annotations?[Service.SourceRangesAnnotation]);
+        annotations.SetCopy(ControllerService.PoolAnnotation, old.FindPool(context));
+        if (IpAddress.ParseDistinct(old.GetAddresses()).Any(address => address.BitCount > 32))
             spec["ipFamilyPolicy"] = "PreferDualStack";
         return json;
     }
