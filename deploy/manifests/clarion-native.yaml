@@ -2234,6 +2234,14 @@ spec:
                 required:
                 - secretRef
                 description: "Requires HTTP Basic authentication."
+              blockedUserAgents:
+                type: array
+                items:
+                  type: string
+                  maxLength: 1024
+                description: "Rejects a request with 403 if its whole User-Agent header matches one of these regular expressions (RE2)."
+                minItems: 1
+                maxItems: 4096
               clientIP:
                 type: object
                 properties:

@@ -13,7 +13,7 @@ public static class AuthUrlVariables
         ArgumentNullException.ThrowIfNull(url);
         if (AnnotationSyntax.HasVariable($"{url.Scheme}{url.FixedHost}"))
             return "the only supported nginx variable before the path is $host as the host";
-        if (!url.Target.Split('$').Skip(1).All(StartsWithName))
+        if (!UsesOnly(url.Target, Names))
             return $"the only supported nginx variables are ${string.Join(", $", Names)}";
 
         // For other hosts, the path selects the server before the variables have values (see AuthPathFinder).
@@ -22,10 +22,14 @@ public static class AuthUrlVariables
             : null;
     }
 
+    /// <summary>Returns whether each dollar sign in a text starts one of the named variables.</summary>
+    public static bool UsesOnly(string text, IReadOnlyList<string> names) =>
+        text.Split('$').Skip(1).All(rest => StartsWithName(rest, names));
+
     /// <summary>Returns whether the text after a dollar sign starts with <c>NAME</c> or <c>{NAME}</c>.</summary>
-    private static bool StartsWithName(string text)
+    private static bool StartsWithName(string text, IReadOnlyList<string> names)
     {
         var word = string.Concat(text.TakeWhile(character => char.IsAsciiLetterOrDigit(character) || character == '_'));
-        return Names.Any(name => name == word || text.StartsWith($"{{{name}}}", StringComparison.Ordinal));
+        return names.Contains(word) || names.Any(name => text.StartsWith($"{{{name}}}", StringComparison.Ordinal));
     }
 }

@@ -33,6 +33,12 @@ public sealed record TrafficPolicySpec
     /// <summary>Restricts the client IP addresses that have access.</summary>
     public SourceRangesPolicy? SourceRanges { get; init; }
 
+    /// <summary>
+    /// Rejects a request with 403 if its whole User-Agent header matches one of these regular expressions (RE2).
+    /// </summary>
+    [Items(1, 4_096, MaxItemLength = 1_024)]
+    public IReadOnlyList<string>? BlockedUserAgents { get; init; }
+
     /// <summary>Requires HTTP Basic authentication.</summary>
     public BasicAuthPolicy? BasicAuth { get; init; }
 

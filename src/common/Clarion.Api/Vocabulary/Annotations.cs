@@ -217,8 +217,9 @@ public static class Annotations
     /// </summary>
     /// <value>
     /// A comma-separated list. On an Ingress, each entry is the name of an annotation, in which the prefix
-    /// <c>nginx.ingress.kubernetes.io/</c> is optional. On other objects, each entry is the <c>KIND/NAME</c> of another
-    /// product's policy, such as <c>SecurityPolicy/login</c>.
+    /// <c>nginx.ingress.kubernetes.io/</c> is optional. The entry for a snippet has the form <c>NAME@DIGEST</c>, which
+    /// the warning shows. On other objects, each entry is the <c>KIND/NAME</c> of another product's policy, such as
+    /// <c>SecurityPolicy/login</c>.
     /// </value>
     /// <remarks>Applies to: Ingress, Gateway, ListenerSet, any route.</remarks>
     public const string AcknowledgeUnsupported = ClarionPrefix + "acknowledge-unsupported";

@@ -30,6 +30,9 @@ public static class IngressClassAnnotations
     /// <summary>The NAMESPACE/NAME of the TLS Secret for hosts that have no certificate.</summary>
     public const string DefaultCertificate = Prefix + "default-certificate";
 
+    /// <summary>If <c>true</c>, Ingresses redirect to HTTPS unless their <c>force-ssl-redirect</c> is false.</summary>
+    public const string ForceSslRedirect = Prefix + "force-ssl-redirect";
+
     /// <summary>
     /// The comma-separated NAMESPACE/NAME of the Services that any Ingress can use in <c>auth-url</c>.
     /// </summary>

@@ -88,7 +88,7 @@ internal sealed class FilterPipeline : IDisposable
     private IFilter?[] CreateResponseFilters(FilterScope scope, EffectivePolicy policy) =>
     [
         CompressionFilter.Create(policy, scope, encoders),
-        ResponseHeaderFilter.Create(policy),
+        ResponseHeaderFilter.Create(policy, scope.Rule),
         ErrorPageFilter.Create(policy, scope, content),
     ];
 
@@ -103,6 +103,7 @@ internal sealed class FilterPipeline : IDisposable
         DenyAllFilter.Create(policy),
         scope.Port.Protocol == PortProtocol.Tls ? ClientCertificateFilter.Create(scope) : null,
         SourceRangeFilter.Create(policy),
+        UserAgentFilter.Create(policy, scope, matchQueue),
         RateLimitFilter.Create(policy, access),
         ConnectionLimitFilter.Create(policy, access),
         HttpsRedirectFilter.Create(policy, scope.Port),

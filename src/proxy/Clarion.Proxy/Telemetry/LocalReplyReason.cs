@@ -30,6 +30,9 @@ internal static class LocalReplyReason
     /// <summary>The client address is outside the allowed source ranges.</summary>
     public const string SourceNotAllowed = "SourceNotAllowed";
 
+    /// <summary>A policy blocks the client's <c>User-Agent</c>.</summary>
+    public const string UserAgentBlocked = "UserAgentBlocked";
+
     /// <summary>The client has exceeded a policy's rate limit.</summary>
     public const string RateLimited = "RateLimited";
 

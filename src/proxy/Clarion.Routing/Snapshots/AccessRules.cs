@@ -1,4 +1,5 @@
 using System.Net;
+using Clarion.Api.Gateways;
 using Clarion.Routing.Addresses;
 
 namespace Clarion.Routing.Snapshots;
@@ -65,7 +66,9 @@ public sealed record JwtRule(
 /// <param name="Target">The path and query, with the variables of <see cref="AuthServer.SignInUrl"/>.</param>
 /// <param name="Host">The <c>Host</c> header, with the same variables, or null for the client's value.</param>
 /// <param name="Method">The request method, or null for GET.</param>
-public sealed record AuthSubrequest(string Target, string? Host = null, string? Method = null);
+/// <param name="Headers">The headers to set and to remove, or null. The values can have variables.</param>
+public sealed record AuthSubrequest(
+    string Target, string? Host = null, string? Method = null, HttpHeaderFilter? Headers = null);
 
 /// <summary>A claim of a JSON Web Token and the request header that receives its value.</summary>
 public sealed record JwtClaimHeader(string Claim, string Header);

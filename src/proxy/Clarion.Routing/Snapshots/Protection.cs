@@ -177,7 +177,8 @@ public sealed class Protection : IEquatable<Protection>
             "external authorization", server.Name, settings.Protocol, settings.Http?.Path, $"{server.HasFixedPath}",
             EncodeSet(settings.Http?.AllowedHeaders), EncodeSet(settings.Grpc?.AllowedHeaders),
             $"{settings.ForwardBody?.MaxSize}", server.Subrequest?.Target, server.Subrequest?.Host,
-            server.Subrequest?.Method ?? "GET");
+            server.Subrequest?.Method ?? "GET", EncodeSet(server.Subrequest?.Headers?.Remove),
+            EncodeSet(server.Subrequest?.Headers?.Set?.Select(header => Encode([header.Name, header.Value]))));
     }
 
     private static Protection CreateForCertificates(ClientValidation validation)

@@ -22,6 +22,9 @@ public sealed record ProxyPolicy
 
     public SourceRangeRule? SourceRanges { get; init; }
 
+    /// <summary>The regular expressions for whole <c>User-Agent</c> values that are rejected with 403.</summary>
+    public IReadOnlyList<string>? BlockedUserAgents { get; init; }
+
     /// <summary>The rate limits, all of which must allow a request.</summary>
     public IReadOnlyList<RateLimitRule>? RateLimits { get; init; }
 
@@ -59,6 +62,15 @@ public sealed record ProxyPolicy
     public IReadOnlyList<ErrorPageRule>? ErrorPages { get; init; }
 
     public HttpHeaderFilter? ResponseHeaders { get; init; }
+
+    /// <summary>
+    /// The changes that follow <see cref="ResponseHeaders"/> for the status codes of nginx's <c>add_header</c>.
+    /// </summary>
+    public HttpHeaderFilter? SuccessHeaders { get; init; }
+
+    /// <summary>Whether the proxy expands nginx's variables in the header values of this policy.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasHeaderVariables { get; init; }
 
     public CompressionRule? Compression { get; init; }
 

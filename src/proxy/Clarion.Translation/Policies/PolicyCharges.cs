@@ -25,12 +25,14 @@ internal static class PolicyCharges
             AddExpression(ParsedExpression.Get(rewrite));
         if (spec.RegexRedirect is { } redirect)
             AddExpression(ParsedExpression.Get(redirect));
+        foreach (var pattern in meter.Visit(spec.BlockedUserAgents ?? []))
+            AddExpression(ParsedExpression.Get(pattern));
         var objectNames = GetConfigMaps(spec).Select(entry => $"ConfigMap {entry.Namespace}/{entry.Name}").ToList();
         if (spec.BasicAuth?.SecretRef is { } secret)
             objectNames.Add($"Secret {secret.Namespace}/{secret.Name}");
         meter.Add(objectNames.Select(name => new Charge(Budget.PolicyObjects, 1, name)));
 
-        // A request runs the expressions of at most one rewrite and one redirect.
+        // One request can run all expressions of the policy.
         void AddExpression(ParsedExpression expression)
         {
             meter.AddExpression(expression);

@@ -44,6 +44,7 @@ internal sealed record PolicyField(string Name, TargetFeatures Needs, Func<Traff
         CreateClientLimit("rateLimit", Http, spec => spec.RateLimit),
         CreateClientLimit("connectionLimit", Tcp, spec => spec.ConnectionLimit is { Header: null } ? spec : null),
         CreateClientLimit("connectionLimit", Http, spec => spec.ConnectionLimit?.Header),
+        new PolicyField("blockedUserAgents", Http, spec => spec.BlockedUserAgents) { IsCumulative = true },
         new PolicyField("limits.bodySize", Http, spec => spec.Limits?.BodySize) { IsCumulative = true },
         new PolicyField("limits.bodyTimeout", Http, spec => spec.Limits?.BodyTimeout),
         new PolicyField("headers", Http, FindHeaderChanges) { IsCumulative = true },

@@ -35,6 +35,7 @@ public sealed class TrafficPolicyExampleTests
     /// <param name="expected">A part of the snapshot's JSON, without its quotation marks.</param>
     [Theory]
     [InlineData("source-ranges", "sourceRanges:{allow:[10.0.0.0/8],deny:[10.9.0.0/16]}")]
+    [InlineData("user-agents", "blockedUserAgents:[(?i).*GPTBot.*]")]
     [InlineData("basic-auth", "basicAuth:{realm:Staff,users:{ann:$apr1$salt$0123456789012345678901}}")]
     [InlineData("jwt", "jwt:{issuer:https://id.example,audiences:[shop],jwksUrl:https://id.example/keys,"
         + "claimsToHeaders:[{claim:sub,header:X-User}],privateJwksRanges:")]

@@ -199,7 +199,7 @@ public sealed class IncrementalIngressTests : IAsyncDisposable
         cluster.PutService("a/web", 1);
         cluster.PutIngress(
             "a/site", $"rules: [{Rule("shop", "Prefix / web")}]",
-            $"{Nginx("server-snippet=x")}, clarion-lb.dev/acknowledge-unsupported: server-snippet");
+            $"{Nginx("server-snippet=x")}, clarion-lb.dev/acknowledge-unsupported: server-snippet@2d711642b726b044");
 
         var events = new IngressEventScheduler().TakeDue(cluster.Translate().Ingresses, new Instant(0));
 

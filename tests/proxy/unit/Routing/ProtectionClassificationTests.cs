@@ -56,14 +56,14 @@ public sealed class ProtectionClassificationTests
     public void Every_TrafficPolicy_field_is_classified() => AssertClassified(
         "SourceRanges BasicAuth Jwt ExternalAuth DirectResponse ClientIP",
         "RateLimit ConnectionLimit Limits Compression RegexRewrite RegexRedirect ErrorPages Headers Tls Upstream "
-            + "Service IngressOverrides",
+            + "Service IngressOverrides BlockedUserAgents",
         typeof(TrafficPolicySpec).GetProperties().Where(entry => entry.Name != nameof(TrafficPolicySpec.TargetRefs))
             .ToLookup(FailsClosed, entry => entry.Name));
 
     [Fact]
     public void Every_ProxyPolicy_property_is_classified() => AssertClassified(
         "DeniesAll SourceRanges BasicAuth Jwt ExternalAuth DirectResponse",
-        "RateLimits ConnectionLimit MaxBodyBytes BodyTimeout "
+        "RateLimits ConnectionLimit MaxBodyBytes BodyTimeout BlockedUserAgents SuccessHeaders HasHeaderVariables "
         + "RedirectsToHttps RegexRedirect RegexRewrite RequestHeaders "
             + "ResponseHeaders Upstream ErrorPages Compression Overridable Overrides PreservedHeaders",
         typeof(ProxyPolicy).GetProperties(BindingFlags.Public | BindingFlags.Instance)
@@ -94,7 +94,7 @@ public sealed class ProtectionClassificationTests
             "Limits" => "{'bodySize': '1Mi'}",
             "RegexRewrite" => "{'pattern': 'a', 'replacement': '/'}",
             "RegexRedirect" => "{'pattern': 'a', 'location': '/'}",
-            "ErrorPages" => "[]",
+            "ErrorPages" or "BlockedUserAgents" => "[]",
             _ => "{}",
         };
         var cluster = new RoutingTestCluster().AddService("web", "10.0.0.1").AddGateway("front", "80")

@@ -195,6 +195,7 @@ internal sealed class ClassPlanner
         var objects = context.Input.Objects.Where(item => item.Kind != "Ingress" || ownIngresses.Contains(item));
         var ownContext = new MigrationContext(context.Input with { Objects = [.. objects] });
         var converter = new NginxConfigConverter(ownContext, simulation, installation, plan.Reports[^1]);
+        converter.ConvertRedirect(plan);
         plan.Policy = converter.Convert(plan.Name);
         if (installation.Services is { } services)
             new ClassServiceConverter(context, plan, report).Convert(services);

@@ -61,6 +61,7 @@ internal sealed class IngressSource : IMigrationSource
                 CheckAnnotations(candidate);
                 CheckSecrets(candidate, simulation.Secrets, context.Input.IsCluster);
                 CheckCertificates(candidate, plan);
+                plan.Installation?.CheckSnippets(candidate.Report);
             }
 
             plan.Complete(context);
@@ -258,8 +259,9 @@ internal sealed class IngressSource : IMigrationSource
     {
         const string Annotation = IngressClassAnnotations.DefaultCertificate;
         var settings = candidate.Settings;
-        if (plan.HasDefaultCertificate || settings.IsPassthrough || !settings.Redirects.ForcesSsl
-            || candidate.Ingress.Spec.Tls.Count > 0)
+        var forcesSsl = settings.Redirects.ForcesSsl
+            ?? plan.Annotations.ContainsKey(IngressClassAnnotations.ForceSslRedirect);
+        if (plan.HasDefaultCertificate || settings.IsPassthrough || !forcesSsl || candidate.Ingress.Spec.Tls.Count > 0)
             return;
         candidate.Report.Lose("spec.tls", "The Ingress redirects to HTTPS but has no certificate.",
             $"Set {Annotation} on the class. If another proxy terminates TLS, list it in clientIP.trustedProxies.");

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Clarion.Api.Meta;
+using Clarion.Api.Vocabulary;
 using Clarion.Schemas;
 using Clarion.Translation.Ingresses.Nginx;
 
@@ -23,6 +24,7 @@ internal sealed class NginxConfigConverter(
     public ClassPolicy? Convert(string name)
     {
         Add("sourceRanges", ConvertSourceRanges(), LossImpact.AccessControl);
+        Add("blockedUserAgents", ConvertUserAgents(), LossImpact.AccessControl);
         Add("externalAuth", ConvertGlobalAuth(), LossImpact.AccessControl);
         Add("limits", ConvertBodySize(), LossImpact.Setting);
         Add("clientIP", NginxConnectionKeys.ConvertClientIP(reader, report), LossImpact.AccessControl);
@@ -58,6 +60,31 @@ internal sealed class NginxConfigConverter(
 
         return spec.Count > 0 ? policy : null;
     }
+
+    /// <summary>Converts <c>force-ssl-redirect</c>. Call this method before <see cref="Convert"/>.</summary>
+    public void ConvertRedirect(ClassPlan plan)
+    {
+        const string Key = "force-ssl-redirect";
+        const string Annotation = IngressClassAnnotations.ForceSslRedirect;
+        if (reader.TakeBoolean(Key) != true)
+            return;
+        plan.Annotations[Annotation] = "true";
+        if (plan.Existing?.Metadata is { } existing && existing.Annotations?.GetValueOrDefault(Annotation) != "true")
+        {
+            reader.Lose(Key, $"IngressClass {existing.Name} does not redirect all Ingresses to HTTPS.",
+                $"Set its annotation {Annotation} to true.");
+        }
+    }
+
+    /// <summary>Converts a key of an nginx map to a regular expression for the whole value.</summary>
+    private static string ConvertMapKey(string key) => key switch
+    {
+        ['"', .. var quoted, '"'] => ConvertMapKey(quoted),
+        ['\'', .. var quoted, '\''] => ConvertMapKey(quoted),
+        ['~', '*', .. var pattern] => $"(?i).*(?:{pattern}).*",
+        ['~', .. var pattern] => $".*(?:{pattern}).*",
+        _ => $@"(?i)\Q{key}\E",
+    };
 
     private static JsonObject CreateBackend(ObjectKey service, long port) =>
         new() { ["name"] = service.Name, ["namespace"] = service.Namespace, ["port"] = port };
@@ -95,6 +122,14 @@ internal sealed class NginxConfigConverter(
             return null;
         var rest = titles.Count > MaxExamples ? $" and {titles.Count - MaxExamples} more" : "";
         return string.Join(", ", titles.Take(MaxExamples)) + rest;
+    }
+
+    private JsonArray? ConvertUserAgents()
+    {
+        // nginx reads two backslashes as one.
+        var patterns = reader.TakeList("block-user-agents")
+            .Select(key => ConvertMapKey(key.Replace(@"\\", @"\", StringComparison.Ordinal))).ToList();
+        return patterns.Count > 0 ? MigrationContext.ToArray(patterns) : null;
     }
 
     private JsonObject ConvertSourceRanges()

@@ -63,7 +63,6 @@ internal static class NginxConfigKeys
         ["enable-modsecurity"] = "false",
         ["enable-ocsp"] = "false",
         ["enable-owasp-modsecurity-crs"] = "false",
-        ["force-ssl-redirect"] = "false",
         ["forwarded-host-header"] = "X-Forwarded-Host",
         ["generate-request-id"] = "true",
         ["global-auth-always-set-cookie"] = "true",
@@ -142,8 +141,7 @@ internal static class NginxConfigKeys
             "Run a web application firewall in front of Clarion.",
         "main-snippet" or "http-snippet" or "server-snippet" or "location-snippet" or "stream-snippet"
             or "global-auth-snippet" => "Express the snippet as a TrafficPolicy.",
-        "block-user-agents" or "block-referers" =>
-            "Use externalAuth with a server that checks the header in a TrafficPolicy.",
+        "block-referers" => "Use externalAuth with a server that checks the header in a TrafficPolicy.",
         "bind-address" or "plugins" or "global-auth-method" or "global-auth-request-redirect" =>
             Equivalent.Unknown.Alternative,
         _ => null,

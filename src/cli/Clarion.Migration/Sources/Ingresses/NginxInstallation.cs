@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Clarion.Api.Networking;
 using Clarion.Schemas;
+using Clarion.Translation.Ingresses.Nginx;
 
 namespace Clarion.Migration.Sources.Ingresses;
 
@@ -43,6 +44,27 @@ internal sealed record NginxInstallation(InputObject Item, JsonObject Config, st
         {
             report.Lose($"{path}.{port}", $"An IngressClass does not forward {protocol} port {port} to {target}.",
                 $"Create a LoadBalancer Service for those pods, or a {protocol}Route on a Gateway.");
+        }
+    }
+
+    /// <summary>Adds a note to an Ingress whose snippets the controller does not run.</summary>
+    public void CheckSnippets(ObjectReport ingress)
+    {
+        string[] names = ["configuration-snippet", "server-snippet", "auth-snippet"];
+        if (!names.Any(name => ingress.Input.Annotations.ContainsKey(NginxAnnotations.Prefix + name)))
+            return;
+        var setting = Config["allow-snippet-annotations"] ?? Values.GetObject("controller")?["allowSnippetAnnotations"];
+        var cause = AnnotationSyntax.ParseBoolean(setting?.ToString()) switch
+        {
+            false => "allow-snippet-annotations is false",
+            null => "allow-snippet-annotations is not set, and is false by default since v1.9",
+            _ when $"{Config["annotations-risk-level"]}".Equals("Critical", StringComparison.OrdinalIgnoreCase) => null,
+            _ => "annotations-risk-level is not Critical, which snippets require since v1.12",
+        };
+        if (cause is not null)
+        {
+            ingress.Notes.Add($"Snippets are disabled in ingress-nginx: {cause}. Clarion applies them, so remove "
+                + "those that must not take effect.");
         }
     }
 

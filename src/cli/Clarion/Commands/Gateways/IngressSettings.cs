@@ -21,7 +21,8 @@ internal static class IngressSettings
         new AnnotatedField("rateLimit", policy => policy.RateLimits, ["limit-rp", "limit-burst"], true),
         new AnnotatedField("connectionLimit", policy => policy.ConnectionLimit, ["limit-connections"], true),
         new AnnotatedField("limits.bodySize", policy => policy.MaxBodyBytes, ["proxy-body-size"], true),
-        new AnnotatedField("headers", policy => policy.RequestHeaders?.Set, ["x-forwarded-prefix"], true),
+        new AnnotatedField("headers", FindHeaders, ["x-forwarded-prefix"], true),
+        new AnnotatedField("limits.bodyTimeout", policy => policy.BodyTimeout, []),
         new AnnotatedField("regexRewrite", policy => policy.RegexRewrite, ["rewrite-target"]),
         new AnnotatedField(
             "regexRedirect", policy => policy.RegexRedirect, ["permanent-", "temporal-", "app-root", "from-to-www-"]),
@@ -58,18 +59,23 @@ internal static class IngressSettings
         }
 
         // Basic authentication keeps the password from the backend.
-        if (ownPolicies.Exists(policy => policy is { BasicAuth: not null, RequestHeaders.Remove.Count: > 0 }))
+        const string Header = "Authorization";
+        if (ownPolicies.Exists(policy => policy is { BasicAuth: not null, RequestHeaders.Remove: [.., Header] }))
         {
             var removal = JsonNode.Parse("""{"request": {"remove": ["Authorization"]}}""");
             settings.Add(new PolicySetting("headers", "annotation auth-type", removal, IsOverridden: false));
         }
 
+        var redirectOrigin = ingress.Spec.Tls.Count > 0 ? "spec.tls" : "host or class";
         if (effective.Find(policy => policy.RedirectsToHttps) == true)
-            settings.Add(Create(ingress, "httpsRedirect", ["ssl-redirect", "force-ssl-redirect"], "spec.tls"));
+            settings.Add(Create(ingress, "httpsRedirect", ["ssl-redirect", "force-ssl-redirect"], redirectOrigin));
         if (effective.DeniesAll && !settings.Exists(setting => setting.Field == EffectiveField.DenyAll))
             settings.Add(new PolicySetting(EffectiveField.DenyAll, "Ingress or its class", null, IsOverridden: false));
         return settings;
     }
+
+    private static object? FindHeaders(ProxyPolicy policy) =>
+        policy.RequestHeaders?.Set is null ? policy.ResponseHeaders ?? policy.SuccessHeaders : policy.RequestHeaders;
 
     /// <summary>Marks a default of the class that the rule overrides.</summary>
     private static PolicySetting ApplyOverrides(PolicySetting setting, EffectivePolicy effective)

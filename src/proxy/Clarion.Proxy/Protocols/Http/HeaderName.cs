@@ -1,4 +1,3 @@
-using System.Collections.Frozen;
 using System.Text;
 using Clarion.Routing.Matching;
 
@@ -12,20 +11,6 @@ internal sealed class HeaderName
 
     private const int MaxCachedLength = 64;
 
-    /// <summary>
-    /// The headers that applications trust because this proxy, ingress-nginx or a common nginx or HAProxy configuration
-    /// sets or removes them. A CGI program would use <c>Proxy</c> as its HTTP proxy (CVE-2016-5385). Kestrel renames
-    /// <c>Content-Length</c> to <c>X-Content-Length</c> if the request is also chunked.
-    /// </summary>
-    private static readonly FrozenSet<string> ReservedNames = FrozenSet.Create(
-        StringComparer.OrdinalIgnoreCase,
-        "Forwarded", "X-Real-IP", "Client-Cert", "Client-Cert-Chain", "X-Client-Verify", "X-Client-DN", "X-Scheme",
-        "X-Original-URI", "X-Original-URL", "X-Original-Method", "X-Sent-From", "Proxy", "X-Content-Length");
-
-    /// <summary>The prefixes of further reserved headers, including those of Envoy and Traefik.</summary>
-    private static readonly string[] ReservedPrefixes =
-        ["X-Forwarded-", "X-Original-Forwarded-", "X-Envoy-", "SSL-Client-", "X-SSL-", "X-Client-Cert"];
-
     /// <summary>Recently used names. Nearly all requests have the same few names, so each is classified once.</summary>
     [ThreadStatic]
     private static Dictionary<string, HeaderName>? cache;
@@ -38,8 +23,8 @@ internal sealed class HeaderName
         IsValid = HeaderRules.IsToken(text);
         IsHandledByProxy =
             HeaderRules.IsFramingHeader(Canonical) || Canonical.Equals("Expect", StringComparison.OrdinalIgnoreCase);
-        IsAcceptedFromClients =
-            IsValid && HeaderRules.IsEndToEnd(Canonical, HeaderRules.NoConnectionOptions) && !IsReserved(Canonical);
+        IsAcceptedFromClients = IsValid && HeaderRules.IsEndToEnd(Canonical, HeaderRules.NoConnectionOptions)
+            && !CanonicalHeaderName.IsReserved(Canonical);
     }
 
     public static HeaderName Host { get; } = new("Host");
@@ -91,7 +76,4 @@ internal sealed class HeaderName
     /// <summary>Creates a header that is serialized only once, for all the requests that it is added to.</summary>
     /// <param name="value">A value that the proxy has generated. It is not checked for line breaks.</param>
     public RequestHeader Prepare(string value) => new(this, value, Encoding.Latin1.GetBytes($"{Text}: {value}\r\n"));
-
-    private static bool IsReserved(string name) => ReservedNames.Contains(name)
-        || Array.Exists(ReservedPrefixes, prefix => name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase));
 }

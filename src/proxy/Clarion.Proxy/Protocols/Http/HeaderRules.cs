@@ -80,7 +80,10 @@ internal static class HeaderRules
         {
             var existing = headers[header.Name];
             // Cookies can contain commas, so they cannot be joined into one line (RFC 6265, section 3).
-            headers[header.Name] = existing.Count == 0 || IsSetCookie(header.Name)
+            // Browsers ignore an HSTS header that contains a comma (RFC 6797, section 6.1).
+            var needsOwnLine = IsSetCookie(header.Name)
+                || header.Name.Equals("Strict-Transport-Security", StringComparison.OrdinalIgnoreCase);
+            headers[header.Name] = existing.Count == 0 || needsOwnLine
                 ? StringValues.Concat(existing, header.Value) : $"{string.Join(',', [.. existing])},{header.Value}";
         }
 

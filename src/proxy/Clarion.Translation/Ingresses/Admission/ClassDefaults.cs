@@ -42,8 +42,10 @@ internal sealed class ClassDefaults
         if (raisesLimit && !Overrides.HasFlag(OverridableControls.BodySize))
         {
             const string Annotation = $"{NginxAnnotations.Prefix}proxy-body-size";
-            var detail = $"Annotation {Annotation} cannot raise the limit of {policy.MaxBodyBytes} bytes";
-            yield return CreateWarning(detail, "bodySize").AtAnnotation(Annotation);
+            var detail = $"cannot raise the limit of {policy.MaxBodyBytes} bytes";
+            yield return ingress.Ingress.Metadata.Annotations!.ContainsKey(Annotation)
+                ? CreateWarning($"Annotation {Annotation} {detail}", "bodySize").AtAnnotation(Annotation)
+                : CreateWarning($"The directive client_max_body_size {detail}", "bodySize");
         }
 
         var hasSolver = ingress.Hosts.Any(host => host.Paths.Exists(path => path.LeadsToSolver));

@@ -97,7 +97,7 @@ internal sealed class IngressAuthUrl
         {
             SignInUrl = auth.SignInUrl,
             SignInParameter = auth.SignInParameter,
-            Subrequest = new AuthSubrequest(target, host ?? urlHost, auth.Method),
+            Subrequest = new AuthSubrequest(target, host ?? urlHost, auth.Method, auth.RequestHeaders),
         };
     }
 }

@@ -93,16 +93,17 @@ internal sealed class IngressPolicies
 
     /// <summary>
     /// Keeps the password for Basic authentication from the backend, as ingress-nginx does. An authorization server
-    /// that may set the header has already replaced it.
+    /// that may set the header has already replaced it, and a snippet can replace it too.
     /// </summary>
     private static HttpHeaderFilter? CreateRequestHeaders(NginxSettings settings)
     {
         const string Name = "Authorization";
         var headers = settings.Policy.RequestHeaders;
-        var isReplaced = settings.ExternalAuth?.ResponseHeaders.Contains(Name, StringComparer.OrdinalIgnoreCase);
-        return settings.BasicAuth is null || isReplaced == true
+        var replaced = (headers?.Set ?? []).Select(header => header.Name)
+            .Concat(settings.ExternalAuth?.ResponseHeaders ?? []);
+        return settings.BasicAuth is null || replaced.Contains(Name, StringComparer.OrdinalIgnoreCase)
             ? headers
-            : (headers ?? new HttpHeaderFilter()) with { Remove = [Name] };
+            : (headers ?? new HttpHeaderFilter()) with { Remove = [.. headers?.Remove ?? [], Name] };
     }
 
     private string GetRewriteName(PathSpec path) => $"{ingress.Name}/path {path.Index}";

@@ -44,6 +44,8 @@ internal sealed class IngressState
         IsNginxClass = ingressClass.IsNginxCompatible || requestedClass == IngressClassSelector.NginxClassName;
         WritesStatus = requestedClass == ingressClass.Name || ingressClass.WritesStatusOfOtherClasses;
         Settings = parsed.Settings;
+        if (ingressClass.ForcesSsl && Settings.Redirects.ForcesSsl is null)
+            Settings = Settings with { Redirects = Settings.Redirects with { ForcesSsl = true } };
 
         // A mistyped value must not publish a canary without the access controls of its main Ingress.
         IsCanary = Settings.Canary is not null || FindProblem("canary")?.Kind == AnnotationProblemKind.InvalidValue;

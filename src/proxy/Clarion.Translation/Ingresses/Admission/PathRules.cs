@@ -41,6 +41,8 @@ internal static class PathRules
             filters.Add(new HttpRouteFilter("CORS", Cors: cors));
         if (settings.Backend.Host is { } host)
             filters.Add(new HttpRouteFilter("URLRewrite", UrlRewrite: new HttpUrlRewrite(host)));
+        if (settings.HiddenHeaders is { } hidden)
+            filters.Add(new HttpRouteFilter("ResponseHeaderModifier", ResponseHeaderModifier: hidden));
         return filters;
     }
 

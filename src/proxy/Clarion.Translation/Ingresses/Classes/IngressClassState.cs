@@ -34,6 +34,7 @@ internal sealed class IngressClassState
         WritesStatusOfOtherClasses =
             !service.IsSideBySide && service.FindAnnotation(IngressClassAnnotations.WriteNginxStatus) != "false";
         IsNginxCompatible = service.FindAnnotation(IngressClassAnnotations.NginxCompatible) == "true";
+        ForcesSsl = service.FindAnnotation(IngressClassAnnotations.ForceSslRedirect) == "true";
         const TargetFeatures Features = (TargetFeatures.All & ~TargetFeatures.Service) | TargetFeatures.IngressClass;
         Policies = binder.Bind("IngressClass", service.Class.Metadata.Key, Features, _ => null);
         Tls = new ListenerPolicies([.. Policies.ForObject], []).FindTlsSettings();
@@ -76,6 +77,9 @@ internal sealed class IngressClassState
 
     /// <summary>Whether all Ingresses of the class get ingress-nginx's behavior.</summary>
     public bool IsNginxCompatible { get; }
+
+    /// <summary>The default of the annotation <c>force-ssl-redirect</c>.</summary>
+    public bool ForcesSsl { get; }
 
     /// <summary>The Secret that the annotation for the default certificate names, or null.</summary>
     public ObjectKey? DefaultSecret { get; private set; }
@@ -212,7 +216,7 @@ internal sealed class IngressClassState
         string[] switches =
         [
             IngressClassAnnotations.ServeNginxClass, IngressClassAnnotations.WriteNginxStatus,
-            IngressClassAnnotations.NginxCompatible,
+            IngressClassAnnotations.NginxCompatible, IngressClassAnnotations.ForceSslRedirect,
             IngressClassAnnotations.SideBySide,
         ];
         errors.AddRange(switches.Where(name => service.FindAnnotation(name) is not (null or "true" or "false"))

@@ -97,6 +97,9 @@ internal sealed class CanaryLinks
             return $"annotation {NginxAnnotations.Prefix}auth-secret";
         if (own.ExternalAuth is { } server && server.Url != main.Settings.ExternalAuth?.Url)
             return IngressAuthUrl.Field;
+        var authHeaders = own.ExternalAuth?.RequestHeaders?.Set ?? [];
+        if (authHeaders.Except(main.Settings.ExternalAuth?.RequestHeaders?.Set ?? []).Any())
+            return $"annotation {NginxAnnotations.Prefix}auth-snippet";
         if (own.ClientValidation is { } clients && clients != main.Settings.ClientValidation)
             return "separate auth-tls annotations";
         return canary.TrafficPolicies.ForObject.Where(binding => !binding.Protection.IsOpen)

@@ -16,6 +16,7 @@ public enum AnnotationProblemKind
 
 /// <summary>An annotation of an Ingress that is not in effect.</summary>
 /// <param name="Annotation">The complete name of the annotation.</param>
+/// <param name="Value">The value or, for a snippet, its unsupported directives.</param>
 /// <param name="Diagnostic">
 /// The warning, as if the annotation were only ignored. Its fix mentions the acknowledgment where one is possible.
 /// </param>

@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
@@ -14,6 +16,8 @@ internal sealed class AnnotationReader(ObjectKey ingress, IReadOnlyDictionary<st
 {
     /// <summary>The limit on the entries of a list, which the proxy may scan for each request.</summary>
     public const int MaxListLength = 256;
+
+    private const int DigestBytes = 8;
 
     private readonly HashSet<string> readNames = [];
 
@@ -151,8 +155,13 @@ internal sealed class AnnotationReader(ObjectKey ingress, IReadOnlyDictionary<st
     {
         if (problem is { CouldRestrictAccess: true, Kind: not AnnotationProblemKind.InvalidValue })
         {
-            var hint = $"To serve the Ingress without it, add its name to {Annotations.AcknowledgeUnsupported}.";
-            problem = acknowledgedNames.Contains(problem.Annotation)
+            // The acknowledgment of a snippet must not cover directives that are added later.
+            var entry = problem.Annotation.Contains("snippet", StringComparison.Ordinal)
+                ? $"{problem.Annotation}@{GetDigest(problem.Value)}"
+                : problem.Annotation;
+            var shortEntry = entry.Replace(NginxAnnotations.Prefix, "", StringComparison.Ordinal);
+            var hint = $"To serve the Ingress without it, add {shortEntry} to {Annotations.AcknowledgeUnsupported}.";
+            problem = acknowledgedNames.Contains(entry)
                 ? problem with { IsAcknowledged = true }
                 : problem with { Diagnostic = problem.Diagnostic with { Fix = $"{problem.Diagnostic.Fix} {hint}" } };
         }
@@ -160,13 +169,17 @@ internal sealed class AnnotationReader(ObjectKey ingress, IReadOnlyDictionary<st
         Problems.Add(problem);
     }
 
+    private static string GetDigest(string text) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, DigestBytes);
+
     private void Report(AnnotationProblemKind kind, string name, string detail, string fix) =>
         Add(new AnnotationProblem(kind, NginxAnnotations.Prefix + name, GetValue(name) ?? "", detail, fix)
         {
             CouldRestrictAccess = NginxAnnotationCatalog.Find(name)!.CouldRestrictAccess,
         });
 
-    private string? Take(string name)
+    /// <summary>Reads a value without validating it.</summary>
+    public string? Take(string name)
     {
         if (!Has(name))
             return null;

@@ -12,7 +12,7 @@ internal static class BackendAnnotations
     private const int MaxHashInputs = 8;
 
     /// <summary>The longest timeout that .NET's timers all support. A longer timeout is shortened to it.</summary>
-    private static readonly TimeSpan MaxTimeout = TimeSpan.FromDays(24);
+    public static readonly TimeSpan MaxTimeout = TimeSpan.FromDays(24);
 
     public static NginxSettings Read(AnnotationReader reader, NginxSettings settings)
     {

@@ -81,7 +81,8 @@ internal static class LimitAnnotations
         return text is null ? null : ParseSize(text);
     }
 
-    private static long? ParseSize(string text)
+    /// <summary>Parses a size in bytes from text that is not empty. Returns null if it is invalid.</summary>
+    public static long? ParseSize(string text)
     {
         var hasUnit = !char.IsAsciiDigit(text[^1]);
         var shift = text[^1] switch

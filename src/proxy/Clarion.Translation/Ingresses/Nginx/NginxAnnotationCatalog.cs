@@ -122,6 +122,14 @@ public static class NginxAnnotationCatalog
         Support(
             "auth-tls-pass-certificate-to-upstream", "Sends the client certificate in the header ssl-client-cert.",
             requires: "client certificate validation"),
+        Support(
+            "configuration-snippet", "Applies a fixed list of directives for headers, timeouts and the body size.",
+            restrictsAccess: true),
+        Support(
+            "server-snippet", "Applies the same directives as configuration-snippet, to the paths of this Ingress.",
+            restrictsAccess: true),
+        Support(
+            "auth-snippet", "Sets headers of authorization requests.", requires: "auth-url", restrictsAccess: true),
         Support("enable-cors", "Responds to CORS preflight requests and adds CORS headers to responses."),
         Support(
             "cors-allow-origin", "Lists the allowed origins. The default is every origin.", requires: "enable-cors"),
@@ -203,8 +211,7 @@ public static class NginxAnnotationCatalog
     private static readonly AnnotationInfo[] Unsupported =
     [
         .. Reject(
-            "configuration-snippet server-snippet stream-snippet auth-snippet",
-            "Clarion cannot run nginx configuration.", "Express the snippet as a TrafficPolicy.",
+            "stream-snippet", "Clarion cannot run nginx configuration.", "Use a TCPRoute or a UDPRoute.",
             restrictsAccess: true),
         .. Reject(
             "enable-modsecurity enable-owasp-core-rules", "Clarion has no web application firewall.",
@@ -219,8 +226,8 @@ public static class NginxAnnotationCatalog
             "enable-global-auth", "Clarion does not read ingress-nginx's ConfigMap.",
             "Set auth-url, or externalAuth in a TrafficPolicy.", restrictsAccess: true, harmlessValue: "false"),
         .. Reject(
-            "auth-proxy-set-headers auth-request-redirect", "Clarion adds no custom headers to authorization requests.",
-            "Configure the server to read the X-Forwarded-* headers.", restrictsAccess: true),
+            "auth-proxy-set-headers auth-request-redirect", "Only auth-snippet adds headers to authorization requests.",
+            "Use proxy_set_header in auth-snippet.", restrictsAccess: true),
         .. Reject(
             "auth-always-set-cookie", "The handling of the authorization server's cookies is not configurable.",
             "Remove the annotation.", restrictsAccess: true, harmlessValue: "false"),

@@ -23,6 +23,7 @@ public static class NginxAnnotations
         settings = BackendAnnotations.Read(reader, settings);
         settings = LimitAnnotations.Read(reader, settings);
         settings = AuthAnnotations.Read(reader, settings);
+        settings = SnippetAnnotations.Read(reader, settings);
         UnreadAnnotations.Report(reader);
         var problems = reader.Problems
             .OrderByDescending(problem => problem.FailsClosed)

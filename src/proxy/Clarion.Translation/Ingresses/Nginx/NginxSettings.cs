@@ -21,11 +21,11 @@ public sealed record NginxSettings
 
     /// <summary>
     /// The settings that need neither a lookup nor a path: source ranges, limits, redirects to a fixed URL,
-    /// <c>X-Forwarded-Prefix</c>, timeouts and consistent hashing.
+    /// headers, timeouts and consistent hashing.
     /// </summary>
     public ProxyPolicy Policy { get; init; } = new();
 
-    /// <summary>Whether <c>proxy-body-size</c> has a valid value, which can be 0 for no limit.</summary>
+    /// <summary>Whether an annotation sets a valid body size, which can be 0 for no limit.</summary>
     public bool SetsBodySize { get; init; }
 
     public NginxRedirects Redirects { get; init; } = new();
@@ -71,19 +71,27 @@ public sealed record NginxSettings
     public ObjectKey? DefaultBackend { get; init; }
 
     public NginxCanary? Canary { get; init; }
+
+    /// <summary>The filter that removes headers from the responses of backends (<c>proxy_hide_header</c>).</summary>
+    public HttpHeaderFilter? HiddenHeaders { get; init; }
+
+    public NginxServerSnippet? ServerSnippet { get; init; }
 }
+
+/// <summary>A <c>server-snippet</c> that changes headers or fails closed. nginx applies it to the whole host.</summary>
+public sealed record NginxServerSnippet(string Text, bool CouldRestrictAccess);
 
 /// <summary>The redirects that depend on the hosts of the Ingress.</summary>
 /// <param name="SslRedirect">The value of <c>ssl-redirect</c>, or null if it is not set.</param>
-/// <param name="ForcesSsl">Whether HTTP is redirected to HTTPS even without a TLS section.</param>
+/// <param name="ForcesSsl">Whether HTTP is redirected to HTTPS even without a TLS section, or null if unset.</param>
 /// <param name="AppRoot">The path to which <c>/</c> is redirected with 302, on each host of the Ingress.</param>
 /// <param name="RedirectsWww">Whether the host with or without <c>www.</c> is redirected to the host with 308.</param>
 public sealed record NginxRedirects(
-    bool? SslRedirect = null, bool ForcesSsl = false, string? AppRoot = null, bool RedirectsWww = false)
+    bool? SslRedirect = null, bool? ForcesSsl = null, string? AppRoot = null, bool RedirectsWww = false)
 {
     /// <summary>Returns the value for <see cref="ProxyPolicy.RedirectsToHttps"/>.</summary>
     /// <param name="hasTls">Whether a TLS section lists the host.</param>
-    public bool RedirectsToHttps(bool hasTls) => ForcesSsl || (hasTls && SslRedirect != false);
+    public bool RedirectsToHttps(bool hasTls) => ForcesSsl == true || (hasTls && SslRedirect != false);
 }
 
 /// <summary>The value of <c>rewrite-target</c>: a path or a URL, with capture groups of the Ingress path.</summary>
@@ -119,7 +127,11 @@ public sealed record NginxBasicAuth(ObjectKey Secret, bool IsUserMap, string Rea
 /// <param name="SignInParameter">The value for <see cref="AuthServer.SignInParameter"/>.</param>
 public sealed record NginxExternalAuth(
     NginxAuthUrl Url, string? SignInUrl, IReadOnlyList<string> ResponseHeaders, string? Method,
-    string? SignInParameter);
+    string? SignInParameter)
+{
+    /// <summary>The value for <see cref="AuthSubrequest.Headers"/>.</summary>
+    public HttpHeaderFilter? RequestHeaders { get; init; }
+}
 
 /// <summary>The URL of an authorization server.</summary>
 /// <param name="Host">A DNS name or IP address, or null for the host of the client's request (<c>$host</c>).</param>

@@ -42,7 +42,7 @@ internal static class RoutingAnnotations
         {
             Redirects = new NginxRedirects(
                 reader.ReadBoolean("ssl-redirect"),
-                reader.ReadBoolean("force-ssl-redirect") == true,
+                reader.ReadBoolean("force-ssl-redirect"),
                 reader.ReadText("app-root", IsFixedPath, "Use a path without nginx variables, such as /app."),
                 reader.ReadBoolean("from-to-www-redirect") == true),
             Rewrite = rewrite,

@@ -19,7 +19,7 @@ internal static class LocationProblems
             select new IngressProblem(ingress, problem);
         var conflicts = host.Conflicts.Where(conflict => !IsSpareDefaultBackend(host, conflict))
             .Select(conflict => Describe(host, conflict));
-        return [.. pathProblems, .. conflicts, .. FindUnusedAppRoots(host)];
+        return [.. pathProblems, .. conflicts, .. FindUnusedAppRoots(host), .. CheckServerSnippet(host)];
     }
 
     public static IngressProblem Describe(MergedHost host, LocationConflict conflict)
@@ -89,6 +89,24 @@ internal static class LocationProblems
             $"Path {UserText.Quote(path.Pattern)} is a regular expression for {host.Description} and {cause}. "
                 + $"{effect}.",
             "Correct or simplify the expression, using RE2 syntax.");
+    }
+
+    /// <summary>No Ingress can change the headers of another one, although a snippet does in ingress-nginx.</summary>
+    private static IEnumerable<IngressProblem> CheckServerSnippet(MergedHost host)
+    {
+        var owner = host.WithRules.Find(ingress => ingress.Settings.ServerSnippet is not null);
+        if (owner?.Settings.ServerSnippet is not { } snippet)
+            yield break;
+        var other = host.WithRules.Find(
+            ingress => ingress.Settings.ServerSnippet?.Text != snippet.Text && !ingress.IsSolver(host.Name));
+        if (other is null)
+            yield break;
+        yield return new IngressProblem(
+            owner,
+            snippet.CouldRestrictAccess ? RoutingReason.ProtectedPathHidden : RoutingReason.SettingIgnored,
+            $"Unlike in ingress-nginx, annotation {NginxAnnotations.Prefix}{SnippetAnnotations.Server} does not apply "
+                + $"to the paths of Ingress {other.Key} on {host.Description}.",
+            "Set the same snippet on all Ingresses of the host.");
     }
 
     private static IEnumerable<IngressProblem> FindUnusedAppRoots(MergedHost host) =>

@@ -1,5 +1,6 @@
 using Clarion.Api.Policies;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Validation;
 
 namespace Clarion.Translation.Policies.Reading;
 
@@ -24,9 +25,16 @@ internal static class PolicyReader
                 "Remove one of the fields.");
         }
 
+        foreach (var pattern in spec.BlockedUserAgents ?? [])
+        {
+            if (ParsedExpression.Get(pattern).Error is { } error)
+                context.RejectValue("spec.blockedUserAgents", pattern, $"Correct the expression, which {error}.");
+        }
+
         return new ProxyPolicy
         {
             SourceRanges = spec.SourceRanges is { } ranges ? access.Read(ranges) : null,
+            BlockedUserAgents = spec.BlockedUserAgents,
             RateLimits = spec.RateLimit is { } rateLimit ? [access.Read(rateLimit)] : null,
             ConnectionLimit = spec.ConnectionLimit is { } connectionLimit ? access.Read(connectionLimit) : null,
             BasicAuth = spec.BasicAuth is { } basicAuth ? access.Read(basicAuth) : null,

@@ -40,7 +40,8 @@ public sealed class MigrateIngressTests
 
     [Theory]
     [InlineData("nginx", "N/server-snippet: 'deny all;'", "accessControl")]
-    [InlineData("nginx", "N/server-snippet: x, clarion-lb.dev/acknowledge-unsupported: server-snippet", "setting")]
+    [InlineData("nginx", "N/server-snippet: x, clarion-lb.dev/acknowledge-unsupported: server-snippet@2d711642b726b044",
+        "setting")]
     [InlineData("nginx", "N/whitelist-source-range: 10.0.0/8", "accessControl")]
     [InlineData("nginx", "N/auth-type: basic, N/auth-secret: other/users", "setting accessControl")]
     [InlineData("nginx", "N/proxy-cookie-path: / /shop", "setting")]
@@ -115,6 +116,9 @@ public sealed class MigrateIngressTests
     [InlineData("use-gzip: true, gzip-types: text/css", "compression: {contentTypes: [text/html, text/css]}", "")]
     [InlineData("enable-underscores-in-headers: true", "headers: {allowUnderscores: true}", "")]
     [InlineData("client-body-timeout: 300", "limits: {bodyTimeout: 300s}", "")]
+    [InlineData("block-user-agents: 'a.b, ~*GPTBot*,\"~^c d\"'",
+        @"blockedUserAgents: ['(?i)\Qa.b\E', '(?i).*(?:GPTBot*).*', '.*(?:^c d).*']", "")]
+    [InlineData("use-gzip: true, block-user-agents: '~(?!a)'", "compression: {}", "accessControl")]
     [InlineData("client-body-timeout: 0", "limits: {bodyTimeout: 1s}", "setting")]
     [InlineData("ssl-protocols: TLSv1.3", "tls: {minVersion: '1.3'}", "")]
     [InlineData("ssl-ciphers: 'ECDHE-RSA-AES128-GCM-SHA256:DHE-RSA-AES128-SHA'",
@@ -129,7 +133,7 @@ public sealed class MigrateIngressTests
     [InlineData("use-gzip: true, global-auth-url: 'https://login.example/'", "compression: {}", "accessControl")]
     [InlineData("use-gzip: true, global-auth-url: 'http://auth.login.svc/$uri'", "compression: {}", "accessControl")]
     [InlineData("use-gzip: true, whitelist-source-range: 10.0.0/8", "compression: {}", "accessControl")]
-    [InlineData("use-gzip: true, http-snippet: x, block-user-agents: bot, enable-modsecurity: true, "
+    [InlineData("use-gzip: true, http-snippet: x, block-referers: bot, enable-modsecurity: true, "
         + "no-auth-locations: /a, log-format-upstream: x", "compression: {}",
         "accessControl accessControl accessControl setting tuning")]
     public async Task Nginx_configuration_is_converted_to_a_policy(string config, string spec, string impacts)
@@ -152,6 +156,39 @@ public sealed class MigrateIngressTests
         AssertPolicy("headers: {response: {set: [{name: X-Frame-Options, value: DENY}]}}", reports[0]);
         Assert.Contains("192.0.2.7", reports[0]!["output"]!.ToJsonString(), StringComparison.Ordinal);
         Assert.Contains("HSTS", GetNotes(reports[0]), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("config: {}", "is not set")]
+    [InlineData("allowSnippetAnnotations: true, config: {allow-snippet-annotations: 'false'}", "is false.")]
+    [InlineData("allowSnippetAnnotations: true", "annotations-risk-level")]
+    [InlineData("allowSnippetAnnotations: true, config: {annotations-risk-level: Critical}", null)]
+    public async Task Simple_snippets_work_unchanged_with_a_note_if_they_were_disabled(string values, string? cause)
+    {
+        const string Snippets = "N/auth-url: 'http://login.default.svc/check', "
+            + "N/auth-snippet: 'proxy_set_header X-Forwarded-Method $request_method;', "
+            + "N/configuration-snippet: 'add_header X-Robots-Tag none;', N/server-snippet: 'client_body_timeout 20m;'";
+
+        var (exitCode, reports) = await MigrateAsync(
+            $"controller: {{{values}, service: {{{FixedIP}}}}}", Pool, CreateIngress(Snippets));
+
+        var ingress = reports.Single(report => $"{report!["object"]}".Split('/')[0] == "Ingress");
+        Assert.Equal(ExitCode.Success, exitCode);
+        Assert.Equal("", GetImpacts(ingress));
+        Assert.Equal(cause is not null, Regex.IsMatch(GetNotes(ingress), $"Snippets are disabled.*{cause}"));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Forced_redirect_becomes_an_annotation_of_the_class(bool isForced)
+    {
+        var (_, reports) = await MigrateAsync(
+            $"controller: {{config: {{force-ssl-redirect: '{isForced}'}}, service: {{{FixedIP}}}}}", Pool);
+
+        Assert.Equal("", GetImpacts(reports[0]));
+        var output = reports[0]!["output"]!.ToJsonString();
+        Assert.Equal(isForced, output.Contains("/force-ssl-redirect\":\"true\"", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -380,7 +380,7 @@ public sealed class IngressCommandTests
           namespace: shop
           annotations:
             nginx.ingress.kubernetes.io/server-snippet: deny all;
-            {{Annotations.AcknowledgeUnsupported}}: server-snippet
+            {{Annotations.AcknowledgeUnsupported}}: server-snippet@9de68b3fc80af203
         spec: {ingressClassName: clarion, rules: [{{IngressCluster.Rule($"{name}.example", "Prefix / web")}}]}
         """;
 

@@ -12,7 +12,9 @@ public sealed class ComparisonTests
     {
         var used = CaseTable.Load().Ingresses.SelectMany(ingress => ingress.Annotations.Keys);
         var supported = NginxAnnotationCatalog.All.Where(info => info.Support == AnnotationSupport.Supported);
-        Assert.Empty(supported.Select(info => info.Name).Except(used));
+
+        // SnippetFuzzTests compares the snippets with nginx itself.
+        Assert.Empty(supported.Select(info => info.Name).Except(used).Except(["server-snippet", "auth-snippet"]));
     }
 
     [Theory]

@@ -36,6 +36,13 @@ internal static class Vocabulary
         "http://app-@.hostile.svc.cluster.local/<a>", "https://h@.hostile.example", "https://id.example/?<a@=b&>",
     ];
 
+    private static readonly string[] Snippets =
+    [
+        "<proxy_set_header X-@ $request_uri;>", "proxy_set_header X-# <$host>;", "<add_header X-# a always;>",
+        "more_set_headers< 'X-@: $scheme'>;", "<proxy_hide_header X-@;>", "more_set_input_headers 'X-#: <a>';",
+        "proxy_read_timeout 1@s; client_max_body_size 0;", "proxy_buffering off<;>", "<proxy_buffering 1${>;",
+    ];
+
     private static readonly string[] Numbers = ["0", "1", "2", "80", "1@", "301", "404", "50@"];
 
     /// <summary>The values for the paths that end with one of some suffixes. The first entry that fits wins.</summary>
@@ -64,7 +71,7 @@ internal static class Vocabulary
         ("listeners.port perPort.port", ["80", "443", "1@"]),
         (".port .number", ["80", "80", "80", "1@"]),
         (".host .hosts .hostname .hostnames", [.. Hosts, .. Hosts, .. VictimHosts]),
-        (".path .value .pattern", [.. Paths, .. Patterns]),
+        (".path .value .pattern blockedUserAgents", [.. Paths, .. Patterns]),
         ("headers.preserve", ["X-Original-@<a>"]),
         (".operator", ["In", "NotIn", "Exists"]),
         ("contentType contentTypes", ["text/x@<a>"]),
@@ -79,7 +86,7 @@ internal static class Vocabulary
         "ECDHE-RSA-AES128-GCM-SHA256", "2001:db8:@::/48", "0.0.0.0/0", "/<$1>", "<$host>", "CN=<(a|b)*>", "<\"\n\0>",
         "victim/app-0", "accomplice/app-0", "<x-@,>x", $"<{new string('x', 200)}@,>x", "<2001:db8:@::/48,>10.0.0.0/8",
         "<a@.h#.hostile.example,>h1.hostile.example", "<https://h@.example,>null", .. VictimHosts,
-        $"http://{TenantCluster.IngressHost}/", "accomplice",
+        $"http://{TenantCluster.IngressHost}/", "accomplice", .. Snippets,
     ];
 
     /// <summary>Returns the candidates for a scalar. The schema may reject some of them.</summary>

@@ -62,7 +62,6 @@ public sealed class NginxProblemTests
         Assert.True(Read("auth-type=basic").FailsClosed);
 
     [Theory]
-    [InlineData("configuration-snippet=deny all;")]
     [InlineData("enable-modsecurity=true")]
     [InlineData("satisfy=any")]
     [InlineData("auth-type=digest | auth-secret=users")]
@@ -147,8 +146,9 @@ public sealed class NginxProblemTests
         {
             var problem = Assert.Single(Read($"{info.Name}=\u0001").Problems);
             Assert.Equal(Expand(info.Name), problem.Annotation);
-            Assert.Equal(
-                info.Support == AnnotationSupport.Unsupported, problem.Kind == AnnotationProblemKind.Unsupported);
+            var isUnsupported = info.Support == AnnotationSupport.Unsupported
+                || info.Name is "configuration-snippet" or "server-snippet";
+            Assert.Equal(isUnsupported, problem.Kind == AnnotationProblemKind.Unsupported);
             Assert.True(problem.Kind != AnnotationProblemKind.NoEffect || info.Requires is not null, info.Name);
         }
     }

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Http.Headers;
 using Clarion.Api.Gateways;
 using Clarion.Proxy.Backends;
 using Clarion.Proxy.Backends.Connections;
@@ -134,6 +135,31 @@ internal sealed class HttpAuth : IAuthProtocol
         {
             SetHeader(message, "X-Original-URI", exchange.Target);
             SetHeader(message, "X-Scheme", request.Scheme);
+        }
+
+        if (settings.Headers is null)
+            return;
+        var changes = RequestVariables.Expand(settings.Headers, exchange)
+            ?? throw new IOException("The headers of auth-snippet are too long after expanding their variables.");
+        foreach (var name in changes.Remove ?? [])
+            RemoveHeader(message, name);
+        foreach (var header in changes.Set ?? [])
+        {
+            RemoveHeader(message, header.Name);
+            if (!message.Headers.TryAddWithoutValidation(header.Name, header.Value))
+                message.Content?.Headers.TryAddWithoutValidation(header.Name, header.Value);
+        }
+    }
+
+    /// <summary>Removes all spellings of a header, which can also be a content header.</summary>
+    private static void RemoveHeader(HttpRequestMessage message, string name)
+    {
+        HttpHeaders?[] collections = [message.Headers, message.Content?.Headers];
+        foreach (var headers in collections.OfType<HttpHeaders>())
+        {
+            var names = headers.NonValidated.Select(header => header.Key).ToList();
+            foreach (var spelling in names.Where(key => CanonicalHeaderName.Comparer.Equals(key, name)))
+                headers.Remove(spelling);
         }
     }
 

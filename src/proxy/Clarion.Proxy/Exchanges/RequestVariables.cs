@@ -1,11 +1,12 @@
+using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
-using Clarion.Proxy.Exchanges;
+using Clarion.Api.Gateways;
 using Clarion.Proxy.Protocols.Http;
 
-namespace Clarion.Proxy.Filters.Access.ExternalAuth;
+namespace Clarion.Proxy.Exchanges;
 
-/// <summary>Expands nginx's variables in the URLs of an authorization server.</summary>
+/// <summary>Expands nginx's variables in the URLs of an authorization server and in headers.</summary>
 /// <remarks>
 /// The path is the normalized path that the backend also receives. Unlike in nginx, <c>$uri</c> stays percent-encoded,
 /// so that a client cannot inject a query or a line break.
@@ -14,6 +15,9 @@ internal static partial class RequestVariables
 {
     /// <summary>The limit on an expanded value, which a template with many variables could otherwise inflate.</summary>
     private const int MaxExpandedLength = 256 * 1024;
+
+    /// <summary>The limit on the values of all variables in one set of headers, in bytes.</summary>
+    private const int MaxHeaderGrowth = 32 * 1024;
 
     [GeneratedRegex(@"\$(?:\{(?<name>[A-Za-z0-9_]+)\}|(?<name>[A-Za-z0-9_]+))")]
     private static partial Regex Variable { get; }
@@ -31,6 +35,27 @@ internal static partial class RequestVariables
                 ? value
                 : throw new IOException($"A URL exceeds {MaxExpandedLength} bytes after expanding its variables.");
         });
+    }
+
+    /// <returns>The filter with expanded values, or null if they are too long.</returns>
+    public static HttpHeaderFilter? Expand(HttpHeaderFilter filter, Exchange exchange)
+    {
+        var growth = 0;
+        var expanded = filter with
+        {
+            Set = filter.Set?.Select(ExpandHeader).ToList(),
+            Add = filter.Add?.Select(ExpandHeader).ToList(),
+        };
+        return growth <= MaxHeaderGrowth ? expanded : null;
+
+        HttpHeader ExpandHeader(HttpHeader header) => header with { Value = Variable.Replace(header.Value, Evaluate) };
+
+        string Evaluate(Match match)
+        {
+            var value = GetValue(match.Groups["name"].Value, exchange) ?? match.Value;
+            growth += value.Length;
+            return growth <= MaxHeaderGrowth ? value : "";
+        }
     }
 
     /// <summary>Percent-encodes text with one character per byte as the value of a query parameter.</summary>
@@ -52,11 +77,21 @@ internal static partial class RequestVariables
     {
         "scheme" => exchange.Context.Request.Scheme,
         "host" => exchange.RoutableRequest.Host.ToString(),
-        "http_host" => exchange.Host,
+        "http_host" or "best_http_host" => exchange.Host,
         "request_uri" => exchange.Target,
         "escaped_request_uri" => Escape(exchange.Target),
         "uri" => exchange.RoutableRequest.MatchedPath.ToString(),
         "request_method" => exchange.Context.Request.Method,
+        "remote_addr" => exchange.Client.Text,
+        "server_port" => exchange.Downstream.DestinationPort.ToString(CultureInfo.InvariantCulture),
+        "req_id" or "request_id" => GetOrCreateRequestId(exchange.Headers),
         _ => null,
     };
+
+    private static string GetOrCreateRequestId(RequestHeaders headers)
+    {
+        var id = RequestId.Find(headers) ?? RequestId.Generate();
+        headers[RequestId.Header] = id;
+        return id;
+    }
 }

@@ -1,0 +1,56 @@
+using System.Runtime.CompilerServices;
+using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Capacity.Cpu;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Matching;
+using Clarion.Proxy.Telemetry;
+using Clarion.Routing.Patterns;
+using Clarion.Routing.Snapshots;
+using Microsoft.AspNetCore.Http;
+
+namespace Clarion.Proxy.Filters.Access;
+
+/// <summary>Implements a policy's <c>blockedUserAgents</c>, within the limits of <see cref="RuleSelector"/>.</summary>
+/// <param name="owner">See <see cref="FilterScope.Owner"/>.</param>
+internal sealed class UserAgentFilter(List<PatternList> lists, string owner, NamespaceQueue queue) : IFilter
+{
+    /// <summary>Shares each compiled list between chains and snapshots for as long as its policy is alive.</summary>
+    private static readonly ConditionalWeakTable<IReadOnlyList<string>, PatternList> Cache = [];
+
+    public static UserAgentFilter? Create(EffectivePolicy policy, FilterScope scope, NamespaceQueue queue)
+    {
+        var lists = policy.GetAll(entry => entry.BlockedUserAgents)
+            .ConvertAll(entry => Cache.GetValue(entry.Value, patterns => new PatternList(patterns)));
+        return lists.Count > 0 ? new UserAgentFilter(lists, scope.Owner, queue) : null;
+    }
+
+    public async Task InvokeAsync(Exchange exchange, FilterChain next)
+    {
+        var start = RealTime.Clock.GetTimestamp();
+        bool? isBlocked = IsBlocked(exchange, RuleSelector.MaxInlineSteps);
+        var end = RealTime.Clock.GetTimestamp();
+        exchange.Downstream.CpuAccount.Add(end - start, end);
+        if (exchange.MatchMeter.IsExhausted)
+        {
+            isBlocked = await queue.RunAsync(
+                Quota.GetNamespace(owner).ToString(), () => Task.Run(() => IsBlocked(exchange, RuleSelector.MaxSteps)),
+                exchange.Context.RequestAborted);
+        }
+
+        if (isBlocked is null)
+            exchange.SetLocalReply(StatusCodes.Status503ServiceUnavailable, LocalReplyReason.MatchQueueFull);
+        else if (exchange.MatchMeter.IsExhausted)
+            exchange.SetLocalReply(StatusCodes.Status400BadRequest, LocalReplyReason.MatchTooExpensive);
+        else if (isBlocked.Value)
+            exchange.SetLocalReply(StatusCodes.Status403Forbidden, LocalReplyReason.UserAgentBlocked);
+        else
+            await next.RunAsync(exchange);
+    }
+
+    private bool IsBlocked(Exchange exchange, int steps)
+    {
+        exchange.MatchMeter.Reset(steps);
+        var userAgent = exchange.ReceivedHeaders.UserAgent.ToString();
+        return lists.Exists(list => list.Matches(userAgent, exchange.MatchMeter));
+    }
+}

@@ -1,0 +1,130 @@
+using System.Text;
+
+namespace Clarion.Translation.Ingresses.Nginx;
+
+/// <summary>A top-level statement of a snippet.</summary>
+/// <param name="Text">The statement as it was written.</param>
+/// <param name="Words">The name and the arguments. Empty for a block and for text that cannot be parsed.</param>
+internal sealed record SnippetDirective(string Text, string[] Words);
+
+/// <summary>Splits a snippet into directives by nginx's rules for quotes, escapes and comments.</summary>
+internal sealed class SnippetParser
+{
+    /// <summary>The limit on the words and punctuation marks that are parsed in one snippet.</summary>
+    public const int MaxTokens = 1_024;
+
+    private readonly string text;
+    private int position;
+    private int tokenCount;
+
+    private SnippetParser(string text) => this.text = text;
+
+    /// <returns>The directives. After a syntax error, the last one contains all remaining text.</returns>
+    public static List<SnippetDirective> Parse(string text)
+    {
+        var parser = new SnippetParser(text);
+        var directives = new List<SnippetDirective>();
+        while (parser.MoveToToken())
+        {
+            var start = parser.position;
+            if (parser.ReadDirective() is not { } words)
+                return [.. directives, new SnippetDirective(text[start..], [])];
+            directives.Add(new SnippetDirective(text[start..parser.position], words));
+        }
+
+        return directives;
+    }
+
+    private static bool IsSpace(char character) => character is ' ' or '\t' or '\r' or '\n';
+
+    private static bool EndsWord(char character) => IsSpace(character) || character is ';' or '{';
+
+    /// <summary>Skips white space and comments. Returns false at the end of the text.</summary>
+    private bool MoveToToken()
+    {
+        var isComment = false;
+        for (; position < text.Length; position++)
+        {
+            var character = text[position];
+            isComment = character == '#' || (isComment && character != '\n');
+            if (!isComment && !IsSpace(character))
+                return true;
+        }
+
+        return false;
+    }
+
+    /// <returns>The value of <see cref="SnippetDirective.Words"/>, or null after a syntax error.</returns>
+    private string[]? ReadDirective()
+    {
+        var words = new List<string>();
+        var depth = 0;
+        while (MoveToToken() && ++tokenCount <= MaxTokens)
+        {
+            if (text[position] is not (';' or '{' or '}'))
+            {
+                if (ReadWord() is not { } word)
+                    return null;
+                words.Add(word);
+                continue;
+            }
+
+            switch (text[position++])
+            {
+                case ';' when depth == 0:
+                    return [.. words];
+                case '{':
+                    depth++;
+                    break;
+                case '}' when depth == 0:
+                    return null;
+                case '}' when depth == 1:
+                    return [];
+                case '}':
+                    depth--;
+                    break;
+            }
+        }
+
+        return null;
+    }
+
+    /// <returns>The word without its quotes and escapes, or null if it has no proper end.</returns>
+    private string? ReadWord()
+    {
+        char? quote = text[position] is '"' or '\'' ? text[position++] : null;
+        var word = new StringBuilder();
+        var followsDollar = false;
+        while (position < text.Length)
+        {
+            var character = text[position];
+            var opensVariable = followsDollar && character == '{';
+            if (quote is null && EndsWord(character) && !opensVariable)
+                return word.ToString();
+            if (++position == text.Length)
+                return null;
+            if (character == quote)
+                return EndsWord(text[position]) || text[position] == ')' ? word.ToString() : null;
+            followsDollar = character == '$' || opensVariable;
+            if (character == '\\')
+                AppendEscape(word, text[position++]);
+            else
+                word.Append(character);
+        }
+
+        return null;
+    }
+
+    private static void AppendEscape(StringBuilder word, char character)
+    {
+        if (character is not ('"' or '\'' or '\\' or 't' or 'r' or 'n'))
+            word.Append('\\');
+        word.Append(character switch
+        {
+            't' => '\t',
+            'r' => '\r',
+            'n' => '\n',
+            _ => character,
+        });
+    }
+}

@@ -1,0 +1,124 @@
+using System.Text.RegularExpressions;
+using Clarion.Api.Vocabulary;
+using Clarion.Translation.Ingresses.Nginx;
+using static Clarion.Tests.Unit.Routing.Nginx.NginxInput;
+
+namespace Clarion.Tests.Unit.Routing.Nginx;
+
+public sealed class NginxSnippetTests
+{
+    private const string Login = "auth-url=http://login.shop.svc/ | auth-response-headers=X-Name";
+
+    [Theory]
+    [InlineData("deny all;")]
+    [InlineData("if ($a = \"}\") { add_header A b; }")]
+    [InlineData("} location /a { add_header A b;")]
+    [InlineData("add_header A b")]
+    [InlineData("add_header A 'b;")]
+    [InlineData("add_header A $uri;")]
+    [InlineData("add_header A $hostname;")]
+    [InlineData(@"add_header A 'b\r\nC: d';")]
+    [InlineData("more_set_headers -s 404 'A: b';")]
+    [InlineData("more_set_headers 'Content-Length: 0';")]
+    [InlineData("more_clear_headers X-*;")]
+    [InlineData("proxy_set_header Transfer_Encoding chunked;")]
+    [InlineData("proxy_set_header Connection X-Name;")]
+    [InlineData("proxy_set_header Upgrade h2c;")]
+    [InlineData("proxy_set_header Host other.example;")]
+    [InlineData("proxy_set_header X-Real-IP $http_cf_connecting_ip;")]
+    [InlineData("proxy_set_header Remote_User $host;")]
+    [InlineData("proxy_set_header X-Name admin;")]
+    [InlineData("proxy_buffering off internal;")]
+    [InlineData("proxy_read_timeout soon;")]
+    [InlineData("client_max_body_size '';")]
+    [InlineData("proxy_set_header A b deny all;", "server-snippet")]
+    [InlineData("proxy_set_header X-Forwarded-Host other.example;", "auth-snippet")]
+    [InlineData("proxy_set_header X_Original_URL https://other.example$request_uri;", "auth-snippet")]
+    [InlineData("proxy_set_header Host $host;", "auth-snippet")]
+    public void Unsupported_directive_fails_closed_and_is_quoted(string text, string name = "configuration-snippet")
+    {
+        var settings = Read($"{Login} | {name}=proxy_buffering off; {text}");
+
+        Assert.True(settings.FailsClosed);
+        Assert.Contains($"\"{text}\"", Assert.Single(settings.Problems).Diagnostic.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("proxy_http_version 1.1; proxy_set_header Upgrade $http_upgrade;")]
+    [InlineData("proxy_set_header Connection \"Upgrade\"; proxy_set_header Host $host;")]
+    [InlineData("proxy_buffers 4 256k; # deny all;")]
+    [InlineData("proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for;")]
+    [InlineData("proxy_set_header X-Real-IP '';")]
+    public void Directive_that_is_not_needed_has_no_effect(string text)
+    {
+        var policy = ReadValid($"configuration-snippet={text}").Policy;
+        Assert.Equal(NginxSettings.Empty.Policy, policy);
+    }
+
+    [Fact]
+    public void Timeouts_and_body_settings_equal_the_annotations()
+    {
+        var expected = ReadValid(
+            "proxy-connect-timeout=2 | proxy-read-timeout=3600 | proxy-send-timeout=90 | proxy-body-size=2g");
+
+        var settings = ReadValid("server-snippet=proxy_connect_timeout 2000ms; proxy_read_timeout 1h; "
+            + "proxy_send_timeout 90; client_max_body_size 2G; client_body_timeout 20m; proxy_request_buffering off;");
+
+        Assert.Equal(expected.Policy with { BodyTimeout = TimeSpan.FromMinutes(20) }, settings.Policy);
+        Assert.True(settings is { SetsBodySize: true, BuffersBody: false });
+    }
+
+    [Theory]
+    [InlineData("client_max_body_size 0;")]
+    [InlineData("proxy_set_header A b;")]
+    public void Overridden_directive_is_reported(string text)
+    {
+        var settings = Read($"proxy-body-size=1k | server-snippet={text}");
+
+        Assert.Equal(ReadValid("proxy-body-size=1k").Policy, settings.Policy);
+        Assert.Equal(AnnotationProblemKind.NoEffect, Assert.Single(settings.Problems).Kind);
+    }
+
+    [Theory]
+    [InlineData("configuration-snippet")]
+    [InlineData("modsecurity-snippet")]
+    [InlineData("nginx.org/server-snippets")]
+    public void Acknowledgment_covers_only_the_directives_as_written(string name)
+    {
+        var acknowledgment = Acknowledge($"{name}=gzip off;");
+
+        Assert.False(Read($"{name}=gzip off; | {acknowledgment}").FailsClosed);
+        Assert.True(Read($"{name}=gzip off; deny all; | {acknowledgment}").FailsClosed);
+        Assert.True(Read($"{name}=gzip off; | {Annotations.AcknowledgeUnsupported}={name}").FailsClosed);
+    }
+
+    [Fact]
+    public void Acknowledged_snippet_applies_the_supported_directives_and_removes_overwritten_headers()
+    {
+        const string Snippet = "configuration-snippet=if ($a) { proxy_set_header B c; } "
+            + "proxy_set_header X-User $user; proxy_set_header Authorization $http_authorization;";
+
+        var settings = Read($"{Snippet} proxy_set_header A b; | {Acknowledge(Snippet)}");
+
+        Assert.False(settings.FailsClosed);
+        Assert.Equal("A", Assert.Single(settings.Policy.RequestHeaders!.Set!).Name);
+        Assert.Equal(["X-User"], settings.Policy.RequestHeaders.Remove);
+    }
+
+    [Theory]
+    [InlineData("add_header A b;", SnippetHeaders.MaxHeaders)]
+    [InlineData("add_header A $host;", SnippetHeaders.MaxVariables)]
+    [InlineData("proxy_buffering on;", SnippetParser.MaxTokens / 3)]
+    public void Snippet_fails_closed_beyond_a_limit(string directive, int limit)
+    {
+        var snippet = $"configuration-snippet={string.Concat(Enumerable.Repeat(directive, limit))}";
+        Assert.False(Read(snippet).FailsClosed);
+        Assert.True(Read(snippet + directive).FailsClosed);
+    }
+
+    private static string Acknowledge(string text)
+    {
+        var entry = Regex.Match(Read(text).Problems[0].Diagnostic.Fix, @"\S+@\w+").Value;
+        return $"{Annotations.AcknowledgeUnsupported}={entry}";
+    }
+}
