@@ -62,6 +62,7 @@ internal sealed class IngressSource : IMigrationSource
                 CheckAnnotations(candidate, plan);
                 CheckSecrets(candidate, simulation.Secrets, context.Input.IsCluster);
                 CheckCertificates(candidate, plan);
+                plan.Installation?.CheckSnippets(candidate.Report);
             }
 
             // A reviewed entry no longer keeps the class from serving.
@@ -288,8 +289,9 @@ internal sealed class IngressSource : IMigrationSource
     {
         const string Annotation = IngressClassAnnotations.DefaultCertificate;
         var settings = candidate.Settings;
-        if (plan.HasDefaultCertificate || settings.IsPassthrough || !settings.Redirects.ForcesSsl
-            || candidate.Ingress.Spec.Tls.Count > 0)
+        var forcesSsl = settings.Redirects.ForcesSsl
+            ?? plan.Annotations.ContainsKey(IngressClassAnnotations.ForceSslRedirect);
+        if (plan.HasDefaultCertificate || settings.IsPassthrough || !forcesSsl || candidate.Ingress.Spec.Tls.Count > 0)
             return;
 
         // An unknown controller may have a default certificate, and a trusted proxy may terminate TLS.
