@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Clarion.Api;
+using Clarion.Api.Meta;
 using Clarion.Model.Legacy.Migration;
 using Clarion.Model.Pools;
 
@@ -35,6 +36,9 @@ internal sealed class MigrationContext(MigrationInput input)
         foreach (var report in reports)
             reportsByObject.TryAdd(report.Input, report);
     }
+
+    public bool HasService(ObjectKey key) => input.Objects.Any(
+        item => item is { Kind: "Service", Group: "" } && item.Namespace == key.Namespace && item.Name == key.Name);
 
     public bool HasReport(InputObject item) => reportsByObject.ContainsKey(item);
 

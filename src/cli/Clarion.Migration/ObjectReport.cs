@@ -50,8 +50,8 @@ public sealed class ObjectReport(InputObject input)
 
     public bool LosesAccessControl => Lost.Exists(setting => setting.Impact == LossImpact.AccessControl);
 
-    /// <summary>The Service that the object needs and that does not exist yet, or null.</summary>
-    public Service? NewService { get; internal set; }
+    /// <summary>The Services that the object needs and that do not exist yet.</summary>
+    public List<Service> NewServices { get; } = [];
 
     /// <summary>Whether the object is the Service of an old proxy, and an IngressClass serves through it.</summary>
     public bool IsKeptService { get; internal set; }

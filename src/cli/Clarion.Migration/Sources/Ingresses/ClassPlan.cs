@@ -96,8 +96,9 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
             CompareAnnotations(Existing, report);
         }
 
-        if (Existing is null && KeptServices is [] or [{ Type: "LoadBalancer" }, ..])
-            report.NewService = BuildOwnService();
+        var own = BuildOwnService();
+        if (KeptServices is [] or [{ Type: "LoadBalancer" }, ..] && !context.HasService(own.Metadata.Key))
+            report.NewServices.Add(own);
         if (servesOldClasses)
             report.CutoverSteps.AddRange(KeptServices.SelectMany(GetCutoverSteps));
     }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Clarion.Api;
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
 using Clarion.Schemas;
@@ -28,8 +29,8 @@ internal sealed class ClassServiceConverter(MigrationContext context, ClassPlan 
         {
             if (service.Item is { } item)
                 context.GetReport(item).IsKeptService = true;
-            else
-                ReportAddressesOutsidePools(service);
+            else if (service.Type == "LoadBalancer" && !context.HasService(service.Key))
+                AddChartService(service);
             ReportCrossedPorts(service);
         }
     }
@@ -59,18 +60,22 @@ internal sealed class ClassServiceConverter(MigrationContext context, ClassPlan 
         }
     }
 
-    /// <summary>Checks the IPs in Helm values. The allocator checks those of Service objects.</summary>
-    private void ReportAddressesOutsidePools(ControllerService service)
+    /// <summary>Lets the allocator check the IPs that Helm values request.</summary>
+    private void AddChartService(ControllerService service)
     {
-        if (!context.ArePoolsKnown)
+        if (IpAddress.ParseDistinct(service.GetAddresses()).IsEmpty)
             return;
-        foreach (var address in IpAddress.ParseDistinct(service.GetAddresses()))
-        {
-            if (context.GetPools().Exists(pool => pool.Contains(address)))
-                continue;
-            report.Lose(service.Path, $"Service {service.Key} requests {address}, which is in no address pool.",
-                "Add the IP to a pool.", LossImpact.FixedIP);
-        }
+        var metadata = new JsonObject { ["namespace"] = service.Key.Namespace, ["name"] = service.Key.Name };
+        foreach (var (name, value) in service.Annotations ?? [])
+            metadata.GetOrAddObject("annotations")[name] = $"{value}";
+        var spec = service.Spec!.CopyFields("loadBalancerIP", "loadBalancerClass", "ipFamilies", "ipFamilyPolicy");
+        spec["type"] = service.Type;
+        spec["ports"] = new JsonArray([.. service.WebPorts.Select(web => new JsonObject { ["port"] = web.ClassPort })]);
+        var json = new JsonObject { ["metadata"] = metadata, ["spec"] = spec };
+        if (IngressSimulation.Read(json, Kinds.Service).Value is { } rendered)
+            report.NewServices.Add(rendered);
+        else
+            report.Lose(service.Path, "A value has the wrong type.", "Correct the values.", LossImpact.NotChecked);
     }
 
     /// <summary>Reports an HTTPS port that leads to plain HTTP, as behind a device that terminates TLS.</summary>

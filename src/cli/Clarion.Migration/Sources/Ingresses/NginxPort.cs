@@ -55,8 +55,9 @@ internal sealed record NginxPort(string Path, string Protocol, string Port, stri
         if (context.Input.Objects.Any(item => item.Title == service.Title))
             return null;
         var report = new ObjectReport(service);
-        if (service.Spec.GetString("type") == "LoadBalancer")
-            report.NewService = IngressSimulation.Read(json, Kinds.Service).Value;
+        if (service.Spec.GetString("type") == "LoadBalancer"
+            && IngressSimulation.Read(json, Kinds.Service).Value is { } loadBalancer)
+            report.NewServices.Add(loadBalancer);
         report.Output.Add(new MigratedObject(json, []));
         return report;
 

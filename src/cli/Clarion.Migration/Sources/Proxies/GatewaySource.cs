@@ -134,7 +134,7 @@ internal sealed class GatewaySource : IMigrationSource
             && gateway.Spec.Addresses.All(address => address is not null))
         {
             var listeners = gateway.Spec.Listeners.Where(listener => listener is not null);
-            report.NewService = GatewayService.Build(gateway, ExposedPort.FromListeners(listeners));
+            report.NewServices.Add(GatewayService.Build(gateway, ExposedPort.FromListeners(listeners)));
         }
     }
 

@@ -124,7 +124,7 @@ internal sealed class ProxySource : IMigrationSource
         if (report.IsKeptService)
             return;
 
-        report.NewService = null;
+        report.NewServices.Clear();
         ProxyServiceSettings.ReportMove(context, report, "", addresses.Select(address => $"{address}"));
         if (type == "NodePort")
             ProxyServiceSettings.ReportNodeAddresses(report);

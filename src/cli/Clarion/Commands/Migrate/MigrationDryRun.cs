@@ -28,7 +28,7 @@ internal static class MigrationDryRun
         var serviceReports = report.Objects
             .Where(item => item.Input.Kind == "Service" && item.Input.Spec.GetString("type") == "LoadBalancer")
             .ToDictionary(item => new ObjectKey(item.Input.Namespace, item.Input.Name));
-        if (serviceReports.Count == 0 && report.Objects.All(item => item.NewService is null))
+        if (serviceReports.Count == 0 && report.Objects.All(item => item.NewServices.Count == 0))
             return [];
         if (input.HasUnreadPools)
             return [CreateGap("Not all resources that can define pools were read", ExitCode.Inconclusive)];

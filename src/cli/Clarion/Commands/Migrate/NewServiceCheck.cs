@@ -8,7 +8,7 @@ using Clarion.Placement.Reasons;
 
 namespace Clarion.Commands.Migrate;
 
-/// <summary>Reports each <see cref="ObjectReport.NewService"/> that would be pending or unannounced.</summary>
+/// <summary>Reports the <see cref="ObjectReport.NewServices"/> that would be pending or unannounced.</summary>
 internal static class NewServiceCheck
 {
     public static void RunOnFiles(MigrationReport report, IEnumerable<InputObject> input, string ns)
@@ -24,9 +24,9 @@ internal static class NewServiceCheck
             return;
         }
 
-        foreach (var item in GetCandidates(report))
+        foreach (var (item, service) in GetCandidates(report))
         {
-            if (AllocationValidator.GetFixedIPs(item.NewService!) is not { Count: > 0 } addresses)
+            if (AllocationValidator.GetFixedIPs(service) is not { Count: > 0 } addresses)
                 continue;
             var detail = $"The input has no pools in namespace {ns}, so {string.Join(',', addresses)} was not checked.";
             var diagnostic = new Diagnostic(AllocationReasons.Catalog[AllocationReason.NoPools], detail)
@@ -46,35 +46,39 @@ internal static class NewServiceCheck
             return;
         var deleted = report.Objects.Where(item => item.IsProxyService)
             .Select(item => new ObjectKey(item.Input.Namespace, item.Input.Name)).ToHashSet();
-        var gateways = candidates.Where(item => item.Input.Kind == "Gateway")
-            .Select(item => new ObjectKey(item.NewService!.Metadata.Key.Namespace, item.Input.Name)).ToHashSet();
+        var gateways = candidates.Where(entry => entry.Item.Input.Kind == "Gateway")
+            .Select(entry => new ObjectKey(entry.Service.Metadata.Key.Namespace, entry.Item.Input.Name)).ToHashSet();
         bool IsReplaced(Service service) => deleted.Contains(service.Metadata.Key)
             || service.Metadata.OwnerReferences?.Any(owner => owner.Kind == "Gateway"
                 && gateways.Contains(new ObjectKey(service.Metadata.Key.Namespace, owner.Name))) == true;
 
         // Existing Services are in the snapshot if they come from a cluster, and are candidates otherwise.
-        candidates.RemoveAll(item => !IsForProxy(item) && IsReplaced(item.NewService!));
+        candidates.RemoveAll(entry => entry.Item.Input.Kind == "Service" && IsReplaced(entry.Service));
         var remaining = snapshot.Services.Items.Where(service => !IsReplaced(service));
         var migrated = snapshot with { Services = snapshot.Services with { Items = [.. remaining] } };
-        var services = candidates.ConvertAll(item => item.NewService!);
+        var services = candidates.ConvertAll(entry => entry.Service);
         var problems = AllocationValidator.Validate(migrated, services);
-        foreach (var item in candidates)
+        foreach (var (item, service) in candidates)
         {
-            var prefix = IsForProxy(item) ? "Clarion creates a new Service for the sites. " : "";
-            foreach (var problem in problems[item.NewService!.Metadata.Key])
-                item.Lose(problem with { Field = "", Detail = prefix + problem.Message }, GetImpact(item, problem));
+            var prefix = item.Input.Kind == "Service" ? "" : $"The sites need Service {service.Metadata.Key}. ";
+            foreach (var problem in problems[service.Metadata.Key])
+            {
+                var impact = GetImpact(item, service, problem);
+                item.Lose(problem with { Field = "", Detail = prefix + problem.Message }, impact);
+            }
         }
     }
 
-    private static bool IsForProxy(ObjectReport item) => item.IsProxyService || item.Input.Kind != "Service";
-
-    private static List<ObjectReport> GetCandidates(MigrationReport report) =>
+    private static List<(ObjectReport Item, Service Service)> GetCandidates(MigrationReport report) =>
     [
-        .. report.Objects.Where(item => item.NewService is not null).Where(item => item.Input.Kind != "Service"
-            || !item.Lost.Exists(loss => loss.Impact is LossImpact.FixedIP or LossImpact.Invalid)),
+        .. from item in report.Objects
+           where item.Input.Kind != "Service"
+               || !item.Lost.Exists(loss => loss.Impact is LossImpact.FixedIP or LossImpact.Invalid)
+           from service in item.NewServices
+           select (item, service),
     ];
 
-    private static LossImpact GetImpact(ObjectReport item, Diagnostic problem)
+    private static LossImpact GetImpact(ObjectReport item, Service service, Diagnostic problem)
     {
         if (problem.Code == nameof(PlacementReason.NoMatchingAdvertisement))
             return LossImpact.Announcement;
@@ -83,6 +87,6 @@ internal static class NewServiceCheck
         if (item.Input is { Namespace: "", Kind: "Service" or "Gateway" }
             && problem.Code is nameof(AllocationReason.PoolNotAllowed) or nameof(AllocationReason.NoMatchingPool))
             return LossImpact.NotChecked;
-        return AllocationValidator.GetFixedIPs(item.NewService!).Count > 0 ? LossImpact.FixedIP : LossImpact.Invalid;
+        return AllocationValidator.GetFixedIPs(service).Count > 0 ? LossImpact.FixedIP : LossImpact.Invalid;
     }
 }

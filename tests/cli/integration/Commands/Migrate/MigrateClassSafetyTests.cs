@@ -97,7 +97,7 @@ public sealed class MigrateClassSafetyTests
 
     [Theory]
     [InlineData("addresses: [203.0.113.0/24], avoidBuggyIPs: true", "", "fixedIP", "would not get 203.0.113.0")]
-    [InlineData("addresses: [203.0.113.0/32]", "", "invalid", "temporary IP")]
+    [InlineData("addresses: [203.0.113.0/32]", "", "invalid", "ingress-clarion-nginx")]
     [InlineData("addresses: [203.0.113.0/24]", "serviceSelectors: [{matchLabels: {a: old}}]", "announcement", "old")]
     [InlineData("addresses: [203.0.113.0/24], serviceAllocation: {namespaces: [a]}", "", "fixedIP", "would not get")]
     public async Task Allocator_checks_the_IPs_of_a_class(string pool, string rule, string impact, string phrase)
@@ -108,11 +108,10 @@ public sealed class MigrateClassSafetyTests
     }
 
     [Fact]
-    public async Task IP_that_the_files_lack_is_not_checked_but_does_not_block_the_class()
+    public async Task IP_that_the_files_lack_stays_with_its_Service()
     {
         var run = await MigrateAsync("controller: {config: {}}", CreateIngress("nginx"));
-        Assert.Equal(ExitCode.Inconclusive, run.ExitCode);
-        Assert.Contains("IP of ingress-nginx is unknown", GetLosses(run.Output, "notChecked"));
+        Assert.Equal(ExitCode.Success, run.ExitCode);
         Assert.Equal("nginx", FindAnnotation(Assert.Single(GetClasses(run.Output)), "serve-classes"));
     }
 
@@ -156,7 +155,7 @@ public sealed class MigrateClassSafetyTests
     }
 
     [Fact]
-    public async Task Class_of_another_controller_gets_the_IP_and_source_ranges_of_its_release()
+    public async Task Class_of_another_controller_keeps_the_Service_of_its_release()
     {
         var run = await MigrateAsync(
             CreateMetalLb("IPAddressPool", "addresses: [203.0.113.0/24]"), CreateIngress("office"),
@@ -166,11 +165,8 @@ public sealed class MigrateClassSafetyTests
             """);
 
         var converted = Assert.Single(GetClasses(run.Output));
-        Assert.Equal("203.0.113.6", FindAnnotation(converted, "load-balancer-ips"));
+        Assert.EndsWith("/traefik-b", FindAnnotation(converted, "existing-services"));
         Assert.Null(FindAnnotation(converted, "serve-classes"));
-        var policy = Assert.Single(GetOutput(run.Output, "TrafficPolicy"));
-        Assert.Equal(converted.Spec.Parameters?.Name, (string?)policy["metadata"]!["name"]);
-        Assert.Equal("""{"sourceRanges":{"allow":["10.0.0.0/8"]}}""", policy["spec"]!.ToJsonString());
         Assert.Contains("203.0.113.5", GetLosses(run.Output, "fixedIP"));
         Assert.DoesNotContain("203.0.113.6", GetLosses(run.Output, "fixedIP"));
     }
@@ -180,20 +176,20 @@ public sealed class MigrateClassSafetyTests
     {
         var run = await MigrateAsync(CreateIngress("traefik"),
             CreateService("traefik-a", "203.0.113.5"), CreateService("traefik-b", "203.0.113.6"));
-        Assert.Null(FindAnnotation(Assert.Single(GetClasses(run.Output)), "load-balancer-ips"));
+        Assert.Null(FindAnnotation(Assert.Single(GetClasses(run.Output)), "existing-services"));
         Assert.Contains("203.0.113.5 or 203.0.113.6", GetLosses(run.Output, "fixedIP"));
     }
 
     [Theory]
-    [InlineData("kube-system", "192.0.2.7")]
+    [InlineData("kube-system", "kube-system/traefik")]
     [InlineData("blog", null)]
-    public async Task Only_a_Service_of_the_operator_gives_a_class_its_IP(string ns, string? address)
+    public async Task Class_keeps_only_a_Service_of_the_operator(string ns, string? service)
     {
         await using var api = await RecordedApiServer.StartAsync("healthy");
         api.Add("{kind: IngressClass, metadata: {name: traefik}, spec: {controller: traefik.io/ingress-controller}}")
             .Add(CreateIngress("traefik")).Add(CreateService("traefik", "192.0.2.7", ns));
         var run = await RecordedCli.RunAsync(api, "migrate -o json");
-        Assert.Equal(address, FindAnnotation(Assert.Single(GetClasses(run.Output)), "load-balancer-ips"));
+        Assert.Equal(service, FindAnnotation(Assert.Single(GetClasses(run.Output)), "existing-services"));
     }
 
     [Theory]

@@ -144,17 +144,17 @@ public sealed class MigrateIngressTests
     }
 
     [Fact]
-    public async Task Helm_values_report_ports_source_ranges_the_IP_and_the_defaults()
+    public async Task Helm_values_report_ports_the_IP_and_the_defaults()
     {
         var (exitCode, reports) = await MigrateAsync("""
             {apiVersion: helm.toolkit.fluxcd.io/v2, kind: HelmRelease, metadata: {name: ingress-nginx},
              spec: {values: {tcp: {'22': git/ssh:22}, controller: {addHeaders: {X-Frame-Options: DENY},
               service: {loadBalancerIP: 192.0.2.7, loadBalancerSourceRanges: [10.0.0.0/8]}}}}}
             """);
-        Assert.Equal(ExitCode.ProblemFound, exitCode);
-        Assert.Equal("accessControl stopsWorking notChecked", GetImpacts(reports[0]));
+        Assert.Equal(ExitCode.RequestsBroken, exitCode);
+        Assert.Equal("stopsWorking notChecked", GetImpacts(reports[0]));
         AssertPolicy("headers: {response: {set: [{name: X-Frame-Options, value: DENY}]}}", reports[0]);
-        Assert.Contains("192.0.2.7", reports[0]!["output"]!.ToJsonString(), StringComparison.Ordinal);
+        Assert.Contains("192.0.2.7", reports[0]!["lost"]!.ToJsonString(), StringComparison.Ordinal);
         Assert.Contains("HSTS", GetNotes(reports[0]), StringComparison.Ordinal);
     }
 
@@ -226,10 +226,8 @@ public sealed class MigrateIngressTests
         var (exitCode, reports) = await MigrateAsync(
             $"{{apiVersion: example.com/v1, kind: {kind}, metadata: {{name: ingress-nginx}}, spec: {{{spec}}}}}");
         var lost = reports[0]!["lost"]!.AsArray();
-        Assert.Contains("The IP of ingress-nginx", (string?)lost[^1]!["detail"], StringComparison.Ordinal);
-        Assert.Equal(field, (string?)lost.SkipLast(1).SingleOrDefault()?["field"]);
-        Assert.Equal(field is null ? "notChecked" : "notChecked notChecked", GetImpacts(reports[0]));
-        Assert.Equal(ExitCode.Inconclusive, exitCode);
+        Assert.Equal(field, (string?)lost.SingleOrDefault()?["field"]);
+        Assert.Equal(field is null ? ExitCode.Success : ExitCode.Inconclusive, exitCode);
     }
 
     [Theory]
@@ -264,9 +262,9 @@ public sealed class MigrateIngressTests
     [InlineData("enabled: true, loadBalancerIP: 10.0.0.7", true, "fixedIP")]
     [InlineData("enabled: true, annotations: {metallb.io/loadBalancerIPs: 10.0.0.7}", true, "fixedIP")]
     [InlineData("enabled: true, loadBalancerIP: 10.0.0.7", false, "notChecked")]
-    [InlineData("enabled: true, loadBalancerSourceRanges: [10.0.0.0/8]", true, "setting accessControl")]
+    [InlineData("enabled: true, loadBalancerSourceRanges: [10.0.0.0/8]", true, "")]
     [InlineData("enabled: false, loadBalancerSourceRanges: [10.0.0.0/8]", true, "")]
-    public async Task Internal_Service_reports_its_IP_and_source_ranges(string fields, bool hasExternal, string impacts)
+    public async Task Internal_Service_needs_a_pool_with_its_IP(string fields, bool hasExternal, string impacts)
     {
         var external = hasExternal ? "" : "enabled: false";
         var (_, reports) = await MigrateAsync(
