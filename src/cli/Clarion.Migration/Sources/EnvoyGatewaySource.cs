@@ -72,14 +72,24 @@ internal sealed class EnvoyGatewaySource : IMigrationSource
 
     private static Equivalent FindSecurityField(string path) => path switch
     {
-        "basicAuth" => Equivalent.Policy("basicAuth"),
-        "jwt" => new Equivalent(
-            "Use jwt in a TrafficPolicy. With multi-tenancy, a JWKS URL with a private address needs the Helm value "
-                + "gateway.allowExternalNames."),
-        "extAuth" => Equivalent.Policy("externalAuth"),
+        "basicAuth" => Equivalent.AccessPolicy(
+            "basicAuth", "Put any forwardUsernameHeader in headers.request.remove, or users can forge it."),
+        "jwt" => Equivalent.AccessPolicy(
+            "jwt",
+            "Copy the audiences and claimToHeaders. Routes cannot match on claims, and would see the client's headers. "
+                + "With multi-tenancy, a private JWKS URL needs the Helm value gateway.allowExternalNames."),
+        "extAuth" => Equivalent.AccessPolicy(
+            "externalAuth",
+            "Do not copy http.path: Envoy appends the client's path and a TrafficPolicy does not, so protected paths "
+                + "could become public. Set path to the server's forward-auth endpoint, which reads X-Forwarded-Uri, "
+                + "or set protocol to GRPC for a gRPC server. Copy headersToExtAuth to requestHeaders and "
+                + "headersToBackend to responseHeaders. The server receives no body or contextExtensions."),
         "oidc" => Equivalent.Policy("externalAuth with oauth2-proxy"),
-        "apiKeyAuth" => Equivalent.Policy("externalAuth with a server that checks the keys"),
-        "authorization" => Equivalent.Policy("sourceRanges for client CIDRs and externalAuth for other rules"),
+        "apiKeyAuth" => Equivalent.AccessPolicy(
+            "externalAuth", "Run a server that checks the keys, and list their header in requestHeaders."),
+        "authorization" => Equivalent.AccessPolicy(
+            "sourceRanges for client CIDRs and externalAuth for other rules",
+            "Envoy denies unmatched clients by default, which requires sourceRanges.allow."),
         "cors" => Equivalent.Route("the CORS filter"),
         _ => Equivalent.Unknown,
     };
@@ -87,7 +97,9 @@ internal sealed class EnvoyGatewaySource : IMigrationSource
     private static Equivalent? FindClientField(string path) => path switch
     {
         "tls" or "connection" or "headers" => null,
-        "tls.clientValidation" => new Equivalent("Use spec.tls.frontend in the Gateway."),
+        "tls.clientValidation" => new Equivalent(
+            "Use spec.tls.frontend in the Gateway. It accepts every certificate of the CA, so replace a list of names, "
+                + "hashes or revoked certificates with a dedicated CA."),
         "tls.minVersion" or "tls.ciphers" or "headers.xForwardedClientCert" => Equivalent.Policy("tls"),
         "clientIPDetection" or "enableProxyProtocol" or "proxyProtocol" => Equivalent.Policy("clientIP"),
         "connection.connectionLimit" => Equivalent.Policy("connectionLimit, which counts per client,"),

@@ -16,6 +16,10 @@ internal sealed record Equivalent(string Alternative, bool IsAccessControl = fal
 
     public static Equivalent AccessPolicy(string field) => Policy(field) with { IsAccessControl = true };
 
+    /// <param name="caveat">The steps without which the policy would admit more clients than the old setting.</param>
+    public static Equivalent AccessPolicy(string field, string caveat) =>
+        new($"{Policy(field).Alternative} {caveat}", IsAccessControl: true);
+
     public static Equivalent Route(string feature) => new($"Use {feature} in the HTTPRoute.");
 }
 

@@ -35,8 +35,7 @@ internal sealed class ServiceSource : IMigrationSource
                 CheckClass(report);
                 CheckAnnotations(report, service.Annotations, "metadata.annotations");
                 CheckAddresses(report, pools, context.ArePoolsKnown, sharedAddresses);
-                if (!context.Input.IsCluster
-                    && ReadWithAssignedIPs(service) is { } assigned)
+                if (!context.Input.IsCluster && ReadWithAssignedIPs(service) is { } assigned)
                     report.NewServices.Add(assigned);
             }
             else if (service.Spec["type"] is null && ReadRequests(report).Count > 0)

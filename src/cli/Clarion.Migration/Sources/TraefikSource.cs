@@ -34,10 +34,15 @@ internal sealed class TraefikSource : IMigrationSource
 
     private static Equivalent FindMiddleware(string type) => type switch
     {
-        "basicAuth" => Equivalent.AccessPolicy("basicAuth"),
-        "digestAuth" => Equivalent.AccessPolicy("basicAuth over HTTPS"),
-        "forwardAuth" => Equivalent.AccessPolicy("externalAuth"),
-        "ipAllowList" or "ipWhiteList" => Equivalent.AccessPolicy("sourceRanges"),
+        "basicAuth" or "digestAuth" => Equivalent.AccessPolicy(
+            "basicAuth over HTTPS", "Put any headerField in headers.request.remove, or users can forge it."),
+        "forwardAuth" => Equivalent.AccessPolicy(
+            "externalAuth",
+            "Set path to the path of the address, and move the rules in its query, such as allowed_groups, to the "
+                + "server. Copy authResponseHeaders to responseHeaders, or clients can forge them. List the headers "
+                + "that the server reads in requestHeaders."),
+        "ipAllowList" or "ipWhiteList" => Equivalent.AccessPolicy(
+            "sourceRanges", "Replace any ipStrategy with clientIP, or the ranges apply to the proxy in front."),
         "rateLimit" => Equivalent.Policy("rateLimit"),
         "inFlightReq" or "inFlightConn" => Equivalent.Policy("connectionLimit"),
         "buffering" => Equivalent.Policy("limits"),
@@ -51,7 +56,7 @@ internal sealed class TraefikSource : IMigrationSource
         "redirectScheme" => Equivalent.Route("the RequestRedirect filter"),
         "retry" => Equivalent.Route("retry"),
         "chain" => new Equivalent(
-            "Put the equivalents of all chained Middlewares in one TrafficPolicy.", IsAccessControl: true),
+            "Create a TrafficPolicy for each chained Middleware, so that all of them apply.", IsAccessControl: true),
         "circuitBreaker" or "contentType" or "grpcWeb" => Equivalent.None,
         _ => Equivalent.Unknown,
     };

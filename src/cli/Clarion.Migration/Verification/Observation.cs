@@ -12,6 +12,8 @@ internal sealed partial class Observation
     {
         this.request = request;
         Response = response;
+        if (ProxyStatus.Match(GetHeader("proxy-status")) is { Success: true } status)
+            Reason = status.Groups["reason"].Value;
         if (!IsRedirect || response.GetHeaders("location").FirstOrDefault() is not { } header)
             return;
         const UriComponents WithoutQuery = UriComponents.SchemeAndServer | UriComponents.Path;
@@ -27,6 +29,9 @@ internal sealed partial class Observation
     /// <summary>The absolute target of a redirect without its query, or null.</summary>
     public string? Target { get; }
 
+    /// <summary>The local reply reason if Clarion's proxy has generated the error itself, or null.</summary>
+    public string? Reason { get; }
+
     public bool IsSuccess => Status is >= 200 and < 300;
 
     public bool IsRedirect => Status is >= 300 and < 400;
@@ -39,8 +44,7 @@ internal sealed partial class Observation
     public bool IsHttpsUpgrade => IsSelfRedirect && !request.UsesTls && location?.Scheme == "https";
 
     /// <summary>Whether the response is a redirect that keeps the host and path, apart from a final slash.</summary>
-    public bool IsSelfRedirect => location?.Host == request.Host
-        && location.AbsolutePath.TrimEnd('/') == new Uri(request.Url).AbsolutePath.TrimEnd('/');
+    public bool IsSelfRedirect => location?.Host == request.Host && KeepsPath;
 
     /// <summary>Whether the response is a temporary redirect to another page, which any login can use.</summary>
     public bool MayBeLogin => IsLogin || (Status is 302 or 303 or 307 && !IsSelfRedirect);
@@ -55,6 +59,11 @@ internal sealed partial class Observation
     /// <summary>Whether the response shows that the proxy has a working route for the host.</summary>
     public bool IsRouted => !IsAbsent && !IsHttpsUpgrade && Status is not (400 or >= 500);
 
+    private bool KeepsPath => location?.AbsolutePath.TrimEnd('/') == new Uri(request.Url).AbsolutePath.TrimEnd('/');
+
+    [GeneratedRegex(@"^clarion; error=\w+; details=""(?<reason>[A-Za-z]+)""", RegexOptions.None, Timeout.Infinite)]
+    private static partial Regex ProxyStatus { get; }
+
     [GeneratedRegex(
         @"log-?[io]n|sign[-_]?in|auth|\bsso\b|saml|oidc|[?&](state|client_id)=|=http",
         RegexOptions.IgnoreCase, Timeout.Infinite)]
@@ -62,6 +71,16 @@ internal sealed partial class Observation
 
     [GeneratedRegex("""(?<='nonce-)[^']*|(?<=\b(nonce|opaque)=")[^"]*""", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex Nonce { get; }
+
+    /// <remarks>ingress-nginx drops a final slash when it redirects to HTTPS or to another name of the host.</remarks>
+    public bool HasSameTarget(Observation other) => KeepsPath && (IsHttpsUpgrade || LeavesHost)
+        ? Target?.TrimEnd('/') == other.Target?.TrimEnd('/')
+        : Target == other.Target;
+
+    /// <summary>Returns the challenge of a 401 response without its advisory charset (RFC 7617, section 2.1).</summary>
+    public string GetChallenge() => Status == 401
+        ? GetHeader("www-authenticate").Replace(", charset=\"UTF-8\"", "", StringComparison.OrdinalIgnoreCase)
+        : "";
 
     /// <summary>Returns the query parameters of a redirect, without the random values of OAuth and SAML.</summary>
     public ILookup<string, string> GetRedirectParameters()
@@ -98,6 +117,6 @@ internal sealed partial class Observation
     {
         if (Response.Failure != SampleFailure.None)
             return $"no response ({Response.Error})";
-        return Target is null ? $"{Status}" : $"{Status} to {Target}";
+        return Target is null ? $"{Status} {Reason}".TrimEnd() : $"{Status} to {Target}";
     }
 }

@@ -13,7 +13,8 @@ public sealed class RequestComparison(SampleRequest request)
 
     public int AttemptCount => attempts.Count;
 
-    public bool NeedsAttempt => attempts.Count == 0 || (observed.Count > 0 && attempts.Count < MaxAttempts);
+    public bool NeedsAttempt => attempts.Count == 0
+        || (observed.Exists(difference => difference.Kind != DifferenceKind.Note) && attempts.Count < MaxAttempts);
 
     /// <summary>The differences that the repetitions have confirmed.</summary>
     public IEnumerable<ResponseDifference> Differences => GroupByCause().Where(IsConfirmed).Select(group => group[0]);
@@ -42,6 +43,8 @@ public sealed class RequestComparison(SampleRequest request)
 
     private bool IsConfirmed(List<ResponseDifference> group)
     {
+        if (group.TrueForAll(difference => difference.Kind == DifferenceKind.Note))
+            return true;
         if (VariesOnBothProxies(group))
             return false;
 

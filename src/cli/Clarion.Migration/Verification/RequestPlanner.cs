@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Clarion.Api.Networking;
 using Clarion.Schemas;
 
 namespace Clarion.Migration.Verification;
@@ -130,6 +131,8 @@ public sealed partial class RequestPlanner
                    IsHead = rule.IsHead,
                    IsUnknownHost = host.IsUnknown,
                    ExpectsTls = rule.ExpectsTls,
+                   IngressClass = item.Spec.GetString("ingressClassName")
+                       ?? item.Annotations.GetString(IngressClassSelector.LegacyAnnotation),
                };
     }
 
@@ -151,7 +154,8 @@ public sealed partial class RequestPlanner
         if (targets.Count == 0)
             return [];
         var neighbors = targets.SelectMany(
-            target => GetNeighborPaths(target.Path), (target, path) => target with { Path = path });
+            target => GetNeighborPaths(target.Path),
+            (target, path) => target with { Path = path, IsInventedPath = true });
         var unknown = new SampleRequest("Unknown host", UnknownHost, "/", UsesTls: false) { IsUnknownHost = true };
 
         // The targets come first, so that a duplicate is attributed to the object that names its path.

@@ -10,6 +10,9 @@ public enum DifferenceKind
     Broken,
 
     Other,
+
+    /// <summary>A correct migration has this difference too, so it does not affect the exit code.</summary>
+    Note,
 }
 
 /// <summary>One aspect in which the responses of the two proxies differ.</summary>
@@ -18,6 +21,9 @@ public sealed record ResponseDifference(DifferenceKind Kind, string Cause, strin
 {
     /// <summary>Whether it is normal for the value to change with every request.</summary>
     internal bool MayBeRandom { get; init; }
+
+    /// <summary>Whether the difference is only a note if the site works without HTTPS.</summary>
+    internal bool IsNoteForHttpSite { get; init; }
 }
 
 /// <summary>Compares one response of the old proxy with one response of Clarion.</summary>
@@ -25,18 +31,30 @@ internal static class ResponseComparer
 {
     private static readonly ImmutableArray<string> ComparedHeaders =
     [
-        "www-authenticate", "strict-transport-security", "content-security-policy", "x-frame-options",
-        "x-content-type-options", "referrer-policy", "permissions-policy", "cross-origin-opener-policy",
-        "cross-origin-embedder-policy", "cross-origin-resource-policy", "access-control-allow-origin",
-        "access-control-allow-credentials", "x-robots-tag",
+        "content-security-policy", "x-frame-options", "x-content-type-options", "referrer-policy", "permissions-policy",
+        "cross-origin-opener-policy", "cross-origin-embedder-policy", "cross-origin-resource-policy", "x-robots-tag",
     ];
 
     public static List<ResponseDifference> Compare(SampleRequest request, Observation old, Observation clarion)
     {
-        if (request.IsUnknownHost && old.IsAbsent && clarion.IsAbsent)
+        var hasPlaceholder = old.Response.Certificate is { IsPlaceholder: true };
+        if (old.IsAbsent && clarion.IsAbsent && (request.IsUnknownHost || hasPlaceholder))
             return [];
         List<ResponseDifference> differences = [];
-        if (old.Status != clarion.Status || old.Target != clarion.Target)
+        if (FindIntendedDifference(request, old, clarion) is { } note)
+        {
+            differences.Add(new ResponseDifference(DifferenceKind.Note, note, old.ToString(), clarion.ToString()));
+        }
+        else if (hasPlaceholder && clarion.Response is { Status: 0, Certificate: null })
+        {
+            const string Cause = "The old proxy serves HTTPS with a certificate for another name, and Clarion does "
+                + "not. If a tunnel or another client relies on that, give Clarion a default certificate.";
+            differences.Add(new ResponseDifference(DifferenceKind.Broken, Cause, old.ToString(), clarion.ToString())
+            {
+                IsNoteForHttpSite = !request.ExpectsTls,
+            });
+        }
+        else if (old.Status != clarion.Status || !old.HasSameTarget(clarion))
         {
             var (kind, cause) = Classify(request, old, clarion);
             differences.Add(new ResponseDifference(kind, cause, old.ToString(), clarion.ToString()));
@@ -52,17 +70,58 @@ internal static class ResponseComparer
         return differences;
     }
 
+    private static string? FindIntendedDifference(SampleRequest request, Observation old, Observation clarion)
+    {
+        if (request.IsInventedPath && clarion.Reason == "AmbiguousRequest")
+        {
+            return "Clarion deliberately refuses these variants of a path, because an application could read them as "
+                + "a protected path. No rule names them.";
+        }
+
+        var oldRefuses = old.IsAbsent || old.IsHttpsUpgrade || old.IsDenied;
+        var clarionRefuses = clarion.IsAbsent || clarion.IsHttpsUpgrade || clarion.Reason is not null;
+        if (request.IsUnknownHost && oldRefuses && clarionRefuses && old.Status != clarion.Status)
+            return "Neither proxy serves the unknown host, but the status differs.";
+
+        // The same request over HTTPS shows whether the access controls match.
+        var hasOtherOrder = (old.IsHttpsUpgrade && clarion.Reason == "SourceNotAllowed")
+            || (old.IsDenied && clarion.IsHttpsUpgrade);
+        return hasOtherOrder ? "One proxy checks access before it redirects to HTTPS." : null;
+    }
+
+    private static string DescribeLocalReply(Observation clarion)
+    {
+        var advice = clarion.Reason switch
+        {
+            "NoRoute" => "No rule matches the request. Check the path, and that Clarion serves the object's class.",
+            "InvalidPolicy" or "NoBackend" =>
+                "Clarion rejects a setting or the backend of the rule. Run \"clarion warnings\" for the fix.",
+            "NoReadyPod" => "The Service has no ready endpoint. Check its pods.",
+            "PodFailed" or "TimedOut" =>
+                "The backend did not respond. Check its protocol, and that its NetworkPolicies admit Clarion.",
+            "AuthFailed" =>
+                "The authorization request failed. Check the server's URL, and that its NetworkPolicies admit Clarion.",
+            "SourceNotAllowed" =>
+                "The client IP is not allowed. Check the source ranges and the Service's externalTrafficPolicy.",
+            _ => "See https://clarion-lb.dev/reference/gateway-api/#local-reply-reasons.",
+        };
+        return $"Clarion responds with {clarion}. {advice}";
+    }
+
     private static (DifferenceKind, string) Classify(SampleRequest request, Observation old, Observation clarion)
     {
         if (FindExposure(old, clarion) is { } exposure)
             return (DifferenceKind.Exposed, exposure);
-        if (!request.IsUnknownHost && old.IsDenied && !clarion.IsDenied && clarion.Status >= 400)
+        var worked = old.IsSuccess || old.IsRedirect || old.IsLogin;
+        var skipsCheck = !request.IsUnknownHost && old.IsDenied && !clarion.IsDenied && clarion.Status >= 400;
+        if (clarion.Reason is not null)
+            return (worked || skipsCheck ? DifferenceKind.Broken : DifferenceKind.Other, DescribeLocalReply(clarion));
+        if (skipsCheck)
         {
             return (DifferenceKind.Broken, $"Clarion responds with {clarion.Status} instead of checking access. "
                 + "Either the route does not work, or the request reaches the application unchecked.");
         }
 
-        var worked = old.IsSuccess || old.IsRedirect || old.IsLogin;
         if (worked && clarion.Response.Failure != SampleFailure.None)
         {
             return (DifferenceKind.Broken, request.UsesTls
@@ -70,13 +129,11 @@ internal static class ResponseComparer
                 : "Clarion does not respond over HTTP. Check that the host has a listener.");
         }
 
-        // Checking access before the redirect to HTTPS instead of after it locks out no client.
-        var isEarlierCheck = old.IsHttpsUpgrade && clarion.IsDenied;
-        if (worked && clarion.Status >= 400 && !isEarlierCheck)
+        if (worked && clarion.Status >= 400)
             return (DifferenceKind.Broken, $"Clarion responds with {clarion.Status}.");
         if (old.IsSuccess && clarion.IsRedirect && (!clarion.IsSelfRedirect || clarion.Target == request.Url))
             return (DifferenceKind.Broken, "Clarion redirects instead of serving the request.");
-        var hasOtherTarget = old.IsRedirect && clarion.IsRedirect && old.Target != clarion.Target;
+        var hasOtherTarget = old.IsRedirect && clarion.IsRedirect && !old.HasSameTarget(clarion);
         return (DifferenceKind.Other, hasOtherTarget ? "The redirect target differs." : "The status differs.");
     }
 
@@ -111,6 +168,8 @@ internal static class ResponseComparer
 
         foreach (var name in ComparedHeaders)
             yield return Pair($"header {name}", old.GetHeader(name), clarion.GetHeader(name));
+        yield return PairHsts(old, clarion);
+        yield return Pair("header www-authenticate", old.GetChallenge(), clarion.GetChallenge());
         yield return Pair("set of cookie attributes", old.GetCookieAttributes(), clarion.GetCookieAttributes());
 
         var oldQuery = old.GetRedirectParameters();
@@ -121,6 +180,18 @@ internal static class ResponseComparer
                 $"redirect parameter \"{name}\"", string.Join(',', oldQuery[name]), string.Join(',', newQuery[name]));
             yield return pair with { MayBeRandom = true };
         }
+    }
+
+    /// <summary>Accepts the absence of ingress-nginx's default, which the migration leaves to the user.</summary>
+    private static ResponseDifference PairHsts(Observation old, Observation clarion)
+    {
+        const string Name = "strict-transport-security";
+        var oldValue = old.GetHeader(Name);
+        var newValue = clarion.GetHeader(Name);
+        var isDefault = oldValue is "max-age=31536000; includeSubDomains" or "max-age=15724800; includeSubDomains";
+        return new ResponseDifference(
+            isDefault && newValue.Length == 0 ? DifferenceKind.Note : DifferenceKind.Other,
+            $"The header {Name} differs. To keep it, set headers.hsts in a TrafficPolicy.", oldValue, newValue);
     }
 
     private static ResponseDifference? CompareCertificates(ServerCertificate? old, ServerCertificate? clarion)
@@ -136,7 +207,7 @@ internal static class ResponseComparer
                 DifferenceKind.Broken, "Clients would reject Clarion's certificate.", Describe(old), Describe(clarion));
         }
 
-        if (old.Fingerprint == clarion.Fingerprint)
+        if (old.IsPlaceholder || old.Fingerprint == clarion.Fingerprint)
             return null;
         return new ResponseDifference(
             DifferenceKind.Other, "The certificate differs.", Describe(old), Describe(clarion));

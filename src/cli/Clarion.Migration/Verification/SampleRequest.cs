@@ -12,6 +12,12 @@ public sealed record SampleRequest(string Object, string Host, string Path, bool
     /// <summary>Whether the host is outside the rules, so that neither proxy is expected to serve it.</summary>
     public bool IsUnknownHost { get; init; }
 
+    /// <summary>Whether the path is a variant that no rule names, such as <c>/ADMIN</c> for <c>/admin</c>.</summary>
+    public bool IsInventedPath { get; init; }
+
+    /// <summary>The class that an Ingress names, or null.</summary>
+    public string? IngressClass { get; init; }
+
     /// <summary>Whether the object configures TLS for the host.</summary>
     public bool ExpectsTls { get; init; }
 

@@ -35,4 +35,10 @@ public enum SampleFailure
 /// <summary>The certificate that a proxy presented.</summary>
 /// <param name="Fingerprint">The SHA-256 hash in hexadecimal.</param>
 /// <param name="Problems">The reasons why a client would reject the certificate, such as "wrong hostname".</param>
-public sealed record ServerCertificate(string Subject, string Fingerprint, IReadOnlyList<string> Problems);
+public sealed record ServerCertificate(string Subject, string Fingerprint, IReadOnlyList<string> Problems)
+{
+    public const string WrongHostname = "wrong hostname";
+
+    /// <summary>Whether the certificate is for another name, as when a proxy has none for the host.</summary>
+    internal bool IsPlaceholder => Problems.Contains(WrongHostname);
+}

@@ -9,11 +9,7 @@ public sealed class VerificationReport
     {
         PlannedCount = plan.Requests.Count;
         ComparedCount = comparisons.Count(item => item.Observations.Any(observation => observation.Status > 0));
-        Differences =
-        [
-            .. comparisons.SelectMany(item => item.Differences, (item, difference) => (item.Request, difference))
-                .OrderBy(entry => entry.difference.Kind),
-        ];
+        Differences = [.. CollectDifferences(comparisons).OrderBy(entry => entry.Difference.Kind)];
 
         List<UncoveredPart> gaps = [];
         if (stopReason is not null)
@@ -51,12 +47,37 @@ public sealed class VerificationReport
     public int CountRequests(DifferenceKind kind) =>
         Differences.Where(entry => entry.Difference.Kind == kind).DistinctBy(entry => entry.Request).Count();
 
+    private static IEnumerable<(SampleRequest Request, ResponseDifference Difference)> CollectDifferences(
+        IReadOnlyList<RequestComparison> comparisons)
+    {
+        var httpSites = comparisons.Where(item => !item.Request.UsesTls)
+            .Where(item => item.Observations.All(observation => observation.IsRouted))
+            .Select(item => (item.Request.Object, item.Request.Host)).ToHashSet();
+        return from item in comparisons
+               from difference in item.Differences
+               let isNote = difference.IsNoteForHttpSite && httpSites.Contains((item.Request.Object, item.Request.Host))
+               select (item.Request, isNote ? difference with { Kind = DifferenceKind.Note } : difference);
+    }
+
     /// <summary>Finds the hosts for which equal responses prove nothing, as any two proxies would agree.</summary>
     private static IEnumerable<UncoveredPart> FindUnservedHosts(IReadOnlyList<RequestComparison> comparisons)
     {
         var known = comparisons.Where(item => !item.Request.IsUnknownHost).ToList();
         if (known.Count == 0)
             yield return new UncoveredPart(null, "No host of a rule was compared.", IsInconclusive: true);
+
+        // A cluster can have several proxies, and a run compares only one pair.
+        var otherClasses = known.GroupBy(item => item.Request.IngressClass)
+            .Where(group => group.SelectMany(item => item.Observations).All(observation => observation.IsAbsent))
+            .Select(group => group.Key).Where(name => name is not null).ToList();
+        if (known.Exists(item => !otherClasses.Contains(item.Request.IngressClass)))
+        {
+            const string Detail = "Neither proxy serves the class. If you migrate it too, compare its own addresses.";
+            known.RemoveAll(item => otherClasses.Contains(item.Request.IngressClass));
+            foreach (var name in otherClasses)
+                yield return new UncoveredPart($"IngressClass/{name}", Detail, IsInconclusive: false);
+        }
+
         foreach (var host in known.GroupBy(item => item.Request.Host))
         {
             var expectsTls = host.Any(item => item.Request.ExpectsTls);

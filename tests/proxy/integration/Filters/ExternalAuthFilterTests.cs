@@ -225,10 +225,14 @@ public sealed class ExternalAuthFilterTests : AccessFilterTest
     }
 
     [Fact]
-    public async Task Server_with_a_fixed_path_receives_the_real_method_and_no_unlisted_header()
+    public async Task Server_with_a_fixed_path_receives_a_GET_that_describes_the_request_and_no_unlisted_header()
     {
         await ServeAsync(Server);
-        await SendToAsync("DELETE /x", First, "X-Status: 200", "X-Forwarded-Method: GET", "Cookie: a=1");
+        await SendToAsync(
+            "DELETE /x", First, "X-Status: 200", "X-Forwarded-Method: GET", "X-Original-URL: forged", "Cookie: a=1");
+        Assert.Contains(received, line => line.StartsWith("GET /", StringComparison.Ordinal));
+        Assert.Contains("X-Original-URL: http://A.example:8080/x", received);
+        Assert.Contains("X-Original-Method: DELETE", received);
         Assert.Contains("X-Forwarded-Method: DELETE", received);
         Assert.DoesNotContain("Cookie: a=1", received);
     }

@@ -182,6 +182,8 @@ internal sealed class NginxConfigConverter(
     private JsonObject? ConvertGlobalAuth()
     {
         const string Key = "global-auth-url";
+        const string UseAnnotations = $"Set the annotation {NginxAnnotations.Prefix}auth-url on each Ingress, with "
+            + "auth-signin and auth-response-headers in place of the global keys.";
         var settings = Parse(
             ("auth-url", reader.Take(Key)), ("auth-signin", reader.Take("global-auth-signin")),
             ("auth-response-headers", reader.Take("global-auth-response-headers")));
@@ -193,14 +195,14 @@ internal sealed class NginxConfigConverter(
                 ? string.Join(' ', settings.Problems.Select(problem => problem.Diagnostic.Message))
                 : "It is not a Service over HTTP.";
             reader.Lose(Key, $"Authorization with {text} is not converted. {cause}",
-                "Use externalAuth with the server's Service in a TrafficPolicy.", LossImpact.AccessControl);
+                UseAnnotations, LossImpact.AccessControl);
             return null;
         }
 
-        if (auth.Url.PathAndQuery.Contains('$', StringComparison.Ordinal))
+        if (auth.Url.PathAndQuery.AsSpan().ContainsAny('$', '?'))
         {
-            reader.Lose(Key, $"Authorization with {text} is not converted. A TrafficPolicy's path has no variables.",
-                $"Set the annotation {NginxAnnotations.Prefix}auth-url on each Ingress.", LossImpact.AccessControl);
+            reader.Lose(Key, $"Authorization with {text} is not converted. A policy's path has no query or variables.",
+                UseAnnotations, LossImpact.AccessControl);
             return null;
         }
 
@@ -209,13 +211,11 @@ internal sealed class NginxConfigConverter(
         if (FindIngresses(value => value != "true", "enable-global-auth", "auth-url") is { } exempt)
         {
             reader.Lose(Key, $"{exempt} cannot opt out of the authorization of the class.",
-                "Use a separate IngressClass, or list the other Ingresses in targetRefs.", LossImpact.Invalid);
+                "Replace externalAuth with auth-url on each Ingress that needs the login.", LossImpact.Invalid);
         }
 
-        report.Notes.Add("externalAuth sends the client's method instead of GET, only the client headers in "
-            + "requestHeaders, and no X-Original-URL or X-Original-Method. Use an endpoint of the server that reads "
-            + "X-Forwarded-Host, X-Forwarded-Uri and X-Forwarded-Method. To keep ingress-nginx's protocol, remove "
-            + $"externalAuth and set the annotation {NginxAnnotations.Prefix}auth-url on each Ingress.");
+        report.Notes.Add("externalAuth sends the client's Host, cookies and credentials, but not all of its headers. "
+            + "If the server reads another header, such as an API key, list it and Cookie in requestHeaders.");
         var result = new JsonObject
         {
             ["backendRef"] = CreateBackend(service, auth.Url.Port),

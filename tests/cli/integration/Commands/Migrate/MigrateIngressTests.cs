@@ -203,10 +203,10 @@ public sealed class MigrateIngressTests
     }
 
     [Fact]
-    public async Task Global_authorization_reports_the_changed_protocol()
+    public async Task Global_authorization_reports_that_the_server_receives_fewer_headers()
     {
         var (_, reports) = await MigrateAsync("controller: {config: {global-auth-url: 'http://auth.login.svc/a'}}");
-        Assert.Matches("client's method.*X-Original-URL.*X-Forwarded-Uri.*auth-url", GetNotes(reports[0]));
+        Assert.Matches("not all of its headers.*requestHeaders", GetNotes(reports[0]));
     }
 
     [Theory]

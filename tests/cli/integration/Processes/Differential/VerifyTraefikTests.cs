@@ -38,6 +38,18 @@ public sealed class VerifyTraefikTests
         new CaseIngress("office.example"),
         new CaseIngress("frame.example"),
         new CaseIngress("prefix.example") { Paths = ["Prefix /api web"] },
+        new CaseIngress("closed.example") { Annotations = { ["enable-modsecurity"] = "true" } },
+        new CaseIngress("safe.example"),
+        new CaseIngress("safe.example")
+        {
+            Paths = ["Prefix /admin web"],
+            Annotations = { ["whitelist-source-range"] = "10.0.0.0/8" },
+        },
+        new CaseIngress("safe.example")
+        {
+            Paths = ["Exact /staff web"],
+            Annotations = { ["auth-type"] = "basic", ["auth-secret"] = "users", ["auth-realm"] = "Staff" },
+        },
     ];
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
@@ -60,7 +72,8 @@ public sealed class VerifyTraefikTests
         Assert.Contains("192.0.2.1:80,443 (from Service/default/traefik)", all.Error, StringComparison.Ordinal);
         all.AssertDifference("exposed", "https://wiki.tls.example/", "requires a login");
         all.AssertDifference("exposed", "http://office.example/", "403");
-        all.AssertDifference("broken", "http://prefix.example/api-keys", "404");
+        all.AssertDifference("broken", "http://prefix.example/api-keys", "404 NoRoute. No rule matches");
+        all.AssertDifference("broken", "http://closed.example/", "clarion warnings");
         all.AssertDifference("other", "http://frame.example/", "x-frame-options");
 
         var mutual = await CliRun.RunAsync($"{command} {clarion} --old 192.0.2.1:80,444 --host *.tls.example -o json");
@@ -68,8 +81,8 @@ public sealed class VerifyTraefikTests
 
         // Port 1 is closed, which leaves only HTTP, where Traefik has no login.
         var equal = await CliRun.RunAsync(
-            $"{command} --old 192.0.2.1:80,1 --new 127.0.0.1:{Port},1 --host ready.example");
-        equal.AssertExitCode(0);
+            $"{command} --old 192.0.2.1:80,1 --new 127.0.0.1:{Port},1 --host safe.example");
+        equal.AssertExitCode(0, "(old: 200; Clarion: 400 AmbiguousRequest)");
 
         var text = await CliRun.RunAsync($"{command} {clarion}");
         Assert.Matches("(?s)^Refused by the old proxy.*\nStops working\n.*\nOther.*\nNot covered\n", text.Output);

@@ -99,7 +99,7 @@ internal sealed class ProxyClient(ProxyAddress address, TimeProvider time)
     {
         List<string> problems = [];
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
-            problems.Add("wrong hostname");
+            problems.Add(ServerCertificate.WrongHostname);
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors))
             problems.Add("untrusted");
         if (chain?.ChainStatus.Any(entry => entry.Status.HasFlag(X509ChainStatusFlags.NotTimeValid)) == true)

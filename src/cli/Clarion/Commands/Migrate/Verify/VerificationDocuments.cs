@@ -16,6 +16,7 @@ internal static class VerificationDocuments
         (DifferenceKind.Exposed, "exposed", "Refused by the old proxy, served by Clarion"),
         (DifferenceKind.Broken, "broken", "Stops working"),
         (DifferenceKind.Other, "other", "Other differences"),
+        (DifferenceKind.Note, "note", "Notes"),
     ];
 
     public static FactsSection CreateSummary(RequestPlan plan, ProxyAddress? old, ProxyAddress? clarion, int rate)
@@ -93,6 +94,8 @@ internal static class VerificationDocuments
             sentences.Add("The comparison is incomplete.");
         else if (report.Differences.Count == 0)
             sentences.Add("Their responses match.");
+        else if (report.Differences.All(entry => entry.Difference.Kind == DifferenceKind.Note))
+            sentences.Add("Apart from the notes, the responses match.");
         return string.Join(' ', sentences);
     }
 

@@ -44,7 +44,7 @@ internal sealed class VerifyCommand : DocumentedCommand
             return ExitCode.RequestsBroken;
         if (report.IsInconclusive)
             return ExitCode.Inconclusive;
-        return report.Differences.Count > 0 ? ExitCode.ResponsesDiffer : ExitCode.Success;
+        return report.CountRequests(DifferenceKind.Other) > 0 ? ExitCode.ResponsesDiffer : ExitCode.Success;
     }
 
     private static ProxyAddress? GetOnly(IReadOnlyList<ProxyAddress> candidates) =>

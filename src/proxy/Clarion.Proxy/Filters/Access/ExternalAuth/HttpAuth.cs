@@ -64,13 +64,21 @@ internal sealed class HttpAuth : IAuthProtocol
                 : HeaderRules.IsAccessibleToAuthServer(name));
         foreach (var credentials in exchange.ProxyAuthorization)
             message.Headers.TryAddWithoutValidation("Proxy-Authorization", credentials);
+        if (IsGatewayFilter(server))
+            return message;
+
+        // nginx and Traefik send GET, and Authelia's endpoints for them do not authorize methods such as POST.
+        var request = exchange.Context.Request;
+        message.Method = HttpMethod.Parse(subrequest?.Method ?? "GET");
+        SetHeader(message, "X-Original-URL", $"{request.Scheme}://{exchange.Host}{exchange.Target}");
+        SetHeader(message, "X-Original-Method", request.Method);
         if (subrequest is not null)
         {
             DescribeSubrequest(message, exchange, subrequest);
         }
-        else if (server.HasFixedPath)
+        else
         {
-            SetHeader(message, "X-Forwarded-Method", exchange.Context.Request.Method);
+            SetHeader(message, "X-Forwarded-Method", request.Method);
             SetHeader(message, "X-Forwarded-Uri", exchange.Target);
         }
 
@@ -124,11 +132,8 @@ internal sealed class HttpAuth : IAuthProtocol
     private static void DescribeSubrequest(HttpRequestMessage message, Exchange exchange, AuthSubrequest settings)
     {
         var request = exchange.Context.Request;
-        message.Method = HttpMethod.Parse(settings.Method ?? "GET");
         if (settings.Host is not null)
             SetHeader(message, "Host", RequestVariables.Expand(settings.Host, exchange));
-        SetHeader(message, "X-Original-URL", $"{request.Scheme}://{exchange.Host}{exchange.Target}");
-        SetHeader(message, "X-Original-Method", request.Method);
         SetHeader(message, "X-Auth-Request-Redirect", exchange.Target);
         SetHeader(message, "X-Sent-From", "nginx-ingress-controller");
         if (settings.Method is not null)

@@ -21,7 +21,8 @@ internal sealed class NginxPair : IAsyncDisposable
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     /// <summary>Starts the servers with additional directives. By default, they respond with 200.</summary>
-    public async Task StartAsync(string oldDirectives, string newDirectives, string newCertificate = "site")
+    public async Task StartAsync(
+        string oldDirectives, string newDirectives, string newCertificate = "site", string oldCertificate = "site")
     {
         using var chains = new CertificateChains();
         using var otherChains = new CertificateChains();
@@ -37,7 +38,7 @@ internal sealed class NginxPair : IAsyncDisposable
                 scgi_temp_path temp; uwsgi_temp_path temp; root .; port_in_redirect off;
                 log_format requests '$request_method $request_uri $http_cookie $http_authorization';
                 access_log access.log requests;
-                {{FormatServer(0, "site", oldDirectives)}}
+                {{FormatServer(0, oldCertificate, oldDirectives)}}
                 {{FormatServer(2, newCertificate, newDirectives)}}
                 server { listen 127.0.0.1:{{ports[4]}}; access_log off; }
             }

@@ -15,6 +15,8 @@ public sealed class VerifyNginxTests : IAsyncDisposable
     private const string BasicAuth = "auth_basic staff; auth_basic_user_file page;";
     private const string Sso = "return 302 https://id.example/start?client_id=shop&state=$request_id&flow=$request_id;";
     private const string HttpsOnly = "if ($scheme = http) { return 308 https://$host$request_uri; }";
+    private const string NoCertificate = "ssl_reject_handshake on;";
+    private const string DefaultHsts = "add_header Strict-Transport-Security 'max-age=31536000; includeSubDomains';";
 
     private readonly NginxPair nginx = new();
 
@@ -62,6 +64,14 @@ public sealed class VerifyNginxTests : IAsyncDisposable
     [InlineData("return 301 /a;", "return 301 /b;", 6, "redirect target")]
     [InlineData("return 301 /a;", "return 308 /a;", 6, "status differs")]
     [InlineData(Sso, "return 302 https://id.example/start?client_id=other;", 6, "client_id")]
+    [InlineData(DefaultHsts, "", 0, "headers.hsts")]
+    [InlineData(DefaultHsts, "add_header Strict-Transport-Security max-age=0;", 6, "headers.hsts")]
+    [InlineData(BasicAuth, """add_header WWW-Authenticate 'Basic realm="staff", charset="UTF-8"' always; return 401;""",
+        0, "")]
+    [InlineData("add_header WWW-Authenticate Bearer;" + Sso, Sso, 0, "")]
+    [InlineData("add_header Access-Control-Allow-Origin *;", "", 0, "")]
+    [InlineData("deny all;", HttpsOnly + "deny all;", 0, "before it redirects")]
+    [InlineData("deny all;", HttpsOnly, 1, "403")]
     [InlineData("return 302 /a;", "absolute_redirect off; return 302 /a;", 0, "")]
     public async Task The_exit_code_names_the_kind_of_difference(
         string old, string replacement, int exitCode, string phrase)
@@ -69,6 +79,80 @@ public sealed class VerifyNginxTests : IAsyncDisposable
         await nginx.StartAsync(old, replacement);
 
         (await RunAsync()).AssertExitCode(exitCode, phrase);
+    }
+
+    [Theory]
+    [InlineData("/API", 400, "AmbiguousRequest", 0, "deliberately refuses")]
+    [InlineData("/api/", 400, "AmbiguousRequest", 0, "deliberately refuses")]
+    [InlineData("/api", 400, "AmbiguousRequest", 5, "400 AmbiguousRequest")]
+    [InlineData("/API", 400, "", 5, "responds with 400.")]
+    [InlineData("/api/", 404, "NoRoute", 5, "404 NoRoute. No rule matches")]
+    [InlineData("/api", 502, "PodFailed", 5, "NetworkPolicies")]
+    public async Task The_reason_names_the_cause_and_excuses_only_an_ambiguous_invented_path(
+        string path, int status, string reason, int exitCode, string phrase)
+    {
+        await nginx.StartAsync("", $"location = {path} {{ {FormatLocalReply(status, reason)} }}");
+
+        (await RunAsync("--path /api")).AssertExitCode(exitCode, phrase);
+    }
+
+    [Theory]
+    [InlineData("deny all;", 0)]
+    [InlineData("", 5)]
+    public async Task A_source_check_before_the_HTTPS_redirect_passes_if_both_proxies_deny(string old, int exitCode)
+    {
+        await nginx.StartAsync(HttpsOnly + old, FormatLocalReply(403, "SourceNotAllowed"));
+
+        (await RunAsync()).AssertExitCode(exitCode, "before it redirects");
+    }
+
+    [Theory]
+    [InlineData("https://$host/api", 0)]
+    [InlineData("http://www.$host/api", 0)]
+    [InlineData("http://$host/api", 6)]
+    public async Task A_final_slash_is_ignored_only_in_a_redirect_to_another_origin(string target, int exitCode)
+    {
+        static string Redirect(string url) => $"location = /api/ {{ if ($scheme = http) {{ return 308 {url}; }} }}";
+        await nginx.StartAsync(Redirect(target), Redirect($"{target}/"));
+
+        (await RunAsync("--path /api/")).AssertExitCode(exitCode);
+    }
+
+    [Theory]
+    [InlineData("", NoCertificate, 0, "default certificate")]
+    [InlineData(HttpsOnly, NoCertificate, 5, "default certificate")]
+    [InlineData(HttpsOnly, "", 0, "")]
+    public async Task Losing_a_placeholder_certificate_breaks_only_a_site_that_needs_HTTPS(
+        string both, string replacement, int exitCode, string phrase)
+    {
+        await nginx.StartAsync(both, both + replacement, oldCertificate: "backend");
+
+        (await RunAsync()).AssertExitCode(exitCode, phrase);
+    }
+
+    [Theory]
+    [InlineData(403, 0)]
+    [InlineData(200, 5)]
+    public async Task Refusing_an_unknown_host_fails_only_if_the_old_proxy_serves_it(int oldStatus, int exitCode)
+    {
+        await nginx.StartAsync($"if ($host !~ shop) {{ return {oldStatus}; }}", "if ($host !~ shop) { return 404; }");
+
+        (await RunAsync("--path /")).AssertExitCode(exitCode, "Unknown host");
+    }
+
+    [Theory]
+    [InlineData("internal", 404, 0, "IngressClass/internal")]
+    [InlineData("internal", 200, 1, "wiki.tls.example")]
+    [InlineData("nginx", 404, 4, "Neither proxy served")]
+    public async Task A_class_that_neither_proxy_serves_is_not_covered(
+        string className, int newStatus, int exitCode, string phrase)
+    {
+        await nginx.StartAsync("if ($host ~ wiki) { return 404; }", $"if ($host ~ wiki) {{ return {newStatus}; }}");
+        var file = nginx.WriteFile(
+            "wiki.yaml",
+            $"kind: Ingress\nspec: {{ingressClassName: {className}, rules: [{{host: wiki.tls.example}}]}}");
+
+        (await RunAsync(file)).AssertExitCode(exitCode, phrase);
     }
 
     [Theory]
@@ -216,6 +300,9 @@ public sealed class VerifyNginxTests : IAsyncDisposable
         run.AssertExitCode(4, "has sent no response");
     }
 
+    private static string FormatLocalReply(int status, string reason) =>
+        $"add_header Proxy-Status 'clarion; error=http_request_error; details=\"{reason}\"' always; return {status};";
+
     private Task<CliRun> RunAsync(string filter = "--path /api-keys") =>
         CliRun.RunAsync(GetArguments($"--yes --rate 1000 -o json {filter}"));
 
@@ -225,6 +312,7 @@ public sealed class VerifyNginxTests : IAsyncDisposable
             kind: Ingress
             metadata: {name: shop, namespace: shop}
             spec:
+              ingressClassName: nginx
               rules:
               - host: {{NginxPair.Host}}
                 http: {paths: [{path: "{{path}}", pathType: Prefix}]}
