@@ -2,8 +2,10 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Clarion.Api;
 using Clarion.Api.Meta;
+using Clarion.Migration.Sources;
 using Clarion.Model.Legacy.Migration;
 using Clarion.Model.Pools;
+using Clarion.Schemas;
 
 namespace Clarion.Migration;
 
@@ -19,6 +21,12 @@ internal sealed class MigrationContext(MigrationInput input)
     private readonly Dictionary<InputObject, ObjectReport> reportsByObject = [];
 
     public MigrationInput Input => input;
+
+    /// <summary>The namespace of Clarion's gateway controller and proxies, or the chart's default.</summary>
+    public string GatewayNamespace => field ??= Workload.FindAll(this)
+        .Where(workload => workload.PodMetadata.GetObject("labels").GetString("component") == "gateway-controller")
+        .FirstOrDefault(workload => workload.Item.Namespace.Length > 0 && workload.IsTrusted(this, "endpointslices"))
+        ?.Item.Namespace ?? "clarion-gateway";
 
     /// <summary>The valid objects that exist after the migration: unchanged inputs and converted output.</summary>
     public List<InputObject> Accepted { get; } = [];

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Clarion.Api.Core;
+using Clarion.Api.Meta;
 using Clarion.Model.Legacy.Migration;
 using Clarion.Model.Validation;
 
@@ -27,8 +28,8 @@ public sealed class ObjectReport(InputObject input)
     /// <summary>The losses that the user has accepted, and that are no longer in <see cref="Lost"/>.</summary>
     public List<LostSetting> Reviewed { get; } = [];
 
-    /// <summary>The steps that move the traffic. Each one ends with a command of kubectl or Clarion.</summary>
-    public List<string> CutoverSteps { get; } = [];
+    /// <summary>The move of the traffic to the IngressClass that replaces the object, or null.</summary>
+    public Cutover? Cutover { get; internal set; }
 
     /// <summary>Whether output was omitted because the input already contains the same objects.</summary>
     public bool IsAlreadyConverted { get; internal set; }
@@ -120,6 +121,12 @@ public sealed class ObjectReport(InputObject input)
         }
     }
 }
+
+/// <summary>The objects that take part in the cutover to an IngressClass.</summary>
+/// <param name="OwnService">The Service on which the class can be verified first.</param>
+/// <param name="Services">The Services that still select the old proxy.</param>
+public sealed record Cutover(
+    string ClassName, ObjectKey OwnService, IReadOnlyList<ObjectKey> Services, bool HasLoadBalancerIP);
 
 /// <summary>A setting that has no effect in Clarion, with the category under which the report lists it.</summary>
 /// <param name="Id">The ID with which the user marks the loss as reviewed.</param>

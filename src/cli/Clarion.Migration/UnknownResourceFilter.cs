@@ -20,7 +20,7 @@ public sealed class UnknownResourceFilter
     {
         var context = new MigrationContext(input);
         var workloads = Workload.FindAll(context)
-            .Where(workload => workload.Item.Namespace != IngressSimulation.ComponentNamespace);
+            .Where(workload => workload.Item.Namespace != context.GatewayNamespace);
         foreach (var workload in workloads)
         {
             var rules = workload.GetRules(context, includesRoleBindings: true).ToList();

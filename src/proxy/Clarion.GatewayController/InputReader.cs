@@ -118,6 +118,8 @@ internal sealed class InputReader(GatewayInformers informers)
         && first.Spec.ExternalTrafficPolicy == second.Spec.ExternalTrafficPolicy
         && ExistingService.FindClassName(first) == ExistingService.FindClassName(second)
         && HasSameItems(ExistingService.GetSourceRanges(first), ExistingService.GetSourceRanges(second))
+        && first.Spec.Selector?.GetValueOrDefault(ExistingService.Label)
+            == second.Spec.Selector?.GetValueOrDefault(ExistingService.Label)
         && HasSameItems(first.Spec.ExternalIPs, second.Spec.ExternalIPs)
         && HasSameItems(first.Spec.Ports, second.Spec.Ports)
         && HasSameItems(first.Spec.ClusterIPs, second.Spec.ClusterIPs)

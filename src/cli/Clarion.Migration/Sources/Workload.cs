@@ -62,7 +62,7 @@ internal sealed record Workload(InputObject Item)
         if (!context.Input.IsCluster || Item.Namespace == SystemNamespace)
             return true;
         return GetRules(context, includesRoleBindings: false).Any(rule => Grants(rule, "resources", resource)
-            && Grants(rule, "verbs", "update") && Grants(rule, "apiGroups", "", "networking.k8s.io")
+            && Grants(rule, "verbs", "update") && Grants(rule, "apiGroups", "", "networking.k8s.io", "discovery.k8s.io")
             && rule.GetArray("resourceNames") is not { Count: > 0 });
     }
 

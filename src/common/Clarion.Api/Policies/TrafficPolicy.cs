@@ -35,6 +35,7 @@ public sealed record TrafficPolicySpec
 
     /// <summary>
     /// Rejects a request with 403 if its whole User-Agent header matches one of these regular expressions (RE2).
+    /// Only the first 512 characters count.
     /// </summary>
     [Items(1, 4_096, MaxItemLength = 1_024)]
     public IReadOnlyList<string>? BlockedUserAgents { get; init; }

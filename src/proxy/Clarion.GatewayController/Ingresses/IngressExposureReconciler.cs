@@ -43,11 +43,17 @@ internal sealed class IngressExposureReconciler(KubernetesClient client, Gateway
             Metadata = service.StandIn.Metadata with { Annotations = ingressClass.Metadata.Annotations },
         };
         List<ApiWrite> writes = [.. exposure.GetServiceWrites(owner, service.BuildService(loadBalancerClass))];
-        if (!informers.Services.Store.TryGet(service.Key, out var ownService)
-            || !GatewayService.IsOwnedBy(service.StandIn, ownService.Metadata))
+        if (informers.Services.Store.TryGet(service.Key, out var ownService))
+        {
+            if (!GatewayService.IsOwnedBy(service.StandIn, ownService.Metadata))
+                return writes;
+            if (GatewayService.FindUnsavedAddressRecord(owner, ownService) is { } record)
+                writes.Add(exposure.CreateRecordWrite(Kinds.IngressClass, ingressClass, record));
+        }
+        else if (!service.IsCutOver)
+        {
             return writes;
-        if (GatewayService.FindUnsavedAddressRecord(owner, ownService) is { } record)
-            writes.Add(exposure.CreateRecordWrite(Kinds.IngressClass, ingressClass, record));
+        }
 
         var existing = informers.EndpointSlices.Store.Find(Index, Index)
             .Where(slice => GatewayService.IsOwnedBy(service.StandIn, slice.Metadata)).ToList();

@@ -230,7 +230,7 @@ internal sealed class BackendResolver
         {
             return CreateFailure(
                 RoutingReason.InvalidKind,
-                $"Service {key} belongs to a Gateway, so requests would loop through the proxies.",
+                $"Service {key} leads to Clarion's proxies, so requests would loop through them.",
                 $"Reference the application's Service in {field}.");
         }
 

@@ -117,6 +117,16 @@ public sealed class SnippetTests : AnnotationTest
         Assert.DoesNotMatch("b/other", string.Join('\n', Cluster.GetProblems("a/site")));
     }
 
+    [Fact]
+    public void Acknowledgment_of_a_server_snippet_keeps_the_warning_about_other_Ingresses()
+    {
+        PutSite("server-snippet=x", "clarion-lb.dev/acknowledge-unsupported=server-snippet@2d711642b726b044");
+        Put("b/other", "Prefix /other web");
+
+        AssertProblem("a/site", "SettingAcknowledged");
+        AssertProblem("a/site", "ProtectedPathHidden");
+    }
+
     [Theory]
     [InlineData("users", "a/api", "PathNotServed")]
     [InlineData("admins", "a/web", "ProtectedPathHidden")]

@@ -96,39 +96,27 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
             CompareAnnotations(Existing, report);
         }
 
-        var own = BuildOwnService();
+        var own = BuildOwnService(context.GatewayNamespace);
         if (KeptServices is [] or [{ Type: "LoadBalancer" }, ..] && !context.HasService(own.Metadata.Key))
             report.NewServices.Add(own);
-        if (servesOldClasses)
-            report.CutoverSteps.AddRange(KeptServices.SelectMany(GetCutoverSteps));
-    }
-
-    private string[] GetCutoverSteps(ControllerService service)
-    {
-        if (service.Spec.GetObject("selector")?.ContainsKey(ExistingService.Label) == true)
-            return [];
-        var className = Existing?.Metadata.Name ?? name;
-        var target = $"-n {service.Key.Namespace} service/{service.Key.Name}";
-        return
-        [
-            $"Start the cutover: kubectl label {target} {ExistingService.Label}={className}",
-            $"Wait for Clarion's endpoints: kubectl wait -n {service.Key.Namespace} "
-                + $"endpointslice/{service.Key.Name}-v4 --for=create",
-            $"Remove the old endpoints: kubectl patch {target} "
-                + $"-p 'spec: {{selector: {{{ExistingService.Label}: {className}}}}}'",
-        ];
+        var pending = KeptServices.Where(service => service.Spec.GetObject("selector")?[ExistingService.Label] is null)
+            .Select(service => service.Key).ToList();
+        if (servesOldClasses && pending.Count > 0)
+        {
+            var isLoadBalancer = KeptServices[0].Type == "LoadBalancer";
+            report.Cutover = new Cutover(Existing?.Metadata.Name ?? name, own.Metadata.Key, pending, isLoadBalancer);
+        }
     }
 
     /// <summary>Returns the Service that the class has before the cutover.</summary>
-    private Service BuildOwnService()
+    private Service BuildOwnService(string ns)
     {
         var loadBalancerClass = KeptServices.FirstOrDefault()?.Spec.GetString("loadBalancerClass");
         var kept = new Service
         {
             Spec = new ServiceSpec { Type = "LoadBalancer", LoadBalancerClass = loadBalancerClass },
         };
-        return new IngressClassService(CreateFinalClass(), IngressSimulation.ComponentNamespace, _ => kept)
-            .BuildService();
+        return new IngressClassService(CreateFinalClass(), ns, _ => kept).BuildService();
     }
 
     private void AddPolicy(ObjectReport report)
@@ -176,7 +164,7 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
                 ["apiGroup"] = Kinds.TrafficPolicy.Group,
                 ["kind"] = Kinds.TrafficPolicy.Kind,
                 ["scope"] = "Namespace",
-                ["namespace"] = IngressSimulation.ComponentNamespace,
+                ["namespace"] = Policy.Key.Namespace,
                 ["name"] = name,
             };
         }
@@ -233,6 +221,7 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
 
         Compare(IngressClassAnnotations.ExistingServices, LossImpact.FixedIP);
         Compare(IngressClassAnnotations.DefaultCertificate, LossImpact.Invalid);
+        Compare(IngressClassAnnotations.ForceSslRedirect, LossImpact.Setting);
 
         void Compare(string annotation, LossImpact impact)
         {

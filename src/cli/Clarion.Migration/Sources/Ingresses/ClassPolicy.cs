@@ -7,12 +7,10 @@ using Clarion.Api.Policies;
 namespace Clarion.Migration.Sources.Ingresses;
 
 /// <summary>The converted default TrafficPolicy of a class.</summary>
-internal sealed record ClassPolicy(string Name, JsonObject Spec)
+internal sealed record ClassPolicy(ObjectKey Key, JsonObject Spec)
 {
     public static SourceResource Resource { get; } = new(
         Kinds.TrafficPolicy.Group, Kinds.TrafficPolicy.Kind, Kinds.TrafficPolicy.Plural, "v1alpha1");
-
-    public ObjectKey Key => new(IngressSimulation.ComponentNamespace, Name);
 
     public IngressClassParameters Parameters => new(Resource.Group, Resource.Kind, Name, Key.Namespace, "Namespace");
 
@@ -20,7 +18,7 @@ internal sealed record ClassPolicy(string Name, JsonObject Spec)
     {
         ["apiVersion"] = Kinds.TrafficPolicy.ApiVersion,
         ["kind"] = Resource.Kind,
-        ["metadata"] = new JsonObject { ["name"] = Name, ["namespace"] = Key.Namespace },
+        ["metadata"] = new JsonObject { ["name"] = Key.Name, ["namespace"] = Key.Namespace },
         ["spec"] = Spec.DeepClone(),
     };
 

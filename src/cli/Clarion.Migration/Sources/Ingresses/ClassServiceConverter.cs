@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Clarion.Api;
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
+using Clarion.Migration.Sources.Proxies;
 using Clarion.Schemas;
 
 namespace Clarion.Migration.Sources.Ingresses;
@@ -13,6 +14,8 @@ internal sealed class ClassServiceConverter(MigrationContext context, ClassPlan 
     public void Convert(IEnumerable<ControllerService> services)
     {
         plan.KeptServices.AddRange(services.Where(service => service.WebPorts.Any()).Select(CompleteNamespace));
+        if (plan.Installation is { } installation)
+            ConvertStatusArguments(installation.Arguments);
         if (plan.KeptServices is not [var main, ..])
         {
             report.Lose("", "The input has no Service for ingress-nginx, so more clients may be able to reach the "
@@ -31,7 +34,8 @@ internal sealed class ClassServiceConverter(MigrationContext context, ClassPlan 
                 context.GetReport(item).IsKeptService = true;
             else if (service.Type == "LoadBalancer" && !context.HasService(service.Key))
                 AddChartService(service);
-            ReportCrossedPorts(service);
+            ReportPorts(service);
+            ReportHttpsClients(service);
         }
     }
 
@@ -78,9 +82,51 @@ internal sealed class ClassServiceConverter(MigrationContext context, ClassPlan 
             report.Lose(service.Path, "A value has the wrong type.", "Correct the values.", LossImpact.NotChecked);
     }
 
-    /// <summary>Reports an HTTPS port that leads to plain HTTP, as behind a device that terminates TLS.</summary>
-    private void ReportCrossedPorts(ControllerService service)
+    /// <summary>Keeps the cutover from changing the DNS records that are derived from the Ingresses' status.</summary>
+    private void ConvertStatusArguments(NginxArguments arguments)
     {
+        var writesStatus = arguments.Find("update-status") is null || arguments.IsTrue("update-status");
+        var address = arguments.Find("publish-status-address");
+        if (arguments.Find("publish-service") is null && plan.KeptServices is [{ Type: not "LoadBalancer" }, ..])
+            address ??= "the IPs of its nodes";
+        if (!writesStatus || address is not null)
+            plan.Annotations[IngressClassAnnotations.WriteNginxStatus] = "false";
+        if (writesStatus && address is not null)
+        {
+            report.Lose("", $"ingress-nginx writes {address} to the status of the Ingresses, and Clarion does not.",
+                "If you use external-dns, set external-dns.alpha.kubernetes.io/target on the Ingresses.",
+                LossImpact.StopsWorking);
+        }
+    }
+
+    /// <summary>Reports the clients, such as tunnels, that may rely on the self-signed default certificate.</summary>
+    private void ReportHttpsClients(ControllerService service)
+    {
+        var hasCertificate = plan.HasDefaultCertificate
+            || plan.Installation?.Arguments.Find("default-ssl-certificate") is not null;
+        if (hasCertificate)
+            return;
+        var client = context.Input.Objects.Concat(context.Input.AllConfigMaps).FirstOrDefault(item =>
+            FlatField.FindAll(context, item).Exists(field => ServiceNameSource.NamesService(item, field, service.Key)
+                && field.Value.Contains($"https://{service.Key.Name}", StringComparison.Ordinal)));
+        if (client is null)
+            return;
+        report.Lose(service.Path,
+            $"{client.Title} connects to Service {service.Key} over HTTPS, but Clarion has no certificate for "
+                + "server names that no Ingress lists in spec.tls.",
+            $"Name a TLS Secret, which can be self-signed, in {IngressClassAnnotations.DefaultCertificate}.",
+            LossImpact.StopsWorking);
+    }
+
+    private void ReportPorts(ControllerService service)
+    {
+        foreach (var port in service.OtherPorts.Except(plan.Installation?.Ports.Select(entry => entry.Port) ?? []))
+        {
+            report.Lose(service.Path, $"Port {port} of Service {service.Key} has no endpoints after the cutover.",
+                "Move the port to another Service.", LossImpact.StopsWorking);
+        }
+
+        // A device that terminates TLS can send plain HTTP to the HTTPS port.
         if (service.WebPorts.Any(port => port is (443, "http" or "80")))
         {
             report.Lose(service.Path, $"Clarion expects TLS on the HTTPS port of Service {service.Key}.",

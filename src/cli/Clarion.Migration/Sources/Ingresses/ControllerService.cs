@@ -19,11 +19,14 @@ internal sealed record ControllerService(
     /// <summary>The HTTP and HTTPS ports. The admission webhook also uses port 443, but serves no sites.</summary>
     public IEnumerable<(int ClassPort, string Target)> WebPorts =>
         from port in Item is null ? GetChartPorts() : Spec.GetArray("ports").EnumerateObjects()
-        let name = port.GetString("name")
-        let classPort = ExistingService.FindClassPort(
-            new ServicePort(name, port.GetString("protocol"), int.CreateSaturating(port.GetInt64("port") ?? 0)))
-        where classPort is not null && !$"{name} {port["targetPort"]}".Contains("webhook", StringComparison.Ordinal)
+        let classPort = FindClassPort(port)
+        let names = $"{port["name"]} {port["targetPort"]}"
+        where classPort is not null && !names.Contains("webhook", StringComparison.Ordinal)
         select (classPort.Value, $"{port["targetPort"]}");
+
+    /// <summary>The numbers of the ports for which a class supplies no endpoints.</summary>
+    public IEnumerable<string> OtherPorts => Spec.GetArray("ports").EnumerateObjects()
+        .Where(port => FindClassPort(port) is null).Select(port => $"{port["port"]}");
 
     public static ControllerService Read(InputObject item) => new(
         new ObjectKey(item.Namespace, item.Name), item.Title, item.Spec.GetString("type") ?? "ClusterIP", item.Spec,
@@ -47,6 +50,9 @@ internal sealed record ControllerService(
             ?? Annotations.GetString(PoolAnnotation)
             ?? Annotations.GetString("metallb.universe.tf/address-pool");
     }
+
+    private static int? FindClassPort(JsonObject port) => ExistingService.FindClassPort(new ServicePort(
+        port.GetString("name"), port.GetString("protocol"), int.CreateSaturating(port.GetInt64("port") ?? 0)));
 
     private IEnumerable<JsonObject> GetChartPorts() =>
         from name in (string[])["http", "https"]

@@ -21,9 +21,6 @@ namespace Clarion.Migration.Sources.Ingresses;
 /// </summary>
 internal sealed class IngressSimulation(MigrationContext context)
 {
-    /// <summary>The default namespace of the proxies.</summary>
-    public const string ComponentNamespace = "clarion-gateway";
-
     /// <summary>The default name of Clarion's IngressClass.</summary>
     public const string DefaultClass = "clarion";
 
@@ -43,7 +40,8 @@ internal sealed class IngressSimulation(MigrationContext context)
 
     /// <summary>The options of the installed gateway controller, or the defaults if the input has none.</summary>
     private TrustOptions Trust { get; } = Workload.FindAll(context)
-        .Where(workload => workload.Item.Namespace == ComponentNamespace).SelectMany(workload => workload.Containers)
+        .Where(workload => workload.Item.Namespace == context.GatewayNamespace)
+        .SelectMany(workload => workload.Containers)
         .Select(container => TrustOptions.Read(container.GetArray("args").EnumerateStrings())).OfType<TrustOptions>()
         .FirstOrDefault(options => options != TrustOptions.Default, TrustOptions.Default);
 
@@ -108,7 +106,7 @@ internal sealed class IngressSimulation(MigrationContext context)
     /// <summary>Returns the errors because of which a class's default policy would be rejected.</summary>
     public IEnumerable<Diagnostic> ValidateClassPolicy(JsonObject spec)
     {
-        var policy = new ClassPolicy("converted", spec);
+        var policy = new ClassPolicy(new ObjectKey(context.GatewayNamespace, "converted"), spec);
         if (Read(policy.ToJson(), Kinds.TrafficPolicy).InvalidField is { } invalidField)
         {
             var detail = $"The value of {invalidField} has the wrong type.";
@@ -147,7 +145,7 @@ internal sealed class IngressSimulation(MigrationContext context)
         var spec = ingressClass.Spec with { Parameters = policy?.Parameters };
         return Trust.ApplyTo(GatewayObjects.Empty) with
         {
-            Ingress = new IngressObjects([ingressClass with { Spec = spec }], ingresses, ComponentNamespace)
+            Ingress = new IngressObjects([ingressClass with { Spec = spec }], ingresses, context.GatewayNamespace)
             {
                 ParseCertificate = Secrets.ParseCertificate,
                 ParseCaBundle = context.Input.ParseCaBundle,

@@ -11,12 +11,13 @@ internal sealed class NginxArguments
     [
         "configmap", "tcp-services-configmap", "udp-services-configmap", "controller-class", "ingress-class",
         "ingress-class-by-name", "watch-ingress-without-class", "default-ssl-certificate", "enable-ssl-passthrough",
+        "update-status",
     ];
 
-    /// <summary>The arguments that clients cannot notice.</summary>
+    /// <summary>The arguments that clients cannot notice, or that only affect the status of Ingresses.</summary>
     private static readonly HashSet<string> Internal =
     [
-        "publish-service", "update-status", "update-status-on-shutdown", "status-update-interval",
+        "publish-service", "publish-status-address", "update-status-on-shutdown", "status-update-interval",
         "report-node-internal-ip-address", "election-id", "election-ttl", "disable-leader-election", "sync-period",
         "sync-rate-limit", "disable-sync-events", "dynamic-configuration-retries", "profiling", "profiler-port",
         "profiler-address", "health-check-path", "health-check-timeout", "healthz-port", "healthz-host",
@@ -80,8 +81,7 @@ internal sealed class NginxArguments
             LossImpact.NotChecked, $"The value \"{value}\" depends on a variable.",
             "Replace the variable with its value, or run the command on the cluster."),
         _ when Converted.Contains(name) => null,
-        "watch-namespace" or "watch-namespace-selector" or "default-backend-service" or "publish-status-address"
-            when value.Length == 0 => null,
+        "watch-namespace" or "watch-namespace-selector" or "default-backend-service" when value.Length == 0 => null,
         "disable-catch-all" or "enable-ssl-chain-completion" or "enable-topology-aware-routing"
             when !IsTrue(name) => null,
         "annotations-prefix" when value == "nginx.ingress.kubernetes.io" => null,
@@ -98,9 +98,6 @@ internal sealed class NginxArguments
         "default-backend-service" => (
             LossImpact.Setting, $"Requests that match no rule get Clarion's 404 response instead of going to {value}.",
             "To keep that backend, create an Ingress that has only spec.defaultBackend."),
-        "publish-status-address" => (
-            LossImpact.Setting, $"Clarion writes the IP of its class to the status of an Ingress instead of {value}.",
-            "If you use external-dns, set the annotation external-dns.alpha.kubernetes.io/target on the Ingresses."),
         "enable-ssl-chain-completion" => (
             LossImpact.Setting, "Clarion does not download missing intermediate certificates.",
             "Store the complete chain in tls.crt."),

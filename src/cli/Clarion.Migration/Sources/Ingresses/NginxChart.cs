@@ -111,6 +111,8 @@ internal static class NginxChart
         yield return $"--ingress-class-by-name={IsSet(controller["ingressClassByName"])}";
         yield return $"--watch-ingress-without-class={IsSet(controller["watchIngressWithoutClass"])}";
         yield return $"--enable-topology-aware-routing={IsSet(controller["enableTopologyAwareRouting"])}";
+        if (IsEnabled(controller.GetObject("publishService"), byDefault: true))
+            yield return "--publish-service=controller";
         if (IsEnabled(values.GetObject("defaultBackend")))
             yield return "--default-backend-service=defaultBackend";
         var scope = controller.GetObject("scope");

@@ -49,7 +49,7 @@ internal sealed class NginxConfigConverter(
         ReportDefaults();
 
         // The owner of a Service chooses its type, so the type must not make the output grant a permission.
-        var policy = new ClassPolicy(name, spec);
+        var policy = new ClassPolicy(new ObjectKey(context.GatewayNamespace, name), spec);
         var services = policy.GetBackends().Select(backend => new ObjectKey(backend.Namespace ?? "", backend.Name));
         foreach (var service in services.Where(simulation.IsForbiddenExternalName))
         {
@@ -64,16 +64,8 @@ internal sealed class NginxConfigConverter(
     /// <summary>Converts <c>force-ssl-redirect</c>. Call this method before <see cref="Convert"/>.</summary>
     public void ConvertRedirect(ClassPlan plan)
     {
-        const string Key = "force-ssl-redirect";
-        const string Annotation = IngressClassAnnotations.ForceSslRedirect;
-        if (reader.TakeBoolean(Key) != true)
-            return;
-        plan.Annotations[Annotation] = "true";
-        if (plan.Existing?.Metadata is { } existing && existing.Annotations?.GetValueOrDefault(Annotation) != "true")
-        {
-            reader.Lose(Key, $"IngressClass {existing.Name} does not redirect all Ingresses to HTTPS.",
-                $"Set its annotation {Annotation} to true.");
-        }
+        if (reader.TakeBoolean("force-ssl-redirect") == true)
+            plan.Annotations[IngressClassAnnotations.ForceSslRedirect] = "true";
     }
 
     /// <summary>Converts a key of an nginx map to a regular expression for the whole value.</summary>

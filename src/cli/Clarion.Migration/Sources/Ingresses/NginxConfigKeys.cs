@@ -143,7 +143,8 @@ internal static class NginxConfigKeys
             "Run a web application firewall in front of Clarion.",
         "main-snippet" or "http-snippet" or "server-snippet" or "location-snippet" or "stream-snippet"
             or "global-auth-snippet" => "Express the snippet as a TrafficPolicy.",
-        "block-referers" => "Use externalAuth with a server that checks the header in a TrafficPolicy.",
+        "block-referers" =>
+            "Use externalAuth in a TrafficPolicy, with the header in requestHeaders and a server that checks it.",
         "bind-address" or "bind-address-ipv4" or "bind-address-ipv6" or "plugins" or "global-auth-method"
             or "global-auth-request-redirect" => Equivalent.Unknown.Alternative,
         _ => null,

@@ -58,8 +58,8 @@ internal sealed record NginxInstallation(InputObject Item, JsonObject Config, st
         };
         if (cause is not null)
         {
-            ingress.Notes.Add($"Snippets are disabled in ingress-nginx: {cause}. Clarion applies them, so remove "
-                + "those that must not take effect.");
+            ingress.Notes.Add($"Snippets are disabled in ingress-nginx: {cause}. It may not serve this Ingress at "
+                + "all, but Clarion serves it and applies the snippets.");
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Clarion.Api.Vocabulary;
 using Clarion.Schemas;
 
 namespace Clarion.Migration.Sources.Ingresses;
@@ -38,7 +39,8 @@ internal sealed record NginxPod(
         if (UsesHostPorts)
         {
             report.Lose(path, "ingress-nginx listens on the IPs of its nodes, but Clarion's IngressClass does not.",
-                "Point DNS records and port forwards at the load balancer IP of the class.", LossImpact.FixedIP);
+                $"Request an IP with {IngressClassAnnotations.LoadBalancerIPs}, and point your clients at it.",
+                LossImpact.FixedIP);
         }
     }
 }

@@ -50,7 +50,7 @@ internal sealed record NginxPort(string Path, string Protocol, string Port, stri
         newPort.SetCopy("targetPort", backendPort["targetPort"] ?? backendPort["port"]);
         service.Spec.SetCopy("selector", backend.Spec["selector"]);
         service.Spec["ports"] = new JsonArray(newPort);
-        Report($"{service.Title} replaces it on another IP. Move the clients there, admit them in the backend's "
+        Report($"{service.Title} replaces it at another address. Move the clients there, admit them in the backend's "
             + "network policies, and remove the entry.");
         if (context.Input.Objects.Any(item => item.Title == service.Title))
             return null;
@@ -66,7 +66,7 @@ internal sealed record NginxPort(string Path, string Protocol, string Port, stri
     }
 
     /// <summary>Creates a Service that no more clients can reach than the old one.</summary>
-    /// <param name="old">The LoadBalancer Service that has the port, or null.</param>
+    /// <param name="old">The Service that exposes the port, or null.</param>
     private static JsonObject CreateService(MigrationContext context, ControllerService? old)
     {
         var json = context.CreateObject("v1", "Service", "");
@@ -84,8 +84,8 @@ internal sealed record NginxPort(string Path, string Protocol, string Port, stri
         return json;
     }
 
-    /// <summary>Returns whether a load balancer has the port. The chart adds each port to all its Services.</summary>
-    private bool IsPublishedBy(ControllerService service) => service.Type == "LoadBalancer"
+    /// <summary>Returns whether a Service exposes the port. The chart adds each port to all its Services.</summary>
+    private bool IsPublishedBy(ControllerService service) => service.Type is "LoadBalancer" or "NodePort"
         && (service.Item is null || service.Spec.GetArray("ports").EnumerateObjects().Any(port => IsPort(port, Port)));
 
     private bool IsPort(JsonObject port, string nameOrNumber) => (port.GetString("protocol") ?? "TCP") == Protocol

@@ -42,7 +42,7 @@ internal sealed class OtherControllers(MigrationContext context)
     }
 
     private bool MayServeIngresses(InputObject item) =>
-        item is { Kind: "Service", Group: "", Namespace: not IngressSimulation.ComponentNamespace }
+        item is { Kind: "Service", Group: "" } && item.Namespace != context.GatewayNamespace
         && item.Spec.GetString("type") == "LoadBalancer"
         && item.Spec.GetArray("ports").EnumerateObjects()
             .Any(port => port.GetInt64("port") is 80 or 443 && port.GetString("protocol") is null or "TCP")

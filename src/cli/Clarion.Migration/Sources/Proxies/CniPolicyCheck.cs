@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Clarion.Migration.Sources.Ingresses;
 using Clarion.Schemas;
 
 namespace Clarion.Migration.Sources.Proxies;
@@ -10,13 +9,13 @@ namespace Clarion.Migration.Sources.Proxies;
 /// </summary>
 internal sealed class CniPolicyCheck(MigrationContext context, List<Workload> proxies)
 {
-    private const string ClarionNamespace = IngressSimulation.ComponentNamespace;
-
     /// <summary>The prefix under which Cilium matches the labels of a namespace.</summary>
     private const string NamespaceLabelPrefix = "io.cilium.k8s.namespace.labels.";
 
     /// <summary>The labels whose values many unrelated pods share.</summary>
     private static readonly string[] GenericLabels = ["app.kubernetes.io/component", "app.kubernetes.io/managed-by"];
+
+    private string ClarionNamespace => context.GatewayNamespace;
 
     public void Check(ObjectReport report, JsonObject spec)
     {
@@ -35,6 +34,12 @@ internal sealed class CniPolicyCheck(MigrationContext context, List<Workload> pr
                     denies ? LossImpact.AccessControl : LossImpact.StopsWorking);
             }
         }
+
+        var allowsWebPorts = spec.GetArray("egress").EnumerateObjects().Any(rule =>
+            GetWords(rule["toEntities"]).Any(entity => entity is "cluster" or "all")
+            && GetWords(rule["toPorts"]).Any(port => port is "80" or "443"));
+        if (allowsWebPorts && proxies.Count > 0 && !GetWords(spec["egress"]).Contains(ClarionNamespace))
+            NetworkPolicyPlanner.ReportWebPorts(context, report, "spec.egress");
 
         var selected = FindProxyName(spec["endpointSelector"] ?? spec["selector"])
             ?? FindProxyName(spec["namespaceSelector"]);

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Clarion.Migration.Sources.Ingresses;
 using Clarion.Model.Legacy.Migration;
 using Clarion.Primitives.Selectors;
 using Clarion.Schemas;
@@ -13,7 +12,6 @@ namespace Clarion.Migration.Sources.Proxies;
 internal sealed class NetworkPolicyPlanner(MigrationContext context, List<Workload> proxies)
 {
     private const string NameLabel = "kubernetes.io/metadata.name";
-    private const string ClarionNamespace = IngressSimulation.ComponentNamespace;
 
     private const string EgressWarning = "The proxies' target ports vary, so the egress rule has no ports, and the "
         + "pods can reach the sites of every class and Gateway.";
@@ -28,6 +26,8 @@ internal sealed class NetworkPolicyPlanner(MigrationContext context, List<Worklo
     public static SourceResource Policies { get; } = new("networking.k8s.io", "NetworkPolicy", "networkpolicies", "v1");
 
     public static SourceResource Namespaces { get; } = new("", "Namespace", "namespaces", "v1");
+
+    private string ClarionNamespace => context.GatewayNamespace;
 
     public void Check(ObjectReport report)
     {
@@ -56,6 +56,12 @@ internal sealed class NetworkPolicyPlanner(MigrationContext context, List<Worklo
         json["spec"] = spec;
         report.Output.Add(new MigratedObject(json, types.Contains(Outbound.Type) ? [EgressWarning] : []));
     }
+
+    /// <summary>Reports an egress rule that allows the ports of the old proxy's pods at any destination.</summary>
+    public static void ReportWebPorts(MigrationContext context, ObjectReport report, string field) => report.Lose(
+        field, "The egress rule allows HTTP or HTTPS by port, but Clarion's pods use other ports.",
+        $"If the pods are clients of your sites, as a tunnel is, also allow the namespace {context.GatewayNamespace}.",
+        LossImpact.NotChecked);
 
     /// <summary>Reports the rules of one direction, and returns their counterparts for Clarion.</summary>
     private JsonArray CheckRules(ObjectReport report, Direction direction)
@@ -90,14 +96,20 @@ internal sealed class NetworkPolicyPlanner(MigrationContext context, List<Worklo
                 report.Lose(field, $"The labels of the old proxy's namespace may match {peer.ToJsonString()}.",
                     "Add the Namespace to the input, or run the command on the cluster.", LossImpact.NotChecked);
             }
-            else if (direction == Outbound && peers.Count == 0 && proxies.Count > 0)
+            else if (direction == Outbound && proxies.Count > 0 && AllowsAllPodsByPort(rule, peers))
             {
-                report.Notes.Add("The egress rules allow HTTP or HTTPS by port, but Clarion's pods use other ports. If "
-                    + $"these pods are clients of your sites, also allow the namespace {ClarionNamespace}.");
+                ReportWebPorts(context, report, field);
             }
         }
 
         return counterparts;
+    }
+
+    private static bool AllowsAllPodsByPort(JsonObject rule, List<JsonObject> peers)
+    {
+        var hasUnlimitedBlock = peers.Select(peer => peer.GetObject("ipBlock"))
+            .Any(block => block.GetString("cidr") is "0.0.0.0/0" or "::/0" && block?["except"] is null);
+        return rule.GetArray("ports") is { Count: > 0 } && (peers.Count == 0 || hasUnlimitedBlock);
     }
 
     private static string GetPlannedFix(Direction direction) => direction == Inbound
@@ -106,7 +118,7 @@ internal sealed class NetworkPolicyPlanner(MigrationContext context, List<Worklo
 
     private static JsonObject CreateClarionLabels() => new() { ["app"] = "metallb", ["component"] = "gateway-proxy" };
 
-    private static JsonObject CreateRule(Direction direction, JsonObject oldRule)
+    private JsonObject CreateRule(Direction direction, JsonObject oldRule)
     {
         var peer = new JsonObject();
         peer.GetOrAddObject("namespaceSelector").GetOrAddObject("matchLabels")[NameLabel] = ClarionNamespace;

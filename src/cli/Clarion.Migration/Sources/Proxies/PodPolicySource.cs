@@ -54,7 +54,7 @@ internal sealed class PodPolicySource : IMigrationSource
             foreach (var policy in FindPolicies(context, resource))
             {
                 var report = context.GetReport(policy);
-                if (mayHaveProxy && policy.Namespace != IngressSimulation.ComponentNamespace)
+                if (mayHaveProxy && policy.Namespace != context.GatewayNamespace)
                     CheckPolicy(report, resource);
                 yield return report;
             }

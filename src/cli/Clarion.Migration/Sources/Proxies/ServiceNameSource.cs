@@ -40,7 +40,8 @@ internal sealed class ServiceNameSource : IMigrationSource
         }
     }
 
-    private static bool NamesService(InputObject client, FlatField field, ObjectKey service)
+    /// <summary>Returns whether a field has the name of a Service as a backend or as a hostname.</summary>
+    public static bool NamesService(InputObject client, FlatField field, ObjectKey service)
     {
         if (service.Name.Length == 0 || !field.Value.Contains(service.Name, StringComparison.Ordinal))
             return false;

@@ -1,5 +1,7 @@
+using Clarion.Api.Meta;
 using Clarion.Migration;
 using Clarion.Schemas;
+using Clarion.Translation.Ingresses.Classes;
 
 namespace Clarion.Commands.Migrate;
 
@@ -36,15 +38,17 @@ internal sealed class MigrationSteps(MigrationPlan plan, MigrationFiles? files, 
             yield return $"Create the objects: kubectl apply -f {Quote(output.ManifestPath)}{Connection}";
         if (isOpen)
             yield return $"Check that no entry remains: {rerun}";
-        if (plan.Objects.Any(item => item.Input.Kind is "Ingress" or "HTTPRoute" or "IngressRoute"))
-            yield return $"Compare the old proxy with Clarion: {program} migrate verify{Connection}";
-        var cutover = plan.Objects.SelectMany(item => item.CutoverSteps).ToList();
-        foreach (var step in cutover)
-            yield return step + Connection;
-        if (cutover.Count > 0)
+        var cutovers = plan.Objects.Select(item => item.Cutover).OfType<Cutover>().ToList();
+        foreach (var step in cutovers.SelectMany(CreateCutoverSteps))
+            yield return step;
+        if (cutovers.Count > 0)
         {
             yield return "Make the same changes where the Service is defined, and protect it before you remove the old "
                 + "release: https://clarion-lb.dev/guides/migrate-from-ingress-nginx/#step-3-cut-over";
+        }
+        else if (plan.Objects.Any(item => item.Input.Kind is "Ingress" or "HTTPRoute" or "IngressRoute"))
+        {
+            yield return $"Compare the old proxy with Clarion: {program} migrate verify{Connection}";
         }
     }
 
@@ -52,6 +56,29 @@ internal sealed class MigrationSteps(MigrationPlan plan, MigrationFiles? files, 
         word.Length > 0 && word.All(character => char.IsAsciiLetterOrDigit(character) || "-_./:@".Contains(character))
             ? word
             : $"'{word.Replace("'", "'\\''", StringComparison.Ordinal)}'";
+
+    private IEnumerable<string> CreateCutoverSteps(Cutover cutover)
+    {
+        var addressPath = cutover.HasLoadBalancerIP ? ".status.loadBalancer.ingress[0].ip" : ".spec.clusterIP";
+        yield return $"Compare both proxies{(cutover.HasLoadBalancerIP ? "" : " from a node")}: "
+            + $"{program} migrate verify{Connection} --old {GetAddress(cutover.Services[0])} "
+            + $"--new {GetAddress(cutover.OwnService)}";
+        foreach (var service in cutover.Services)
+        {
+            var target = GetTarget("service", service);
+            var wait = $"kubectl wait {GetTarget("endpointslice", service)}-v4";
+            yield return $"Cut over: kubectl label {target} {ExistingService.Label}={cutover.ClassName} "
+                + $"&& {wait} --for=create && {wait} --for='jsonpath={{.endpoints[0].conditions.ready}}=true' "
+                + $"&& kubectl patch {target} "
+                + $"-p 'spec: {{selector: {{{ExistingService.Label}: {cutover.ClassName}}}}}'";
+        }
+
+        string GetTarget(string kind, ObjectKey key) =>
+            $"-n {Quote(key.Namespace)}{Connection} {kind}/{Quote(key.Name)}";
+
+        string GetAddress(ObjectKey service) =>
+            $"$(kubectl get {GetTarget("service", service)} -o 'jsonpath={{{addressPath}}}')";
+    }
 
     private string CreateHelmStep(string valuesPath)
     {

@@ -14,6 +14,9 @@ namespace Clarion.Proxy.Filters.Access;
 /// <param name="owner">See <see cref="FilterScope.Owner"/>.</param>
 internal sealed class UserAgentFilter(List<PatternList> lists, string owner, NamespaceQueue queue) : IFilter
 {
+    /// <summary>The number of characters that are matched. A client that pads its name could also change it.</summary>
+    private const int MaxLength = 512;
+
     /// <summary>Shares each compiled list between chains and snapshots for as long as its policy is alive.</summary>
     private static readonly ConditionalWeakTable<IReadOnlyList<string>, PatternList> Cache = [];
 
@@ -51,6 +54,7 @@ internal sealed class UserAgentFilter(List<PatternList> lists, string owner, Nam
     {
         exchange.MatchMeter.Reset(steps);
         var userAgent = exchange.ReceivedHeaders.UserAgent.ToString();
-        return lists.Exists(list => list.Matches(userAgent, exchange.MatchMeter));
+        var length = Math.Min(userAgent.Length, MaxLength);
+        return lists.Exists(list => list.Matches(userAgent.AsSpan(0, length), exchange.MatchMeter));
     }
 }

@@ -78,7 +78,7 @@ public sealed record NginxSettings
     public NginxServerSnippet? ServerSnippet { get; init; }
 }
 
-/// <summary>A <c>server-snippet</c> that changes headers or fails closed. nginx applies it to the whole host.</summary>
+/// <summary>A <c>server-snippet</c> that changes headers or is unsupported. nginx applies it to its host.</summary>
 public sealed record NginxServerSnippet(string Text, bool CouldRestrictAccess);
 
 /// <summary>The redirects that depend on the hosts of the Ingress.</summary>

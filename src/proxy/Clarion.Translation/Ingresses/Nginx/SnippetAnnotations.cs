@@ -87,10 +87,10 @@ internal sealed class SnippetAnnotations
             .Where(name => name is "add_header" or "proxy_hide_header").Append("proxy_set_header").ToHashSet();
         if (settings.ExternalAuth is not null)
             shadowed.Add("add_header");
-        var isServerClosed = Apply(Server, Parse(Server), shadowed);
-        if (isServerClosed || headers.Count > 0)
+        var hasUnsupported = Apply(Server, Parse(Server), shadowed);
+        if (hasUnsupported || headers.Count > 0)
         {
-            var snippet = new NginxServerSnippet(reader.Take(Server)!, isServerClosed || headers.ChangesInput);
+            var snippet = new NginxServerSnippet(reader.Take(Server)!, hasUnsupported || headers.ChangesInput);
             settings = settings with { ServerSnippet = snippet };
         }
 
@@ -103,7 +103,7 @@ internal sealed class SnippetAnnotations
     private List<SnippetDirective> Parse(string snippet) => SnippetParser.Parse(reader.Take(snippet) ?? "");
 
     /// <param name="shadowed">The names of the directives that have no effect in this snippet.</param>
-    /// <returns>Whether the snippet fails closed.</returns>
+    /// <returns>Whether the snippet has unsupported directives, even if they are acknowledged.</returns>
     private bool Apply(string snippet, List<SnippetDirective> directives, HashSet<string?> shadowed)
     {
         var overridden = new List<SnippetDirective>();
@@ -145,7 +145,7 @@ internal sealed class SnippetAnnotations
         {
             CouldRestrictAccess = true,
         });
-        return reader.Problems[^1].FailsClosed;
+        return true;
     }
 
     private bool IsSetByAnnotation(string[] words) => words switch

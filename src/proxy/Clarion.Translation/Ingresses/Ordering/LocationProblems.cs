@@ -97,15 +97,16 @@ internal static class LocationProblems
         var owner = host.WithRules.Find(ingress => ingress.Settings.ServerSnippet is not null);
         if (owner?.Settings.ServerSnippet is not { } snippet)
             yield break;
-        var other = host.WithRules.Find(
+        var others = host.WithRules.FindAll(
             ingress => ingress.Settings.ServerSnippet?.Text != snippet.Text && !ingress.IsSolver(host.Name));
-        if (other is null)
+        if (others.Count == 0)
             yield break;
+        var more = others.Count > 1 ? $" and {others.Count - 1} more" : "";
         yield return new IngressProblem(
             owner,
             snippet.CouldRestrictAccess ? RoutingReason.ProtectedPathHidden : RoutingReason.SettingIgnored,
             $"Unlike in ingress-nginx, annotation {NginxAnnotations.Prefix}{SnippetAnnotations.Server} does not apply "
-                + $"to the paths of Ingress {other.Key} on {host.Description}.",
+                + $"to the paths of Ingress {others[0].Key}{more} on {host.Description}.",
             "Set the same snippet on all Ingresses of the host.");
     }
 

@@ -91,6 +91,7 @@ public sealed class MigrateOutageTests
     [InlineData(Cilium, "ingress: [{fromEndpoints: [{matchLabels: {io.kubernetes.pod.namespace: edge-db}}]}]", 0)]
     [InlineData(Cilium, "ingressDeny: [{fromEndpoints: [{matchLabels: {io.kubernetes.pod.namespace: edge}}]}]", 1)]
     [InlineData(Cilium, "endpointSelector: {matchLabels: {app.kubernetes.io/instance: front}}, egress: [{}]", 4)]
+    [InlineData(Cilium, "egress: [{toEntities: [cluster], toPorts: [{ports: [{port: '443'}]}]}]", 4)]
     [InlineData(Calico, "ingress: [{source: {namespaceSelector: \"name == 'edge'\"}}]", 5)]
     [InlineData(Calico, "ingress: [{source: {namespaceSelector: \"name in {'edge', 'clarion-gateway'}\"}}]", 0)]
     public async Task Policy_of_a_network_plugin_matters_if_it_names_the_proxy(string type, string spec, int exitCode)
@@ -145,6 +146,56 @@ public sealed class MigrateOutageTests
         await using var api = await StartClusterAsync();
         api.Add("{kind: Service, metadata: {name: second, namespace: edge}, spec: {selector: {app: front}}}");
         Assert.Equal(exitCode, (await RecordedCli.RunAsync(api.Add(CreateTunnel(host)), "migrate")).ExitCode);
+    }
+
+    [Theory]
+    [InlineData("https", ExitCode.RequestsBroken)]
+    [InlineData("http", ExitCode.Success)]
+    public async Task Tunnel_needs_a_default_certificate_only_for_HTTPS(string scheme, int exitCode)
+    {
+        var tunnel = CreateTunnel("front-ingress-nginx-controller").Replace("https", scheme, StringComparison.Ordinal);
+        Assert.Equal(exitCode, (await MigrateAsync(Pool, CreateRelease(), tunnel)).ExitCode);
+    }
+
+    [Theory]
+    [InlineData("", ExitCode.Inconclusive)]
+    [InlineData("{ipBlock: {cidr: 0.0.0.0/0}}", ExitCode.Inconclusive)]
+    [InlineData("{ipBlock: {cidr: 0.0.0.0/0, except: [10.0.0.0/8]}}", ExitCode.Success)]
+    public async Task Egress_by_port_is_not_checked_if_it_includes_pods(string peer, int exitCode)
+    {
+        var policy = CreatePolicy($"egress: [{{to: [{peer}], ports: [{{port: 443}}]}}]");
+        Assert.Equal(exitCode, (await MigrateAsync(Pool, CreateRelease(), policy)).ExitCode);
+    }
+
+    [Fact]
+    public async Task Added_policy_names_the_namespace_of_the_installed_proxies()
+    {
+        var run = await MigrateAsync(Pool, CreateRelease(), CreatePolicy($"ingress: [{{from: [{Edge}]}}]"), """
+            {apiVersion: apps/v1, kind: Deployment, metadata: {name: gateway-controller, namespace: door},
+             spec: {template: {metadata: {labels: {component: gateway-controller}}}}}
+            """);
+        Assert.Contains("\"door\"", Assert.Single(GetOutput(run.Output, "NetworkPolicy")).ToJsonString());
+    }
+
+    [Theory]
+    [InlineData("service: {type: ClusterIP}", null, ExitCode.Success)]
+    [InlineData("service: {type: NodePort}, publishService: {enabled: false}", "false", ExitCode.RequestsBroken)]
+    [InlineData("extraArgs: {publish-status-address: tunnel.example}", "false", ExitCode.RequestsBroken)]
+    [InlineData("extraArgs: {update-status: false}", "false", ExitCode.Success)]
+    public async Task Class_keeps_an_address_that_it_cannot_publish(string values, string? writesStatus, int exitCode)
+    {
+        var run = await MigrateAsync($"controller: {{config: {{}}, {values}}}");
+        Assert.Equal(writesStatus, FindAnnotation(Assert.Single(GetClasses(run.Output)), "write-nginx-status"));
+        Assert.Equal(exitCode, run.ExitCode);
+    }
+
+    [Fact]
+    public async Task Other_port_of_a_kept_Service_stops_working()
+    {
+        await using var api = await StartClusterAsync();
+        api.Modify("Service", "front", item => item["spec"]!["ports"]![0]!["port"] = 10254);
+        var run = await RecordedCli.RunAsync(api, "migrate -o json");
+        Assert.Contains("Port 10254", GetLosses(run.Output, "stopsWorking"));
     }
 
     private static string CreateTunnel(string host) => $$"""
