@@ -2170,7 +2170,7 @@ spec:
                 items:
                   type: string
                   maxLength: 1024
-                description: "Rejects a request with 403 if its whole User-Agent header matches one of these regular expressions (RE2)."
+                description: "Rejects a request with 403 if its whole User-Agent header matches one of these regular expressions (RE2). Only the first 512 characters count."
                 minItems: 1
                 maxItems: 4096
               clientIP:

@@ -12,7 +12,8 @@ internal sealed record ClassPolicy(ObjectKey Key, JsonObject Spec)
     public static SourceResource Resource { get; } = new(
         Kinds.TrafficPolicy.Group, Kinds.TrafficPolicy.Kind, Kinds.TrafficPolicy.Plural, "v1alpha1");
 
-    public IngressClassParameters Parameters => new(Resource.Group, Resource.Kind, Name, Key.Namespace, "Namespace");
+    public IngressClassParameters Parameters =>
+        new(Resource.Group, Resource.Kind, Key.Name, Key.Namespace, "Namespace");
 
     public JsonObject ToJson() => new()
     {

@@ -47,7 +47,7 @@ public sealed class VerifyTraefikTests
         },
         new CaseIngress("safe.example")
         {
-            Paths = ["Exact /staff web"],
+            Paths = ["Prefix /staff web"],
             Annotations = { ["auth-type"] = "basic", ["auth-secret"] = "users", ["auth-realm"] = "Staff" },
         },
     ];
