@@ -169,7 +169,7 @@ public sealed class IngressControllerTests : IAsyncLifetime
         {
             await WaitForOutputAsync("front-v4 front-v6", "get endpointslice -n edge -o jsonpath={..metadata.name}");
             await WaitForOutputAsync("clarion", GetEventSubjects("SettingIgnored"));
-            await RunKubectlAsync("create -f -", """
+            await RunKubectlAsync("create -n edge -f -", """
                 apiVersion: discovery.k8s.io/v1
                 kind: EndpointSlice
                 metadata: {name: front-old, namespace: edge, labels: {kubernetes.io/service-name: front}}
@@ -229,7 +229,7 @@ public sealed class IngressControllerTests : IAsyncLifetime
     private async Task CreateExistingServiceAsync()
     {
         await RunKubectlAsync("create namespace edge");
-        await RunKubectlAsync("create -f -", """
+        await RunKubectlAsync("create -n edge -f -", """
             apiVersion: networking.k8s.io/v1
             kind: IngressClass
             metadata:

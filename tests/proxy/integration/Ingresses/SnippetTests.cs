@@ -120,7 +120,10 @@ public sealed class SnippetTests : AnnotationTest
     [Fact]
     public void Acknowledgment_of_a_server_snippet_keeps_the_warning_about_other_Ingresses()
     {
-        PutSite("server-snippet=x", "clarion-lb.dev/acknowledge-unsupported=server-snippet@2d711642b726b044");
+        Cluster.PutIngress(
+            "a/site", $"rules: [{IngressCluster.Rule("shop.example", "Prefix / web")}]",
+            "nginx.ingress.kubernetes.io/server-snippet: x, "
+                + "clarion-lb.dev/acknowledge-unsupported: server-snippet@2d711642b726b044");
         Put("b/other", "Prefix /other web");
 
         AssertProblem("a/site", "SettingAcknowledged");
