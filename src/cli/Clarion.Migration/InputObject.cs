@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Clarion.Schemas;
+using Clarion.Translation.Ingresses.Classes;
 
 namespace Clarion.Migration;
 
@@ -21,6 +22,9 @@ public sealed record InputObject(JsonObject Json, string? Origin = null)
     public JsonObject Annotations => Json.GetObject("metadata").GetObject("annotations") ?? [];
 
     public JsonObject Spec => Json.GetObject("spec") ?? [];
+
+    /// <summary>Whether the object is the Service of an old proxy that now leads only to Clarion's proxies.</summary>
+    public bool IsCutOver => Spec.GetObject("selector")?[ExistingService.Label] is not null;
 
     /// <summary>KIND/NAMESPACE/NAME without the empty parts, or "Document" if there is no kind.</summary>
     public string Title => Kind.Length == 0

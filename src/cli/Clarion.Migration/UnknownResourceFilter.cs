@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Clarion.Migration.Sources;
-using Clarion.Migration.Sources.Ingresses;
 using Clarion.Schemas;
 using Clarion.Translation.Inputs;
 

@@ -125,6 +125,7 @@ public sealed class IngressControllerTests : IAsyncLifetime
         {
             await WaitForOutputAsync("LoadBalancer Cluster 10.0.0.0/8", GetOwnService);
             await WaitForOutputAsync("20000 20001", GetSlicePorts);
+            await WaitForOutputAsync("SingleStack", "get service ingress-clarion -o jsonpath={..ipFamilyPolicy}");
             Assert.Empty((await RunKubectlAsync(GetExistingPorts)).Trim());
 
             await RunKubectlAsync($"label service -n edge front {ClassLabel}=clarion");

@@ -35,7 +35,7 @@ public sealed class IngressNginxGuideTests(ClusterFixture fixture) : InstalledCl
         await RunBlock("--output-dir");
         await RunBlock("migration/values.yaml");
         await Verify();
-        Assert.Empty(await RunShell($"grep -v nginx {folder}/lan.log | head -n -1"));
+        Assert.Empty(await RunShell($"head -n -1 {folder}/lan.log | sed /nginx/d"));
 
         await File.WriteAllTextAsync($"{folder}/cutover.yaml", Guide.FindBlock("resource-policy", Page), Cancellation);
         await RunBlock("--for=create");

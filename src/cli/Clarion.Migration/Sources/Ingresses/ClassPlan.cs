@@ -99,7 +99,7 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
         var own = BuildOwnService(context.GatewayNamespace);
         if (KeptServices is [] or [{ Type: "LoadBalancer" }, ..] && !context.HasService(own.Metadata.Key))
             report.NewServices.Add(own);
-        var pending = KeptServices.Where(service => service.Spec.GetObject("selector")?[ExistingService.Label] is null)
+        var pending = KeptServices.Where(service => service.Item?.IsCutOver != true)
             .Select(service => service.Key).ToList();
         if (servesOldClasses && pending.Count > 0)
         {

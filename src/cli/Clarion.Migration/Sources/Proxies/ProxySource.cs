@@ -104,7 +104,8 @@ internal sealed class ProxySource : IMigrationSource
         var servesSites = siteAddresses.Overlaps(service.GetStatusAddresses()) && selector is not null
             && service.Spec.GetArray("ports").EnumerateObjects().Any(port => port.GetInt64("port") is 80 or 443);
         var isProxy = product is not null || servesSites;
-        if (!isExposed || !isProxy || service.Namespace == context.GatewayNamespace)
+        var leadsToClarion = service.Namespace == context.GatewayNamespace || service.IsCutOver;
+        if (!isExposed || !isProxy || leadsToClarion)
             return;
 
         var report = context.GetReport(service);

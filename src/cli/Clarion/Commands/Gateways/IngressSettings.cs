@@ -52,7 +52,9 @@ internal static class IngressSettings
                     item => item.Field == field.Name ? item with { IsOverridden = true } : item);
             }
 
-            settings.Add(Create(ingress, field.Name, field.AnnotationPrefixes, "Ingress") with
+            // The text of a snippet is not shown, because it can contain credentials.
+            var defaultOrigin = field.Name is "headers" or "limits.bodyTimeout" ? "snippet" : "Ingress";
+            settings.Add(Create(ingress, field.Name, field.AnnotationPrefixes, defaultOrigin) with
             {
                 IsOverridden = isOverridden,
             });

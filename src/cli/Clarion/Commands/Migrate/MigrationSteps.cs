@@ -12,6 +12,7 @@ namespace Clarion.Commands.Migrate;
 internal sealed class MigrationSteps(MigrationPlan plan, MigrationFiles? files, string program, List<string> words)
 {
     private const string DefaultDirectory = "migration";
+    private const string Guide = "https://clarion-lb.dev/guides/migrate-from-ingress-nginx/";
 
     /// <summary>The options that select the cluster, for Clarion and kubectl.</summary>
     private string Connection => Repeat("--kubeconfig") + Repeat("--context");
@@ -44,7 +45,12 @@ internal sealed class MigrationSteps(MigrationPlan plan, MigrationFiles? files, 
         if (cutovers.Count > 0)
         {
             yield return "Make the same changes where the Service is defined, and protect it before you remove the old "
-                + "release: https://clarion-lb.dev/guides/migrate-from-ingress-nginx/#step-3-cut-over";
+                + $"release: {Guide}#step-3-cut-over";
+        }
+        else if (plan.Objects.Select(item => item.Input).Concat(plan.Skipped).Any(item => item.IsCutOver))
+        {
+            yield return "The cutover is complete. Keep the Service when you remove the old proxy: "
+                + $"{Guide}#step-4-remove-ingress-nginx";
         }
         else if (plan.Objects.Any(item => item.Input.Kind is "Ingress" or "HTTPRoute" or "IngressRoute"))
         {

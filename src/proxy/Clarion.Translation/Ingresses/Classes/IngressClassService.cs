@@ -115,6 +115,10 @@ public sealed class IngressClassService
         var spec = service.Spec;
         if (original is not null && spec.Type == "LoadBalancer")
             spec = spec with { LoadBalancerSourceRanges = ExistingService.GetSourceRanges(original) };
+
+        // kube-proxy does not restrict a family for which there are no source ranges.
+        if (original?.Spec.IpFamilies is { } families && spec.IpFamilies is null)
+            spec = spec with { IpFamilies = families, IpFamilyPolicy = original.Spec.IpFamilyPolicy };
         return service with { Metadata = AssignToClass(service.Metadata), Spec = spec };
     }
 

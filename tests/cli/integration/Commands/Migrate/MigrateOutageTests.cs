@@ -190,6 +190,17 @@ public sealed class MigrateOutageTests
     }
 
     [Fact]
+    public async Task Kept_Service_passes_after_the_removal_of_the_old_proxy()
+    {
+        var run = await MigrateAsync(Pool, """
+            {apiVersion: v1, kind: Service, metadata: {name: ingress-nginx-controller, namespace: edge},
+             spec: {type: LoadBalancer, loadBalancerIP: 203.0.113.5, loadBalancerSourceRanges: [10.0.0.0/8],
+               selector: {ingress.clarion-lb.dev/class: clarion-nginx}, ports: [{port: 80}]}}
+            """);
+        Assert.Equal(ExitCode.Success, run.ExitCode);
+    }
+
+    [Fact]
     public async Task Other_port_of_a_kept_Service_stops_working()
     {
         await using var api = await StartClusterAsync();
