@@ -51,6 +51,9 @@ public sealed class IngressNginxGuideTests(ClusterFixture fixture) : InstalledCl
         Assert.Equal("0", await RunShell(CountForeignEndpoints));
         await RunInFolder($"{Upgrade} --server-side=true --force-conflicts");
         await WaitForOutput("1", CountForeignEndpoints, seconds: 60);
+
+        // With the earlier values, the next upgrade would restart nginx while it receives traffic.
+        await RunBlock("helm get values");
         await RunBlock("--for=create");
         await WaitForServer(isNginx: false);
 
