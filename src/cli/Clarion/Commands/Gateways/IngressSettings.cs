@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Clarion.Api.Gateways;
 using Clarion.Api.Networking;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Ingresses.Nginx;
@@ -76,7 +77,7 @@ internal static class IngressSettings
         return settings;
     }
 
-    private static object? FindHeaders(ProxyPolicy policy) =>
+    private static HttpHeaderFilter? FindHeaders(ProxyPolicy policy) =>
         policy.RequestHeaders?.Set is null ? policy.ResponseHeaders ?? policy.SuccessHeaders : policy.RequestHeaders;
 
     /// <summary>Marks a default of the class that the rule overrides.</summary>
