@@ -168,7 +168,7 @@ public sealed class TranslationInputTests : IAsyncDisposable
         RunLoopOnce();
         var before = result;
 
-        service = service with { Spec = service.Spec with { ExternalTrafficPolicy = "Cluster" } };
+        service = service with { Spec = service.Spec with { LoadBalancerIP = "192.0.2.9" } };
         informers.Services.Cache.Put(service);
         Assert.Equal(Work.Incremental, RunLoopOnce());
         Assert.NotSame(before, result);
