@@ -1,5 +1,5 @@
-# The alerting rules, keyed by their name under prometheus.prometheusRule in values.yaml. Alerts named MetalLB* keep the
-# names from MetalLB's chart. templates/monitoring.yaml replaces the uppercase placeholders with chart values.
+# The alerting rules. Those named MetalLB* keep the names from MetalLB's chart, and take their labels from the same key
+# under prometheus.prometheusRule in values.yaml. templates/monitoring.yaml replaces the uppercase placeholders.
 staleConfig:
   alert: MetalLBStaleConfig
   expr: metallb_k8s_client_config_stale_bool == 1
@@ -37,6 +37,7 @@ bgpSessionDown:
     runbook_url: RUNBOOK#bgp-session-is-down
 addressAnnouncedTwice:
   alert: ClarionAddressAnnouncedTwice
+  labels: {severity: critical}
   expr: count by (ip) (count by (ip, node) (metallb_speaker_announced{protocol="layer2"})) > 1
   for: 1m
   annotations:
@@ -44,12 +45,14 @@ addressAnnouncedTwice:
     runbook_url: RUNBOOK#multiple-nodes-announce-the-same-ip
 addressConflict:
   alert: ClarionAddressConflict
+  labels: {severity: critical}
   expr: clarion_layer2_address_conflicts > 0
   annotations:
     description: "A host outside the cluster also uses load balancer IP {{ $labels.ip }}. Run `clarion warnings` for details."
     runbook_url: RUNBOOK#ip-address-conflict
 speakerGone:
   alert: ClarionSpeakerGone
+  labels: {severity: warning}
   # A speaker that shut down gracefully and does not restart keeps the status Leaving.
   expr: clarion_members{status=~"SpeakerGone|SpeakerUnheard|Leaving"} > 0
   for: 1m
@@ -58,6 +61,7 @@ speakerGone:
     runbook_url: RUNBOOK#clarion-pod-is-not-ready
 nodesUnheard:
   alert: ClarionNodesUnheard
+  labels: {severity: warning}
   expr: clarion_members{status="Unheard"} > 0
   for: 1m
   annotations:
@@ -65,6 +69,7 @@ nodesUnheard:
     runbook_url: RUNBOOK#nodes-cannot-reach-each-other
 speakerLate:
   alert: ClarionSpeakerLate
+  labels: {severity: warning}
   expr: clarion_gossip_lateness_seconds > 0.3
   for: 5m
   annotations:
@@ -72,6 +77,7 @@ speakerLate:
     runbook_url: RUNBOOK#speaker-is-starved-of-cpu
 noController:
   alert: ClarionNoController
+  labels: {severity: critical}
   expr: absent(clarion_controller_leader == 1)
   for: 2m
   annotations:
@@ -79,6 +85,7 @@ noController:
     runbook_url: RUNBOOK#clarion-pod-is-not-ready
 servicesWaiting:
   alert: ClarionServicesWaiting
+  labels: {severity: warning}
   expr: clarion_services_waiting > 0
   for: 5m
   annotations:
@@ -86,6 +93,7 @@ servicesWaiting:
     runbook_url: RUNBOOK#service-has-no-external-ip
 servicesUnannounced:
   alert: ClarionServicesUnannounced
+  labels: {severity: critical}
   expr: clarion_services_unannounced{reason!="NoEndpoints"} > 0
   for: 1m
   annotations:
@@ -93,6 +101,7 @@ servicesUnannounced:
     runbook_url: RUNBOOK#load-balancer-ip-is-unreachable
 addressDown:
   alert: ClarionAddressDown
+  labels: {severity: critical}
   expr: max by (ip, service) (clarion_address_health{state="Down", reason!="NoEndpoints"}) == 1
   for: 1m
   annotations:
@@ -100,6 +109,7 @@ addressDown:
     runbook_url: RUNBOOK#load-balancer-ip-is-not-healthy
 addressDegraded:
   alert: ClarionAddressDegraded
+  labels: {severity: warning}
   expr: max by (ip, service) (clarion_address_health{state="Degraded", reason!="NoEndpoints"}) == 1
   for: 5m
   annotations:
@@ -107,6 +117,7 @@ addressDegraded:
     runbook_url: RUNBOOK#load-balancer-ip-is-not-healthy
 addressHealthUnknown:
   alert: ClarionAddressHealthUnknown
+  labels: {severity: warning}
   expr: max by (ip, service) (clarion_address_health{state="Unknown", reason!="AnnouncedExternally"}) == 1
   for: 5m
   annotations:
@@ -114,6 +125,7 @@ addressHealthUnknown:
     runbook_url: RUNBOOK#load-balancer-ip-is-not-healthy
 stableFlowsInactive:
   alert: ClarionStableFlowsInactive
+  labels: {severity: warning}
   expr: clarion_services_stable_flows_inactive{reason!="NoEndpointNodes"} > 0
   for: 5m
   annotations:
@@ -121,6 +133,7 @@ stableFlowsInactive:
     runbook_url: RUNBOOK#stable-flows-are-not-in-effect
 proxyStale:
   alert: ClarionProxyStale
+  labels: {severity: warning}
   expr: max by (proxy, cause) (clarion_gateway_proxy_stale) == 1
   for: 1m
   annotations:
@@ -128,6 +141,7 @@ proxyStale:
     runbook_url: RUNBOOK#gateway-proxy-is-stale
 certificateExpiring:
   alert: ClarionCertificateExpiring
+  labels: {severity: warning}
   expr: max by (secret) (clarion_gateway_certificate_expiry_timestamp_seconds) and max by (secret) (clarion_gateway_certificate_renewal_timestamp_seconds) < time()
   for: 5m
   annotations:
@@ -135,6 +149,7 @@ certificateExpiring:
     runbook_url: RUNBOOK#certificate-is-rejected-or-expires-soon
 routeFailing:
   alert: ClarionRouteFailing
+  labels: {severity: warning}
   expr: sum by (route) (rate(clarion_gateway_requests_total{code="5xx"}[5m])) / sum by (route) (rate(clarion_gateway_requests_total[5m])) > 0.05
   for: 5m
   annotations:
@@ -142,6 +157,7 @@ routeFailing:
     runbook_url: RUNBOOK#gateway-returns-404-or-5xx
 vipOwnerCount:
   alert: ClarionVipOwnerCount
+  labels: {severity: critical}
   expr: sum by (address) (clarion_vip_owner) != 1
   for: 1m
   annotations:
@@ -149,6 +165,7 @@ vipOwnerCount:
     runbook_url: RUNBOOK#virtual-ip-of-the-api-server-is-not-healthy
 vipProblems:
   alert: ClarionVipProblems
+  labels: {severity: warning}
   expr: clarion_vip_problems > 0
   for: 5m
   annotations:

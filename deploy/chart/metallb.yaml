@@ -42,13 +42,13 @@ known:
      multiTenancy, nameOverride, psp, rbac, tls, addresses]
   image: [repository, tag, pullPolicy]
   controller:
-    [replicas, podDisruptionBudget, removeDeadEndpoints, strategy, logLevel, extraArgs, extraContainers, resources,
+    [replicas, removeDeadEndpoints, strategy, logLevel, extraArgs, extraContainers, resources,
      securityContext, priorityClassName, runtimeClassName, nodeSelector, affinity, tolerations, labels, podAnnotations,
      enabled, command, image, livenessProbe, readinessProbe, serviceAccount, tlsCipherSuites, tlsMinVersion,
      webhookMode]
   controller.strategy: &strategy [type, rollingUpdate]
   speaker:
-    [tolerateMaster, memberlist, excludeInterfaces, passwordSecrets, announceRate, ignoreExcludeLB, stableFlows,
+    [tolerateMaster, memberlist, excludeInterfaces, passwordSecrets, ignoreExcludeLB, stableFlows,
      updateStrategy, logLevel, extraArgs, extraContainers, resources, securityContext, priorityClassName,
      runtimeClassName, nodeSelector, affinity, tolerations, labels, podAnnotations, bgpDebounceTimeout, enabled,
      command, frr, frrMetrics, image, initContainers, livenessProbe, readinessProbe, reloader, secretName,
@@ -67,30 +67,11 @@ known:
   prometheus.serviceMonitor.controller: &serviceMonitor [additionalLabels, annotations, tlsConfig]
   prometheus.serviceMonitor.speaker: *serviceMonitor
   prometheus.prometheusRule:
-    [enabled, additionalLabels, annotations, runbookUrl, staleConfig, configNotLoaded, addressPoolExhausted,
-     addressPoolUsage, bgpSessionDown, addressAnnouncedTwice, addressConflict, speakerGone, nodesUnheard, speakerLate,
-     noController, servicesWaiting, servicesUnannounced, addressDown, addressDegraded, addressHealthUnknown,
-     stableFlowsInactive, proxyStale, certificateExpiring, routeFailing, vipOwnerCount, vipProblems, extraAlerts]
+    [enabled, additionalLabels, annotations, staleConfig, configNotLoaded, addressPoolExhausted, addressPoolUsage,
+     bgpSessionDown, disabledAlerts, extraAlerts]
   prometheus.prometheusRule.staleConfig: &alert [enabled, labels, excludePools, thresholds]
   prometheus.prometheusRule.configNotLoaded: *alert
   prometheus.prometheusRule.addressPoolExhausted: *alert
   prometheus.prometheusRule.addressPoolUsage: *alert
   prometheus.prometheusRule.bgpSessionDown: *alert
-  prometheus.prometheusRule.addressAnnouncedTwice: *alert
-  prometheus.prometheusRule.addressConflict: *alert
-  prometheus.prometheusRule.speakerGone: *alert
-  prometheus.prometheusRule.nodesUnheard: *alert
-  prometheus.prometheusRule.speakerLate: *alert
-  prometheus.prometheusRule.noController: *alert
-  prometheus.prometheusRule.servicesWaiting: *alert
-  prometheus.prometheusRule.servicesUnannounced: *alert
-  prometheus.prometheusRule.addressDown: *alert
-  prometheus.prometheusRule.addressDegraded: *alert
-  prometheus.prometheusRule.addressHealthUnknown: *alert
-  prometheus.prometheusRule.stableFlowsInactive: *alert
-  prometheus.prometheusRule.proxyStale: *alert
-  prometheus.prometheusRule.certificateExpiring: *alert
-  prometheus.prometheusRule.routeFailing: *alert
-  prometheus.prometheusRule.vipOwnerCount: *alert
-  prometheus.prometheusRule.vipProblems: *alert
   rbac: [create]

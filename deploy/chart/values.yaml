@@ -21,8 +21,8 @@ imagePullSecrets: []
 # The Services of Gateways and IngressClasses are created with this class.
 loadBalancerClass: ""
 
-# Set this if only one node accepts the controllers' pods. It omits the default PodDisruptionBudgets, which would block
-# `kubectl drain`. `deploy/install` sets it from the number of untainted nodes.
+# Set this if only one node accepts the controllers' pods. It omits the PodDisruptionBudgets of replicated controllers,
+# which would block `kubectl drain`. `deploy/install` sets it from the number of untainted nodes.
 singleNode: false
 
 # The controller, which allocates load balancer IPs.
@@ -31,13 +31,8 @@ controller:
   enabled: true
   # Number of controller replicas. One replica is the leader, and the others are on standby.
   replicas: 1
-  # The controller's PodDisruptionBudget.
-  podDisruptionBudget:
-    # Create a PodDisruptionBudget that allows the eviction of one controller at a time.
-    enabled: false
   # Mark the pods of a node as not ready as soon as the speakers report the node dead, instead of waiting 40 to 50 s
-  # for Kubernetes. Grants the controller `patch` on `pods/status`, runs at least two replicas on different nodes, and
-  # creates the PodDisruptionBudget unless `singleNode` is set.
+  # for Kubernetes. Grants the controller `patch` on `pods/status`, and runs at least two replicas on different nodes.
   removeDeadEndpoints: false
   # Whether the admission webhook rejects invalid configuration when it is applied: `enabled` or `disabled`.
   webhookMode: enabled
@@ -121,9 +116,6 @@ speaker:
     enabled: true
   # Also announce from nodes with the label `node.kubernetes.io/exclude-from-external-load-balancers`.
   ignoreExcludeLB: false
-  # Maximum number of gratuitous ARP and NDP frames and conflict probes per second on each node, for switches that limit
-  # the ARP rate. It slows the failover of many IPs. 0 disables pacing.
-  announceRate: 0
   # Stable flows, which keep connections open when nodes join or leave.
   stableFlows:
     # Run the speakers with `--stable-flows` and the `NET_ADMIN` capability. Each Service must also opt in with the
@@ -187,11 +179,6 @@ gateway:
   createNamespace: true
   # Number of gateway controller replicas. All replicas serve the proxies, and the leader writes to the API server.
   replicas: 2
-  # The gateway controller's PodDisruptionBudget.
-  podDisruptionBudget:
-    # Create a PodDisruptionBudget that allows the eviction of one gateway controller at a time. The budget is omitted
-    # if `singleNode` is set.
-    enabled: true
   # Allow ExternalName Services in routes and TrafficPolicies. With multi-tenancy, Ingresses and private JWKS URLs need
   # this value too. Users can then publish any host that the proxies can reach, including other namespaces' Services.
   allowExternalNames: false
@@ -364,8 +351,6 @@ prometheus:
     additionalLabels: {}
     # Annotations for the PrometheusRule.
     annotations: {}
-    # URL of the troubleshooting page. The `runbook_url` of each alert links to a section of this page.
-    runbookUrl: https://github.com/clarion-lb/clarion/blob/main/docs/operations/troubleshooting.md
     # Alert `MetalLBStaleConfig`: a configuration object is invalid and was rejected.
     staleConfig: &warning
       # Enable the alert.
@@ -399,46 +384,13 @@ prometheus:
       # Regular expression for the names of pools that do not trigger the alerts.
       excludePools: ""
     # Alert `MetalLBBGPSessionDown`: a BGP session is down.
-    bgpSessionDown: &critical
+    bgpSessionDown:
       # Enable the alert.
       enabled: true
       # Labels of the alert.
       labels:
         severity: critical
-    # Alert `ClarionAddressAnnouncedTwice`: more than one node announces a load balancer IP in layer 2 mode.
-    addressAnnouncedTwice: *critical
-    # Alert `ClarionAddressConflict`: a host outside the cluster also uses a load balancer IP.
-    addressConflict: *critical
-    # Alert `ClarionSpeakerGone`: a node responds to pings, but its speaker is unreachable.
-    speakerGone: *warning
-    # Alert `ClarionNodesUnheard`: a speaker has never received a reply from another node.
-    nodesUnheard: *warning
-    # Alert `ClarionSpeakerLate`: a speaker sends its probes late because it does not get enough CPU time.
-    speakerLate: *warning
-    # Alert `ClarionNoController`: no controller is the leader, or Prometheus cannot scrape the leader.
-    noController: *critical
-    # Alert `ClarionServicesWaiting`: a LoadBalancer Service has no load balancer IP.
-    servicesWaiting: *warning
-    # Alert `ClarionServicesUnannounced`: no node announces a Service, for a reason other than missing endpoints.
-    servicesUnannounced: *critical
-    # Alert `ClarionAddressDown`: a load balancer IP is down, for a reason other than missing endpoints.
-    addressDown: *critical
-    # Alert `ClarionAddressDegraded`: some traffic to a load balancer IP may fail, or a protection is not in effect.
-    addressDegraded: *warning
-    # Alert `ClarionAddressHealthUnknown`: the speakers' reports about a load balancer IP are missing or out of date.
-    addressHealthUnknown: *warning
-    # Alert `ClarionStableFlowsInactive`: a Service requests stable flows, but they are not in effect on every node.
-    stableFlowsInactive: *warning
-    # Alert `ClarionProxyStale`: a ready Gateway proxy does not serve the current configuration.
-    proxyStale: *warning
-    # Alert `ClarionCertificateExpiring`: a certificate that the Gateway proxies use has expired, or has less than a
-    # fifth of its lifetime and less than 14 days left.
-    certificateExpiring: *warning
-    # Alert `ClarionRouteFailing`: more than 5% of the requests to a Gateway route fail with a 5xx status.
-    routeFailing: *warning
-    # Alert `ClarionVipOwnerCount`: the virtual IP of the API server has no owner or several owners.
-    vipOwnerCount: *critical
-    # Alert `ClarionVipProblems`: an agent of the virtual IP reports a problem.
-    vipProblems: *warning
+    # Names of the `Clarion*` alerts in alerts.yaml to leave out, such as `[ClarionRouteFailing]`.
+    disabledAlerts: []
     # Additional Prometheus alerting rules to include in the PrometheusRule.
     extraAlerts: []

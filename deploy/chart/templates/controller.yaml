@@ -268,8 +268,8 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
 {{- /* On a single node, a budget for two replicas would block kubectl drain forever. */}}
-{{- $needsBudget := and $removesDeadEndpoints (not .Values.singleNode) }}
-{{- if or .Values.controller.podDisruptionBudget.enabled $needsBudget }}
+{{- $isReplicated := or $removesDeadEndpoints (gt (int .Values.controller.replicas) 1) }}
+{{- if and $isReplicated (not .Values.singleNode) }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -279,7 +279,6 @@ metadata:
   labels:
     app: metallb
 spec:
-  # With a single replica, this budget has no effect and never blocks a drain.
   maxUnavailable: 1
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:

@@ -335,7 +335,7 @@ spec:
             capabilities:
               drop: [ALL]
 {{- /* On a single node, the budget would block kubectl drain forever. */}}
-{{- if and .Values.gateway.podDisruptionBudget.enabled (not .Values.singleNode) }}
+{{- if not .Values.singleNode }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -167,15 +167,25 @@ spec:
   groups:
     - name: metallb
       rules:
-        {{- range $name, $alert := $.Files.Get "alerts.yaml" | replace "RUNBOOK" .runbookUrl | fromYaml }}
+        {{- $runbook := "https://github.com/clarion-lb/clarion/blob/main/docs/operations/troubleshooting.md" }}
+        {{- $disabled := .disabledAlerts | default list }}
+        {{- $unmatched := $disabled }}
+        {{- range $name, $alert := $.Files.Get "alerts.yaml" | replace "RUNBOOK" $runbook | fromYaml }}
         {{- $settings := index $.Values.prometheus.prometheusRule $name }}
+        {{- if hasPrefix "Clarion" $alert.alert }}
+        {{- $settings = dict "enabled" (not (has $alert.alert $disabled)) "labels" $alert.labels }}
+        {{- $unmatched = without $unmatched $alert.alert }}
+        {{- end }}
         {{- if $settings.enabled }}
         {{- range $settings.thresholds | default (list $settings) }}
-        - {{ toYaml $alert | replace "EXCLUDED" ($settings.excludePools | default "") | replace "PERCENT" (toString .percent) | indent 10 | trim }}
+        - {{ omit $alert "labels" | toYaml | replace "EXCLUDED" ($settings.excludePools | default "") | replace "PERCENT" (toString .percent) | indent 10 | trim }}
           labels:
             {{- toYaml .labels | nindent 12 }}
         {{- end }}
         {{- end }}
+        {{- end }}
+        {{- range $unmatched }}
+        {{- fail (printf "%q in prometheus.prometheusRule.disabledAlerts is not a Clarion* alert. Correct the name. Each MetalLB* alert has its own value instead." .) }}
         {{- end }}
         {{- with .extraAlerts }}
         {{- toYaml . | nindent 8 }}

@@ -199,9 +199,6 @@ spec:
             {{- with .Values.speaker.failoverTime }}
             - --failover-time={{ . }}
             {{- end }}
-            {{- with .Values.speaker.announceRate }}
-            - --announce-rate={{ . }}
-            {{- end }}
             {{- if .Values.speaker.ignoreExcludeLB }}
             - --ignore-exclude-lb
             {{- end }}

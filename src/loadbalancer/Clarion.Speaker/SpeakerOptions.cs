@@ -1,7 +1,6 @@
 using Clarion.Announcing.Gossip;
 using Clarion.Inputs;
 using Clarion.Membership;
-using Clarion.Placement.Bgp;
 using Clarion.Placement.Layer2;
 
 namespace Clarion.Speaker;
@@ -58,12 +57,6 @@ public sealed record SpeakerOptions(NodeName Node, string Pod, string Namespace)
     /// (<c>--flow-interfaces</c>).
     /// </summary>
     public IReadOnlyList<string> FlowInterfaces { get; init; } = [];
-
-    /// <summary>
-    /// How long a drained node advertises its routes for graceful shutdown before withdrawing them
-    /// (<c>--drain-delay</c>).
-    /// </summary>
-    public TimeSpan DrainDelay { get; init; } = RoutePlanner.DefaultDrainDelay;
 
     /// <summary>
     /// Whether BGP and BFD metrics are also exported under the names that MetalLB's frr-k8s uses

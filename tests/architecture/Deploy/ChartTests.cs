@@ -35,7 +35,7 @@ public sealed class ChartTests
     [InlineData("speaker.labels.rack=1", "rack: \"1\"")]
     [InlineData("prometheus.podMonitor.enabled=true,prometheus.podMonitor.interval=30", "interval: 30s")]
     [InlineData("controller.replicas=2", "replicas: 2")]
-    [InlineData("controller.podDisruptionBudget.enabled=true", "kind: PodDisruptionBudget")]
+    [InlineData("controller.replicas=2", "kind: PodDisruptionBudget")]
     [InlineData("controller.removeDeadEndpoints=true", "- --remove-dead-endpoints")]
     [InlineData("controller.removeDeadEndpoints=true", "resources: [pods/status]")]
     [InlineData("controller.removeDeadEndpoints=true", "replicas: 2")]
@@ -93,6 +93,18 @@ public sealed class ChartTests
         var manifest = Chart.Render(
             "--set=singleNode=true,gateway.enabled=true,controller.removeDeadEndpoints=true");
         Assert.DoesNotContain("kind: PodDisruptionBudget", GetTrimmedLines(manifest));
+    }
+
+    [Fact]
+    public void Disabled_alert_is_left_out_and_a_misspelled_one_is_rejected()
+    {
+        const string Values = "--set=prometheus.prometheusRule.enabled=true,prometheus.prometheusRule.disabledAlerts=";
+        var manifest = GetTrimmedLines(Chart.Render(Values + "{ClarionRouteFailing}"));
+        Assert.DoesNotContain("- alert: ClarionRouteFailing", manifest);
+        Assert.Contains("- alert: ClarionProxyStale", manifest);
+
+        var exception = Chart.AssertRejects(Values + "{RouteFailing}");
+        Assert.Contains("\"RouteFailing\" in", exception.Message, StringComparison.Ordinal);
     }
 
     [Fact]

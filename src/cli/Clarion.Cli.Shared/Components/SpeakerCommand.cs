@@ -2,7 +2,6 @@ using System.Net;
 using Clarion.CommandLine;
 using Clarion.Kubernetes.Client;
 using Clarion.Membership;
-using Clarion.Placement.Bgp;
 using Clarion.Speaker;
 using Clarion.Speaker.Views;
 using Microsoft.Extensions.Logging;
@@ -53,15 +52,6 @@ internal sealed class SpeakerCommand : ComponentCommand
         "", OptionParsers.ParseText)
     {
         HelpName = "NAMES",
-    };
-
-    private readonly Setting<TimeSpan> drainDelay = new(
-        "--drain-delay", null,
-        "Time for which a drained node signals routers to prefer other nodes before it withdraws its BGP routes, "
-        + "from 0s to 10s. Default: 2s.",
-        RoutePlanner.DefaultDrainDelay, OptionParsers.CreateDurationParser(TimeSpan.Zero, TimeSpan.FromSeconds(10)))
-    {
-        HelpName = "DURATION",
     };
 
     private readonly Setting<bool> frrK8sMetrics = new(
@@ -150,7 +140,7 @@ internal sealed class SpeakerCommand : ComponentCommand
         [
             nodeName, ignoreExcludeLabel, drainOnCordon, rebalance, announceRate, gratuitousArpInterval, gossipPort,
             failoverTime, bgpPort, dropUnserved, stableFlows, flowInterfaces,
-            drainDelay, frrK8sMetrics, host, snapshotFile,
+            frrK8sMetrics, host, snapshotFile,
         ];
         AddServiceOptions();
         foreach (var option in speakerOptions)
@@ -216,7 +206,6 @@ internal sealed class SpeakerCommand : ComponentCommand
             IsStableFlowsEnabled = parsed.GetValue(stableFlows),
             FlowInterfaces = parsed.GetValue(flowInterfaces)!
                 .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
-            DrainDelay = parsed.GetValue(drainDelay),
             ExportsFrrK8sMetrics = parsed.GetValue(frrK8sMetrics),
             AnnounceRate = parsed.GetValue(announceRate) is > 0 and var rate ? rate : null,
             BgpPort = parsed.GetValue(bgpPort) is var port and > 0 ? port : null,

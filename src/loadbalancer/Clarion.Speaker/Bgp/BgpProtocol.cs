@@ -61,7 +61,7 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
         this.options = options;
         this.time = time;
         this.logger = logger;
-        planner = new RoutePlanner(options.Node, options.OrphanGrace, options.DrainDelay);
+        planner = new RoutePlanner(options.Node, options.OrphanGrace, RoutePlanner.DefaultDrainDelay);
         takeoverTurn = new TakeoverTurn(options.Node);
         bfd = new BfdThread(time, logger);
         sessions = new PeerSessionManager(informers, bfd, options, time, logger);
