@@ -104,11 +104,15 @@ internal sealed class StatusReconciler : IDisposable
     }
 
     private IEnumerable<ApiWrite> GetGatewayWrites(
-        ObjectKey key, GatewayStatus desired, ProxyHealth proxies, DateTimeOffset now) =>
-        !informers.Gateways.Store.TryGet(key, out var gateway) ? [] : CreatePatchIfChanged(
-            Kinds.Gateway, gateway, gateway.Status,
-            StatusMerger.Merge(gateway.Status, proxies.ApplyTo(gateway, desired), now),
-            RoutingApiJson.Default.GatewayStatus);
+        ObjectKey key, GatewayStatus desired, ProxyHealth proxies, DateTimeOffset now)
+    {
+        if (!informers.Gateways.Store.TryGet(key, out var gateway))
+            return [];
+        var hasReadyProxy = informers.Proxies.Store.Objects.Any(StaleProxyDetector.ReceivesTraffic);
+        var status = StatusMerger.Merge(gateway.Status, proxies.ApplyTo(gateway, desired, hasReadyProxy), now);
+        return CreatePatchIfChanged(
+            Kinds.Gateway, gateway, gateway.Status, status, RoutingApiJson.Default.GatewayStatus);
+    }
 
     private IEnumerable<ApiWrite> GetRouteWrites(TranslationResult desired, DateTimeOffset now)
     {

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Clarion.Api;
-using Clarion.Api.Meta;
 using Clarion.Distribution.Server;
 using Clarion.Hosting.Loops;
 using Clarion.Kubernetes.Client;
@@ -39,7 +38,8 @@ internal sealed class TranslationLoop(
     private ProxyPortAllocator ports = new();
     private ProxyEndpointSlices? slices;
     private volatile CompletedTranslation? latest;
-    private volatile Dictionary<(string Kind, string Name), ApiError> rejections = [];
+    private volatile Dictionary<string, string> writeErrorsByService = [];
+    private HashSet<(string Kind, string Name)> failedWrites = [];
     private LoopSignal? signal;
     private bool isLeader;
     private bool hasAllocatedPorts;
@@ -91,20 +91,36 @@ internal sealed class TranslationLoop(
     /// </summary>
     public void SetWriteErrors(ConcurrentDictionary<(string Kind, string Name), ApiError> errors)
     {
-        // An outage of the API server is not a rejection, but an unreachable admission webhook (500) is.
-        var next = errors.Where(entry => entry.Value is { IsTransient: false } or { Reason: ApiErrorReason.Internal })
-            .ToDictionary();
-        var previous = rejections;
-        rejections = next;
+        var next = new Dictionary<string, string>();
+        foreach (var ((kind, name), error) in errors.Where(IsRejection).OrderBy(entry => entry.Key))
+        {
+            if (kind == Kinds.Service.Kind)
+                next[name] = DescribeWriteError(kind, name, error);
+            else if (kind == Kinds.EndpointSlice.Kind)
+                next.TryAdd(ProxyEndpointSlices.GetServiceName(name), DescribeWriteError(kind, name, error));
+        }
+
+        var previous = writeErrorsByService;
+        writeErrorsByService = next;
+        failedWrites = [.. errors.Keys];
         if (next.Count != previous.Count || !next.Keys.All(previous.ContainsKey))
         {
             Volatile.Write(ref hasOtherWriteErrors, true);
             Volatile.Read(ref signal)?.Set();
         }
-        else if (next.Any(entry => entry.Value.Message != previous[entry.Key].Message))
+        else if (next.Any(entry => entry.Value != previous[entry.Key]))
         {
             Volatile.Write(ref hasChangedWriteError, true);
         }
+
+        // An outage of the API server is not a rejection. An admission webhook that is unreachable (500) or that
+        // repeatedly does not respond in time is one.
+        bool IsRejection(KeyValuePair<(string Kind, string Name), ApiError> entry) => entry.Value.Reason switch
+        {
+            ApiErrorReason.Internal => true,
+            ApiErrorReason.Timeout => failedWrites.Contains(entry.Key),
+            _ => !entry.Value.IsTransient,
+        };
     }
 
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -162,7 +178,7 @@ internal sealed class TranslationLoop(
             Now = time.GetUtcNow(),
             Budgets = Budgets,
             DefaultLoadBalancerClass = DefaultLoadBalancerClass,
-            FindServiceWriteError = FindWriteError,
+            FindServiceWriteError = service => writeErrorsByService.GetValueOrDefault(service.ToString()),
             FindProxyPort = (gateway, port) => ports.Find(gateway, port),
         };
         if (changes is null)
@@ -192,13 +208,13 @@ internal sealed class TranslationLoop(
     }
 
     /// <summary>Omits the object's name, so that the CLI can merge the equal rejections of many Gateways.</summary>
-    private string? FindWriteError(ObjectKey service) => (
-        from write in ProxyEndpointSlices.GetFirstNames(service)
-            .Select(name => (Kinds.EndpointSlice.Kind, Name: name)).Prepend((Kinds.Service.Kind, service.Name))
-        let error = rejections.GetValueOrDefault((write.Kind, $"{service.Namespace}/{write.Name}"))
-        where error is not null
-        let cause = error.ServerMessage?.Replace($" \"{write.Name}\"", "", StringComparison.Ordinal) ?? error.Message
-        select $"The API server rejects the generated {write.Kind}: {cause.TrimEnd('.')}.").FirstOrDefault();
+    private static string DescribeWriteError(string kind, string key, ApiError error)
+    {
+        if (error.Reason == ApiErrorReason.Timeout)
+            return $"Writes of the generated {kind} time out, which an admission webhook can cause.";
+        var cause = error.ServerMessage?.Replace($" \"{key.Split('/')[^1]}\"", "", StringComparison.Ordinal);
+        return $"The API server rejects the generated {kind}: {(cause ?? error.Message).TrimEnd('.')}.";
+    }
 
     private void AllocatePorts(GatewayObjects objects)
     {

@@ -26,7 +26,7 @@ public sealed class MessageTextTests
         "ErrorReader.FormatMessage",
 
         // This removes an object's name from the API server's message, and decides nothing.
-        "TranslationLoop.FindWriteError",
+        "TranslationLoop.DescribeWriteError",
 
         // This parses the syntax of a built-in table of validation rules, not a reported message.
         "CoreSchemas.ParseRule",

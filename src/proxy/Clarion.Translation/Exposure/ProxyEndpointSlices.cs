@@ -31,8 +31,13 @@ public sealed class ProxyEndpointSlices(Func<string, string> sign)
     public static bool IsProxySlice(EndpointSlice slice) =>
         slice.Metadata.Labels?.GetValueOrDefault(ManagedByLabel) == ManagedBy;
 
-    /// <summary>Returns the name of a Service's first slice in each address family.</summary>
-    public static IEnumerable<string> GetFirstNames(ObjectKey service) => [$"{service.Name}-v4", $"{service.Name}-v6"];
+    /// <summary>Removes the suffix that <see cref="Build"/> adds to a Service's name, such as <c>-v4-2</c>.</summary>
+    public static string GetServiceName(string sliceName)
+    {
+        ArgumentNullException.ThrowIfNull(sliceName);
+        var suffixStart = sliceName.LastIndexOf("-v", StringComparison.Ordinal);
+        return suffixStart < 0 ? sliceName : sliceName[..suffixStart];
+    }
 
     /// <summary>Returns whether a slice has a controller's signature for this Gateway and the slice's ports.</summary>
     public bool HasValidSignature(Gateway gateway, EndpointSlice slice)

@@ -181,7 +181,8 @@ public static class RoutingReasons
         RoutingReason.ForeignEndpoints => (
             "The existing Service of an IngressClass sends a part of its traffic to another proxy.",
             "Give the Service a selector that matches no pod."),
-        RoutingReason.NoResources => ("No proxy ports are left for the Gateway.", "Delete unused Gateways."),
+        RoutingReason.NoResources => (
+            "No proxy is Ready, or no proxy ports are left for the Gateway.", "Delete unused Gateways to free ports."),
         RoutingReason.ProxyStale => (
             "A proxy receives traffic, but does not serve the Gateway's current configuration.",
             "Check the proxy's log, and delete the pod if it does not recover."),

@@ -41,20 +41,28 @@ public sealed record ProxyHealth(ImmutableArray<StaleProxy> Stale, bool IsComple
     public static ProxyHealth Unknown { get; } = new([], IsComplete: false);
 
     /// <summary>
-    /// Sets a Gateway's <c>Programmed</c> condition to False if a stale proxy affects the Gateway. A condition that is
-    /// already False keeps its reason.
+    /// Sets a Gateway's <c>Programmed</c> condition to False if a stale proxy affects the Gateway, or if no proxy is
+    /// ready. A condition that is already False keeps its reason.
     /// </summary>
     /// <param name="desired">The status that the translation produced.</param>
-    public GatewayStatus ApplyTo(Gateway gateway, GatewayStatus desired)
+    public GatewayStatus ApplyTo(Gateway gateway, GatewayStatus desired, bool hasReadyProxy)
     {
         ArgumentNullException.ThrowIfNull(gateway);
         ArgumentNullException.ThrowIfNull(desired);
-        if (FindMessage(gateway) is not { } message)
+        if (FindMessage(gateway) is { } message)
+            return MarkNotProgrammed(desired, RoutingReason.ProxyStale, message);
+        if (hasReadyProxy)
             return desired;
-        return desired with { Conditions = [.. desired.Conditions!.Select(MarkStale)] };
+        var error = RoutingReason.NoResources.ToDiagnostic("No proxy is Ready.", "Run 'clarion status' to see why.");
+        return MarkNotProgrammed(desired, RoutingReason.NoResources, DiagnosticText.Format(error));
+    }
 
-        Condition MarkStale(Condition condition) => condition is { Type: "Programmed", Status: "True" }
-            ? condition with { Status = "False", Reason = nameof(RoutingReason.ProxyStale), Message = message }
+    private static GatewayStatus MarkNotProgrammed(GatewayStatus status, RoutingReason reason, string message)
+    {
+        return status with { Conditions = [.. status.Conditions!.Select(Mark)] };
+
+        Condition Mark(Condition condition) => condition is { Type: "Programmed", Status: "True" }
+            ? condition with { Status = "False", Reason = reason.ToString(), Message = message }
             : condition;
     }
 

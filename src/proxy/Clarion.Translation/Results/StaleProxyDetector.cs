@@ -55,7 +55,8 @@ public sealed class StaleProxyDetector(Instant termStart)
         return new ProxyHealth(stale.ToImmutable(), isComplete);
     }
 
-    private static bool ReceivesTraffic(Pod pod) => pod.Metadata.DeletionTimestamp is null
+    /// <summary>Returns whether a proxy pod is ready and not terminating.</summary>
+    public static bool ReceivesTraffic(Pod pod) => pod is { Metadata.DeletionTimestamp: null }
         && (pod.Status.Conditions ?? []).Any(
             condition => condition is { Type: ConditionTypes.Ready, Status: ConditionTypes.True });
 

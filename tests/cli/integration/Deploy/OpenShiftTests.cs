@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using Clarion.Api;
 using Clarion.GatewayController;
@@ -17,6 +19,9 @@ public sealed class OpenShiftTests : IAsyncLifetime
 {
     private const string GetProgrammed = "get gateway shop -o 'jsonpath={range .status.conditions[?(@.type==\""
         + "Programmed\")]}{.status} {.reason}: {.message}{end}'";
+
+    /// <summary>The condition when all writes have succeeded. No proxy runs in these tests.</summary>
+    private const string OnlyProxiesAreMissing = "False NoResources: No proxy is Ready.";
 
     /// <summary>The policy stands in for the admission plugin RestrictedEndpointsAdmission.</summary>
     private const string Objects = """
@@ -98,7 +103,7 @@ public sealed class OpenShiftTests : IAsyncLifetime
         try
         {
             await WaitForOutputAsync("IPv4 IPv6", "get endpointslices -n clarion-gateway -o jsonpath={..addressType}");
-            await WaitForOutputAsync("True Programmed", GetProgrammed);
+            await WaitForOutputAsync(OnlyProxiesAreMissing, GetProgrammed);
 
             await RevokeRestrictedPermissionAsync();
             await AddProxyAsync("192.0.2.7");
@@ -111,7 +116,42 @@ public sealed class OpenShiftTests : IAsyncLifetime
             await RunKubectlAsync($"apply -f {Manifests}/clarion-ingress.yaml -n ''");
             await AddProxyAsync("192.0.2.8");
             await WaitForOutputAsync("192.0.2.7,192.0.2.8", "get endpointslices");
-            await WaitForOutputAsync("True Programmed", GetProgrammed);
+            await WaitForOutputAsync(OnlyProxiesAreMissing, GetProgrammed);
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await run;
+        }
+    }
+
+    [Fact]
+    public async Task Gateway_reports_an_admission_webhook_that_does_not_respond()
+    {
+        await CreateGatewayAsync();
+        using var silentWebhook = new TcpListener(IPAddress.Loopback, 0);
+        silentWebhook.Start();
+        await RunKubectlAsync("create -f -", $$"""
+            apiVersion: admissionregistration.k8s.io/v1
+            kind: ValidatingWebhookConfiguration
+            metadata: {name: silent}
+            webhooks:
+              - name: silent.example.com
+                admissionReviewVersions: [v1]
+                sideEffects: None
+                clientConfig: {url: "https://{{silentWebhook.LocalEndpoint}}"}
+                rules: [{apiGroups: ["*"], apiVersions: [v1], resources: [endpointslices], operations: [CREATE]}]
+            """);
+        await using var client = Connect();
+        using var controller = CreateController(client);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
+        var run = controller.RunAsync(stop.Token);
+        try
+        {
+            await WaitForOutputAsync("False WriteRejected: Writes of the generated EndpointSlice time", GetProgrammed);
+
+            await RunKubectlAsync("delete validatingwebhookconfiguration silent");
+            await WaitForOutputAsync(OnlyProxiesAreMissing, GetProgrammed);
         }
         finally
         {

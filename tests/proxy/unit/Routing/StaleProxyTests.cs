@@ -158,7 +158,8 @@ public sealed class StaleProxyTests
     private Condition GetProgrammed(ProxyHealth health, int gatewayIndex)
     {
         var gateway = cluster.Gateways[gatewayIndex];
-        return health.ApplyTo(gateway, cluster.Translate().Gateways[gateway.Metadata.Key]).Conditions!
+        var desired = cluster.Translate().Gateways[gateway.Metadata.Key];
+        return health.ApplyTo(gateway, desired, pods.Any(StaleProxyDetector.ReceivesTraffic)).Conditions!
             .Single(condition => condition.Type == "Programmed");
     }
 }
