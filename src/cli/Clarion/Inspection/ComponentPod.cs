@@ -30,6 +30,9 @@ internal sealed record ComponentPod(Pod Object)
 
     public bool IsReady => ReadyCondition?.Status == ConditionTypes.True;
 
+    /// <summary>The time at which <see cref="IsReady"/> last changed, or null if it is unknown.</summary>
+    public DateTimeOffset? ReadinessChangedAt => ReadyCondition?.LastTransitionTime;
+
     /// <summary>The scheduler's explanation of why no node can run the pod, or null if there is none.</summary>
     public string? SchedulingError => Object.Status.Conditions?
         .FirstOrDefault(condition => condition is { Type: "PodScheduled", Status: "False" })?.Message;

@@ -44,7 +44,7 @@ internal static class FindingReasons
             "Install Clarion with its CRDs (https://clarion-lb.dev/getting-started/installation/), or pass "
             + "--clarion-namespace if it runs in another namespace."),
         FindingReason.ControllerNotReady => (
-            "No controller is Ready or renews its Lease, so Services get no addresses.",
+            "A controller is not Ready or does not renew its Lease, so Services may get no addresses.",
             "Run kubectl -n metallb-system describe deploy,pod -l component=controller, and check the controller log."),
         FindingReason.NoSpeakers => (
             "There are no speakers, so nothing is announced.",

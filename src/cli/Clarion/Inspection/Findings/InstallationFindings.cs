@@ -13,6 +13,9 @@ internal static class InstallationFindings
     /// </summary>
     private static readonly TimeSpan MaxLeaseAge = TimeSpan.FromSeconds(20);
 
+    /// <summary>The time after which a running controller should be Ready. An invalid option prevents that.</summary>
+    private static readonly TimeSpan MaxStartupTime = TimeSpan.FromMinutes(1);
+
     public static IEnumerable<Diagnostic> Find(DryRun dryRun)
     {
         var snapshot = dryRun.Snapshot;
@@ -57,12 +60,14 @@ internal static class InstallationFindings
             yield break;
         }
 
+        var now = dryRun.Snapshot.Timestamp;
         var lease = dryRun.Snapshot.Lease.Single?.Spec;
         foreach (var pod in controllers.Where(pod => !pod.IsReady))
         {
             // A standby cannot replace a leader that fails at its work but still renews the Lease.
             var isLeader = pod.Name == lease?.HolderIdentity;
-            if (!isLeader && !PodCauses.IsFailing(pod))
+            var isOverdue = pod.Object.Status.Phase == "Running" && now - pod.ReadinessChangedAt > MaxStartupTime;
+            if (!isLeader && !isOverdue && !PodCauses.IsFailing(pod))
                 continue;
             var finding = Finding.Create(
                 isLeader ? DiagnosticSeverity.Error : DiagnosticSeverity.Warning, FindingReason.ControllerNotReady,
@@ -72,7 +77,6 @@ internal static class InstallationFindings
             yield return PodCauses.AddPodFailure(finding, pod);
         }
 
-        var now = dryRun.Snapshot.Timestamp;
         var renewTime = lease?.RenewTime;
         if (now - renewTime > MaxLeaseAge)
         {
@@ -93,7 +97,7 @@ internal static class InstallationFindings
         var cause = reasons.Count == 0 ? "the Deployment has no pods" : string.Join("; ", reasons);
         var finding = Finding.Create(
             DiagnosticSeverity.Error, FindingReason.ControllerNotReady, new ObjectId("Deployment", "controller"),
-            $"No controller is Ready ({cause}), so Services get no addresses");
+            $"No controller is Ready ({cause}), so Services may get no addresses");
         return controllers.Count == 0
             ? PodCauses.AddCreationFailure(finding, "controller", dryRun.Snapshot.CreationFailures)
             : PodCauses.AddPodFailure(finding, controllers);

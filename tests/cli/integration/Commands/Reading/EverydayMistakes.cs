@@ -167,6 +167,17 @@ internal static class EverydayMistakes
                 spec: {nodeName: n2, containers: [{name: controller, image: "clarion:0.1.0", args: [controller]}]}
                 status: {phase: Running, conditions: [{type: Ready, status: "True"}]}
                 """)),
+        new("invalid addresses stop the rollout", "Pod/controller-6", "One of the controllers.*log", api => api.Add("""
+            kind: Pod
+            metadata: {name: controller-6, namespace: metallb-system, labels: {app: metallb, component: controller}}
+            spec: {nodeName: n2, containers: [{name: controller, image: "clarion:0.1.0", args: [controller]}]}
+            status:
+              phase: Running
+              conditions: [{type: Ready, status: "False", lastTransitionTime: "2025-12-31T23:58:00Z"}]
+            """))
+        {
+            IsNotice = true,
+        },
         new("unknown option", "Pod/speaker-2", @"code 2 \(Error\): Unknown option --fast\.",
             api => Crash(
                 api, "speaker-2", """{exitCode: 2, reason: Error, message: "Unknown option --fast.\nSee --help."}""")),
