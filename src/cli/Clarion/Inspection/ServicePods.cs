@@ -35,9 +35,8 @@ internal sealed class ServicePods(
     public IReadOnlyDictionary<string, string>? FindSelector(ObjectKey service) =>
         services[service].FirstOrDefault()?.Spec.Selector is { Count: > 0 } selector ? selector : null;
 
-    /// <summary>Returns whether the gateway controller has generated a Service, and so writes its endpoints.</summary>
-    public bool IsGenerated(ObjectKey service) => services[service]
-        .Any(item => item.Metadata.OwnerReferences?.Any(owner => owner.Kind is "Gateway" or "IngressClass") == true);
+    /// <inheritdoc cref="Service.IsGenerated"/>
+    public bool IsGenerated(ObjectKey service) => services[service].Any(item => item.IsGenerated());
 
     /// <summary>Returns the known Deployments and StatefulSets whose pods the Service would select.</summary>
     public List<(ObjectId Id, int Replicas)> FindWorkloads(ObjectKey service) =>

@@ -12,6 +12,10 @@ public sealed record Service : ApiObject
     public ServiceSpec Spec { get; init => field = value ?? new(); } = new();
 
     public ServiceStatus Status { get; init => field = value ?? new(); } = new();
+
+    /// <summary>Returns whether a gateway controller has generated the Service, and so writes its endpoints.</summary>
+    public bool IsGenerated() =>
+        Metadata.OwnerReferences?.Any(owner => owner.Kind is "Gateway" or "IngressClass") == true;
 }
 
 /// <summary>core/v1 Service <c>spec</c>.</summary>

@@ -47,7 +47,7 @@ internal sealed class EndpointRules : HealthRules
             .WithCause($"No {family} endpoint is ready");
         if (service.Resource.Spec.Selector is { Count: > 0 })
             return finding;
-        if (service.Resource.Metadata.OwnerReferences?.Any(owner => owner.Kind is "Gateway" or "IngressClass") == true)
+        if (service.Resource.IsGenerated())
             return finding.WithFix("Check that a proxy is Ready, and check the gateway controller's log.");
         return finding.WithFix($"Add a selector, or create an {family} EndpointSlice with the label "
             + $"{EndpointSlice.ServiceNameLabel}={service.Name.Name}.");
