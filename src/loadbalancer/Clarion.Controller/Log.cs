@@ -61,4 +61,7 @@ internal static partial class Log
 
     [LoggerMessage(1215, LogLevel.Warning, "Cannot apply the Helm value \"addresses\", retrying: {Error}")]
     public static partial void DefaultPoolFailed(ILogger logger, string error);
+
+    [LoggerMessage(1216, LogLevel.Information, "{Action} {Kind} {Name} to match the Helm value \"addresses\"")]
+    public static partial void ApplyingDefaultPool(ILogger logger, string action, string kind, string name);
 }

@@ -46,8 +46,9 @@ internal static partial class Log
     public static partial void KubeProxyUnhealthy(ILogger logger);
 
     [LoggerMessage(1391, LogLevel.Warning,
-        "Cannot serve 'clarion nodes' and similar commands on {Address} port {Port}: {Error}. Load balancing is not "
-        + "affected. Set --host to the node's IP address")]
+        "Cannot serve 'clarion nodes' and similar commands on {Address} port {Port}: {Error}. This is expected until "
+        + "the pod that is being replaced exits. If it persists, set --host to the node's IP address and "
+        + "--health-probe-port to a free port")]
     public static partial void ViewListenFailed(ILogger logger, string address, int port, string error);
 
     [LoggerMessage(1395, LogLevel.Warning,

@@ -134,12 +134,13 @@ internal sealed class DefaultPoolReconciler(
             return isWanted ? (await client.CreateAsync(kind, desired, cancellationToken)).Error : null;
         if (!IsOwned(stored))
             return null;
+        var values = getField(desired)!;
+        if (isWanted && values.SequenceEqual(getField(stored) ?? []))
+            return null;
+
+        Log.ApplyingDefaultPool(logger, isWanted ? "Updating" : "Deleting", kind.Kind, Name);
         if (!isWanted)
             return (await client.DeleteAsync(kind, metadata.Key, stored.Metadata.Uid, cancellationToken)).Error;
-
-        var values = getField(desired)!;
-        if (values.SequenceEqual(getField(stored) ?? []))
-            return null;
         var patch = Patch.Merge(new JsonObject
         {
             ["metadata"] = new JsonObject { ["resourceVersion"] = stored.Metadata.ResourceVersion },

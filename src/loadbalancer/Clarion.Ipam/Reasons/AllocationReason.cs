@@ -92,7 +92,7 @@ public static class AllocationReasons
             $"Request another address. {HostAddress.HowToAllow}"),
         AllocationReason.AddressNotInPool => (
             "The requested address is not in any pool.",
-            "Request an address from an existing pool, or add the address to a pool."),
+            "Request an address from an existing pool, or add it to a pool or to the Helm value \"addresses\"."),
         AllocationReason.AddressInOtherPool => (
             "The requested addresses are in different pools, or not in the requested pool.",
             "Request addresses from a single pool, and remove any conflicting metallb.io/address-pool annotation."),
