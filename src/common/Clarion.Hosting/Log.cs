@@ -10,8 +10,8 @@ internal static partial class Log
     public static partial void LoopFailed(ILogger logger, string loop, double seconds, Exception exception);
 
     [LoggerMessage(1392, LogLevel.Warning,
-        "Cannot serve metrics on {Address} port {Port}, retrying: {Error}. This is expected until the pod that is "
-        + "being replaced exits. If it persists, set --port to a free port, or to 0 to disable metrics")]
+        "Cannot serve metrics on {Address} port {Port}, retrying: {Error}. A new speaker waits for the previous one "
+        + "to exit. If the error persists, set --port to a free port, or to 0 to disable metrics")]
     public static partial void MetricsListenFailed(ILogger logger, string address, int port, string error);
 
     [LoggerMessage(1394, LogLevel.Warning,

@@ -63,5 +63,5 @@ internal static partial class Log
     public static partial void DefaultPoolFailed(ILogger logger, string error);
 
     [LoggerMessage(1216, LogLevel.Information, "{Action} {Kind} {Name} to match the Helm value \"addresses\"")]
-    public static partial void ApplyingDefaultPool(ILogger logger, string action, string kind, string name);
+    public static partial void DefaultPoolApplied(ILogger logger, string action, string kind, string name);
 }

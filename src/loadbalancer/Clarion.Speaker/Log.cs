@@ -46,9 +46,8 @@ internal static partial class Log
     public static partial void KubeProxyUnhealthy(ILogger logger);
 
     [LoggerMessage(1391, LogLevel.Warning,
-        "Cannot serve 'clarion nodes' and similar commands on {Address} port {Port}: {Error}. This is expected until "
-        + "the pod that is being replaced exits. If it persists, set --host to the node's IP address and "
-        + "--health-probe-port to a free port")]
+        "Cannot serve 'clarion nodes' and similar commands on {Address} port {Port}: {Error}. If the port is in use, "
+        + "the speaker waits for the previous one to exit. Otherwise, set --host to the node's IP address")]
     public static partial void ViewListenFailed(ILogger logger, string address, int port, string error);
 
     [LoggerMessage(1395, LogLevel.Warning,

@@ -92,8 +92,7 @@ internal sealed class InputWatcher : IDisposable
         }
 
         // The leader manages further fields of a Gateway's Service, and a new result makes it check them.
-        return reader.Services.WasLookedUp(change.Key)
-            && change.After?.Metadata.OwnerReferences?.Any(owner => owner.Kind is "Gateway" or "IngressClass") == true;
+        return reader.Services.WasLookedUp(change.Key) && change.After?.IsGenerated() == true;
     }
 
     private bool OnSliceChange(ObjectChange<EndpointSlice> change)

@@ -39,7 +39,7 @@ internal sealed class TranslationLoop(
     private ProxyEndpointSlices? slices;
     private volatile CompletedTranslation? latest;
     private volatile Dictionary<string, string> writeErrorsByService = [];
-    private HashSet<(string Kind, string Name)> failedWrites = [];
+    private Dictionary<(string Kind, string Name), ApiError> firstTimeouts = [];
     private LoopSignal? signal;
     private bool isLeader;
     private bool hasAllocatedPorts;
@@ -91,8 +91,11 @@ internal sealed class TranslationLoop(
     /// </summary>
     public void SetWriteErrors(ConcurrentDictionary<(string Kind, string Name), ApiError> errors)
     {
+        var entries = errors.ToArray();
+        firstTimeouts = entries.Where(entry => entry.Value.Reason == ApiErrorReason.Timeout)
+            .ToDictionary(entry => entry.Key, entry => firstTimeouts.GetValueOrDefault(entry.Key, entry.Value));
         var next = new Dictionary<string, string>();
-        foreach (var ((kind, name), error) in errors.Where(IsRejection).OrderBy(entry => entry.Key))
+        foreach (var ((kind, name), error) in entries.Where(IsRejection).OrderBy(entry => entry.Key))
         {
             if (kind == Kinds.Service.Kind)
                 next[name] = DescribeWriteError(kind, name, error);
@@ -102,7 +105,6 @@ internal sealed class TranslationLoop(
 
         var previous = writeErrorsByService;
         writeErrorsByService = next;
-        failedWrites = [.. errors.Keys];
         if (next.Count != previous.Count || !next.Keys.All(previous.ContainsKey))
         {
             Volatile.Write(ref hasOtherWriteErrors, true);
@@ -118,7 +120,7 @@ internal sealed class TranslationLoop(
         bool IsRejection(KeyValuePair<(string Kind, string Name), ApiError> entry) => entry.Value.Reason switch
         {
             ApiErrorReason.Internal => true,
-            ApiErrorReason.Timeout => failedWrites.Contains(entry.Key),
+            ApiErrorReason.Timeout => !ReferenceEquals(firstTimeouts[entry.Key], entry.Value),
             _ => !entry.Value.IsTransient,
         };
     }

@@ -156,7 +156,7 @@ public sealed class GatewayControllerTests : IAsyncLifetime
 
             await SetProxyReadinessAsync("False");
             await WaitForOutputAsync("false", GetReadiness);
-            await WaitForOutputAsync("No proxy is Ready.", "get gateway one -o jsonpath={..message}");
+            await WaitForOutputAsync("No proxy is Ready", "get gateway one -o jsonpath={..message}");
         }
         finally
         {

@@ -131,21 +131,31 @@ internal sealed class DefaultPoolReconciler(
         where T : class, IObject
     {
         if (Find(informer) is not { } stored)
-            return isWanted ? (await client.CreateAsync(kind, desired, cancellationToken)).Error : null;
+            return isWanted ? Report("Created", await client.CreateAsync(kind, desired, cancellationToken)) : null;
         if (!IsOwned(stored))
             return null;
-        var values = getField(desired)!;
-        if (isWanted && values.SequenceEqual(getField(stored) ?? []))
-            return null;
-
-        Log.ApplyingDefaultPool(logger, isWanted ? "Updating" : "Deleting", kind.Kind, Name);
         if (!isWanted)
-            return (await client.DeleteAsync(kind, metadata.Key, stored.Metadata.Uid, cancellationToken)).Error;
+        {
+            var result = await client.DeleteAsync(kind, metadata.Key, stored.Metadata.Uid, cancellationToken);
+            return Report("Deleted", result);
+        }
+
+        var values = getField(desired)!;
+        if (values.SequenceEqual(getField(stored) ?? []))
+            return null;
         var patch = Patch.Merge(new JsonObject
         {
             ["metadata"] = new JsonObject { ["resourceVersion"] = stored.Metadata.ResourceVersion },
             ["spec"] = new JsonObject { [field] = new JsonArray([.. values.Select(value => (JsonNode)value)]) },
         });
-        return (await client.PatchAsync(kind, metadata.Key, patch, cancellationToken)).Error;
+        return Report("Updated", await client.PatchAsync(kind, metadata.Key, patch, cancellationToken));
+
+        ApiError? Report<TResult>(string action, ApiResult<TResult> result)
+            where TResult : notnull
+        {
+            if (result.Error is null)
+                Log.DefaultPoolApplied(logger, action, kind.Kind, Name);
+            return result.Error;
+        }
     }
 }

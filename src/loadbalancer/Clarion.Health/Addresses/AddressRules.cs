@@ -134,8 +134,7 @@ internal sealed class AddressRules : HealthRules
         var poolHasFamily = pool.Ranges.Any(range => range.Family == family);
 
         // A Gateway's Service prefers dual stack only to use what the pool offers. The user has not requested it.
-        var isForGateway = service.Resource.Metadata.OwnerReferences
-            ?.Any(owner => owner.Kind is "Gateway" or "IngressClass") == true;
+        var isForGateway = service.Resource.IsGenerated();
         if (isForGateway && !poolHasFamily && service.Request.FamilyPolicy == FamilyPolicy.PreferDualStack)
             return null;
 

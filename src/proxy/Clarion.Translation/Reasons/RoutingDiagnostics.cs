@@ -67,7 +67,7 @@ public static class RoutingDiagnostics
             or RoutingReason.ForeignEndpoints or RoutingReason.WriteRejected => DiagnosticEffect.Degraded,
         RoutingReason.CertificateExpiring => DiagnosticEffect.None,
         RoutingReason.AddressNotAssigned or RoutingReason.AddressNotUsable
-            or RoutingReason.NoResources => DiagnosticEffect.Down,
+            or RoutingReason.NoResources or RoutingReason.NoProxyReady => DiagnosticEffect.Down,
         _ => DiagnosticEffect.Rejected,
     };
 }

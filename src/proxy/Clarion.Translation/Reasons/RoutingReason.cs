@@ -25,6 +25,7 @@ public enum RoutingReason
     AddressNotUsable,
     ForeignEndpoints,
     NoResources,
+    NoProxyReady,
     ProxyStale,
     WriteRejected,
     InvalidCACertificateRef,
@@ -181,8 +182,10 @@ public static class RoutingReasons
         RoutingReason.ForeignEndpoints => (
             "The existing Service of an IngressClass sends a part of its traffic to another proxy.",
             "Give the Service a selector that matches no pod."),
-        RoutingReason.NoResources => (
-            "No proxy is Ready, or no proxy ports are left for the Gateway.", "Delete unused Gateways to free ports."),
+        RoutingReason.NoResources => ("No proxy ports are left for the Gateway.", "Delete unused Gateways."),
+        RoutingReason.NoProxyReady => (
+            "No proxy is Ready, so all traffic fails.",
+            "Run kubectl -n clarion-gateway describe daemonset gateway-proxy."),
         RoutingReason.ProxyStale => (
             "A proxy receives traffic, but does not serve the Gateway's current configuration.",
             "Check the proxy's log, and delete the pod if it does not recover."),

@@ -40,6 +40,10 @@ public sealed record ProxyHealth(ImmutableArray<StaleProxy> Stale, bool IsComple
 
     public static ProxyHealth Unknown { get; } = new([], IsComplete: false);
 
+    /// <summary>The error of every Gateway and Ingress while no proxy is ready.</summary>
+    public static Diagnostic NoProxyReady { get; } =
+        RoutingReason.NoProxyReady.ToDiagnostic("No proxy is Ready, so all traffic fails.");
+
     /// <summary>
     /// Sets a Gateway's <c>Programmed</c> condition to False if a stale proxy affects the Gateway, or if no proxy is
     /// ready. A condition that is already False keeps its reason.
@@ -51,10 +55,9 @@ public sealed record ProxyHealth(ImmutableArray<StaleProxy> Stale, bool IsComple
         ArgumentNullException.ThrowIfNull(desired);
         if (FindMessage(gateway) is { } message)
             return MarkNotProgrammed(desired, RoutingReason.ProxyStale, message);
-        if (hasReadyProxy)
-            return desired;
-        var error = RoutingReason.NoResources.ToDiagnostic("No proxy is Ready.", "Run 'clarion status' to see why.");
-        return MarkNotProgrammed(desired, RoutingReason.NoResources, DiagnosticText.Format(error));
+        return hasReadyProxy
+            ? desired
+            : MarkNotProgrammed(desired, RoutingReason.NoProxyReady, DiagnosticText.Format(NoProxyReady));
     }
 
     private static GatewayStatus MarkNotProgrammed(GatewayStatus status, RoutingReason reason, string message)

@@ -21,7 +21,7 @@ public sealed class OpenShiftTests : IAsyncLifetime
         + "Programmed\")]}{.status} {.reason}: {.message}{end}'";
 
     /// <summary>The condition when all writes have succeeded. No proxy runs in these tests.</summary>
-    private const string OnlyProxiesAreMissing = "False NoResources: No proxy is Ready.";
+    private const string OnlyProxiesAreMissing = "False NoProxyReady";
 
     /// <summary>The policy stands in for the admission plugin RestrictedEndpointsAdmission.</summary>
     private const string Objects = """

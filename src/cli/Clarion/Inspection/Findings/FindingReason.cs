@@ -27,7 +27,6 @@ internal enum FindingReason
     ServiceClassMismatch,
     IngressNotServed,
     ClassNotFound,
-    NoProxyReady,
     RequestsFailing,
     InputNotChecked,
 }
@@ -127,9 +126,6 @@ internal static class FindingReasons
             "The class of a Gateway or an Ingress does not exist, so no controller serves the object.",
             "Correct the class name in the spec, or install the class clarion with the Helm value "
             + "gateway.enabled=true or ingress.enabled=true."),
-        FindingReason.NoProxyReady => (
-            "No proxy is Ready, so all traffic fails.",
-            "Run kubectl -n clarion-gateway describe daemonset gateway-proxy."),
         FindingReason.RequestsFailing => (
             "On at least one proxy, most of the latest requests got a 5xx status or were aborted, or most TCP "
                 + "connections reached no endpoint.",

@@ -97,8 +97,10 @@ internal static class GatewayFindings
             condition.Type == "Programmed" && condition.ObservedGeneration == gateway.Metadata.Generation) != true;
         var staleProxies = (gateway.Status.Conditions ?? []).Where(IsStaleProxy);
 
-        // The CRD's default status has the reason Pending, which GatewayNotReconciled already reports.
+        // The CRD's default status has the reason Pending, which GatewayNotReconciled already reports. The pods
+        // show sooner than the condition whether a proxy is ready.
         var otherConditions = (gateway.Status.Conditions ?? [])
+            .Where(condition => view.Pods is null || condition.Reason != nameof(RoutingReason.NoProxyReady))
             .Where(condition => !IsStaleProxy(condition) && (!isOutdated || condition.Reason != "Pending"));
         return
         [

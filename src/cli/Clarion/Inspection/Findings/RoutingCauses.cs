@@ -29,7 +29,7 @@ internal sealed class RoutingCauses(DryRun dryRun, GatewayView view, IReadOnlyLi
     /// <summary>Returns the direct cause of a finding, or null if there is none among the proxy's objects.</summary>
     public Diagnostic? FindCause(Diagnostic finding) => finding.Code switch
     {
-        nameof(FindingReason.NoProxyReady) => FindUnready(GatewayFindings.Proxies),
+        nameof(RoutingReason.NoProxyReady) => FindUnready(GatewayFindings.Proxies),
         nameof(PlacementReason.NoEndpoints) when ownersByService.Contains(finding.Subject) =>
             FindUnready(GatewayFindings.Proxies) ?? FindUnready(GatewayFindings.Controllers)
                 ?? FindRejectedWrite(ownersByService[finding.Subject].First()),

@@ -1,5 +1,6 @@
 using Clarion.Api.Meta;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Results;
 
 namespace Clarion.Inspection.Findings;
 
@@ -7,9 +8,8 @@ namespace Clarion.Inspection.Findings;
 internal static class TrafficFindings
 {
     /// <summary>Reports a Gateway or an Ingress if no proxy can serve it.</summary>
-    public static IEnumerable<Diagnostic> CheckProxies(GatewayView view, ObjectId subject) => view.LacksProxies
-        ? [Finding.Create(DiagnosticSeverity.Error, FindingReason.NoProxyReady, subject, null)]
-        : [];
+    public static IEnumerable<Diagnostic> CheckProxies(GatewayView view, ObjectId subject) =>
+        view.LacksProxies ? [ProxyHealth.NoProxyReady with { Subject = subject }] : [];
 
     /// <summary>Reports an object if most of its latest requests failed on at least one proxy.</summary>
     public static IEnumerable<Diagnostic> CheckRequests(GatewayView view, string kind, ObjectMeta metadata)

@@ -75,7 +75,7 @@ internal sealed class SitePath(DryRun dryRun, GatewayView view, Site site)
     {
         nameof(RoutingReason.AddressNotAssigned) or nameof(RoutingReason.AddressNotUsable)
             or nameof(FindingReason.ServiceClassMismatch) => PathStage.Address,
-        nameof(FindingReason.GatewayPodsNotReady) or nameof(FindingReason.NoProxyReady)
+        nameof(FindingReason.GatewayPodsNotReady) or nameof(RoutingReason.NoProxyReady)
             or nameof(RoutingReason.ProxyStale) or nameof(RoutingReason.WriteRejected) => PathStage.Nodes,
         nameof(RoutingReason.InvalidCertificateRef) or nameof(RoutingReason.CertificateExpired)
             or nameof(RoutingReason.CertificateNotYetValid) or nameof(RoutingReason.CertificateExpiring) =>
