@@ -11,10 +11,13 @@ VERSION = re.search(r"^version: (.+)$", CHART_FILE.read_text(), re.MULTILINE)[1]
 CHART = f"oci://ghcr.io/clarion-lb/charts/clarion --version {VERSION}"
 REPOSITORY = "https://github.com/clarion-lb/clarion"
 DOWNLOADS = f"{REPOSITORY}/releases/download/v{VERSION}"
+EXTRACT_DEPLOY_FOLDER = (f"curl -fsSL {REPOSITORY}/archive/refs/tags/v{VERSION}.tar.gz"
+                         f" | tar -xz --strip-components=1 clarion-{VERSION}/deploy")
 
 
 def convert(text):
     text = re.sub(r"(helm (?:upgrade(?: --install)?|template) \w+) deploy/chart(?= )", rf"\1 {CHART}", text)
+    text = re.sub(r"(?m)^(?=.*(?:apply -k |cp -r |--from-file=)deploy/)", f"{EXTRACT_DEPLOY_FOLDER}\n", text)
     text = re.sub(r"(sed '[^']*') deploy/manifests/(\S+)", rf"curl -fsSL {DOWNLOADS}/\2 | \1", text)
     text = re.sub(r"`deploy/(?:manifests/([\w-]+\.yaml)|chart/(clarion-crds\.yaml))`", rf"<{DOWNLOADS}/\1\2>", text)
     text = re.sub(r"(?<!\[)`(deploy/[\w./-]+)`", rf"[`\1`]({REPOSITORY}/tree/v{VERSION}/\1)", text)
