@@ -10,18 +10,27 @@ internal sealed class MemoryBudget : IDisposable
     /// <summary>An eviction frees the excess and this fraction of the limit, so that evictions are rare.</summary>
     private const int HeadroomDivisor = 16;
 
+    /// <summary>
+    /// Socket buffers can fill several times faster than the charges grow. They are therefore also sampled whenever the
+    /// charges have grown by this fraction of the limit.
+    /// </summary>
+    private const int ResampleDivisor = 32;
+
     private static readonly TimeSpan SocketSampleInterval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The pause after an eviction, in which the closed connections release their memory.</summary>
     private static readonly TimeSpan EvictionPause = TimeSpan.FromMilliseconds(10);
 
-    private readonly SemaphoreSlim exceeded = new(0);
+    private readonly SemaphoreSlim checkDue = new(0);
     private readonly ManualResetEventSlim stopped = new();
     private readonly Action<long> evict;
     private readonly string? statisticsFile;
     private readonly Thread thread;
     private readonly PerCoreCounter chargedBytes;
     private long socketBytes;
+
+    /// <summary>The charge above which the thread samples the socket buffers and checks the limit.</summary>
+    private long nextCheckBytes;
     private int isSignaled;
 
     /// <param name="limit">The budget, in bytes.</param>
@@ -47,15 +56,15 @@ internal sealed class MemoryBudget : IDisposable
     /// <summary>
     /// Whether eviction has fallen behind by an eighth of the limit. The proxy then stops taking on more memory.
     /// </summary>
-    public bool IsExhausted => chargedBytes.Estimate > Limit + (Limit / 8);
+    public bool IsExhausted => chargedBytes.Estimate + Volatile.Read(ref socketBytes) > Limit + (Limit / 8);
 
     /// <summary>Adds bytes, or releases them if the number is negative. It never blocks.</summary>
     public void Charge(long bytes)
     {
         chargedBytes.Add(bytes);
-        var isExceeded = bytes > 0 && chargedBytes.Estimate + Volatile.Read(ref socketBytes) > Limit;
-        if (isExceeded && !stopped.IsSet && Interlocked.Exchange(ref isSignaled, 1) == 0)
-            exceeded.Release();
+        var isCheckDue = bytes > 0 && chargedBytes.Estimate > Volatile.Read(ref nextCheckBytes);
+        if (isCheckDue && !stopped.IsSet && Interlocked.Exchange(ref isSignaled, 1) == 0)
+            checkDue.Release();
     }
 
     public void Dispose()
@@ -63,9 +72,9 @@ internal sealed class MemoryBudget : IDisposable
         if (stopped.IsSet)
             return;
         stopped.Set();
-        exceeded.Release();
+        checkDue.Release();
         thread.Join();
-        exceeded.Dispose();
+        checkDue.Dispose();
         stopped.Dispose();
     }
 
@@ -73,7 +82,7 @@ internal sealed class MemoryBudget : IDisposable
     {
         while (!stopped.IsSet)
         {
-            exceeded.Wait(SocketSampleInterval);
+            checkDue.Wait(SocketSampleInterval);
             Volatile.Write(ref socketBytes, ReadSocketBytes());
             var usedBytes = UsedBytes;
             if (usedBytes > Limit)
@@ -84,6 +93,8 @@ internal sealed class MemoryBudget : IDisposable
                 stopped.Wait(EvictionPause);
             }
 
+            var nextSampleBytes = chargedBytes.Estimate + (Limit / ResampleDivisor);
+            Volatile.Write(ref nextCheckBytes, Math.Min(nextSampleBytes, Limit - socketBytes));
             Volatile.Write(ref isSignaled, 0);
         }
     }
