@@ -9,6 +9,9 @@ MANAGEMENT_LINK = layout.NAMESPACE_PREFIX + "mgmt"
 
 
 def create(nodes, multicast_snooping):
+    # Without this module, a pod cannot reach a Service whose endpoint is on the same node.
+    if not Path("/proc/sys/net/bridge").exists():
+        run("modprobe", "br_netfilter")
     _create_lan(["cp", *nodes])
     if multicast_snooping:
         configure("lan", "link set br0 type bridge mcast_snooping 1 mcast_querier 1")
