@@ -34,13 +34,14 @@ jobs:
         env:
           # A separate folder prevents a newer, preinstalled SDK from being selected.
           DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet
-      - name: Fetch Debian's kernel for the kernel suite
+      - name: Fetch Debian's kernels for the tests in QEMU
         if: env.RUN_ALL == 'true'
         # The first boot fills the cache. Debian's QEMU is deleted, so that the suite later unpacks Ubuntu's.
         run: |
           cache=/root/.cache/clarion/guest
           docker run --rm -v "$PWD/tests/rigs/cluster/guest:/guest:ro" -v "$cache:$cache" debian:bookworm sh -ec \
-            "apt-get update && apt-get install --yes busybox-static kmod xz-utils && /guest true && rm -r $cache/qemu"
+            "apt-get update && apt-get install --yes busybox-static kmod xz-utils &&
+              /guest true && GUEST_ARCH=arm64 /guest true && rm -r $cache/qemu-*"
       - name: Remove Docker's containerd, which conflicts with the package that the test cluster installs
         run: sudo apt-get remove --yes containerd.io
       - name: Run the tests
