@@ -216,7 +216,7 @@ gateway:
     # Additional command-line options for `clarion gateway-proxy`, such as `--access-log`.
     extraArgs: []
     # Resource requests and limits of the proxy container. The proxy derives its capacity from the memory limit, and
-    # sheds load before it reaches that limit.
+    # sheds load before it reaches that limit. The limit must be at least `256Mi` for that.
     resources:
       requests:
         cpu: 100m
