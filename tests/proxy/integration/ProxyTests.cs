@@ -41,7 +41,7 @@ public sealed class ProxyTests : ManualTimeProxyTest
         var response = await SendRawAsync(
             "GET / HTTP/1.0\r\nHost: a.example:8080\r\nConnection: x-hop, host\r\nX-Own: 1\r\nX-Passed: 2\r\n"
             + "X-Forwarded-For: 8.8.8.8\r\nX-Forwarded-Host: evil\r\nX-Real-IP: 8.8.8.8\r\n"
-            + "Forwarded: for=8.8.8.8\r\n\r\n");
+            + "Forwarded: for=8.8.8.8\r\nx-action: hop\r\n\r\n");
         foreach (var header in new[]
         {
             "Host: a.example:8080", "X-Forwarded-For: 127.0.0.1", "X-Forwarded-Host: a.example:8080",
@@ -52,6 +52,17 @@ public sealed class ProxyTests : ManualTimeProxyTest
         Assert.DoesNotContain("8.8.8.8", response, StringComparison.Ordinal);
         Assert.Contains("X-Pod: yes", response, StringComparison.Ordinal);
         Assert.DoesNotContain("X-Secret", response, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Consecutive_POST_requests_succeed_on_pooled_connections()
+    {
+        await ServeAsync(CreateRule());
+        for (var i = 0; i < 500; i++)
+        {
+            using var response = await Client.PostAsync($"http://127.0.0.1:{Port}/", null, Cancellation);
+            Assert.Equal(HttpStatusCode.OK, response.StatusCode);
+        }
     }
 
     [Fact]

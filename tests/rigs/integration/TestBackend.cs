@@ -15,8 +15,8 @@ namespace Clarion.Tests.Integration;
 /// <summary>
 /// An HTTP backend on loopback that echoes the request line, the headers and the body. The request header
 /// <c>x-action</c> selects another behavior: <c>never</c> sends no response, <c>abort</c> aborts in the middle of the
-/// body, <c>early</c> responds without reading the request body, and <c>later</c> reads the whole request body before
-/// responding.
+/// body, <c>early</c> responds without reading the request body, <c>later</c> reads the whole request body before
+/// responding, and <c>hop</c> adds the hop-by-hop header <c>X-Secret</c>.
 /// </summary>
 internal sealed class TestBackend : IAsyncDisposable
 {
@@ -86,8 +86,13 @@ internal sealed class TestBackend : IAsyncDisposable
         if (context.Request.Headers["x-action"] == "never")
             await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, context.RequestAborted);
         context.Response.Headers["X-Pod"] = "yes";
-        context.Response.Headers["Connection"] = "x-secret";
-        context.Response.Headers["X-Secret"] = "hop-by-hop value";
+        if (context.Request.Headers["x-action"] == "hop")
+        {
+            // Kestrel then closes the connection without saying so, and a second request on it can fail.
+            context.Response.Headers["Connection"] = "x-secret";
+            context.Response.Headers["X-Secret"] = "hop-by-hop value";
+        }
+
         if (context.Request.Headers["x-action"] == "abort")
         {
             context.Response.ContentLength = 100;
