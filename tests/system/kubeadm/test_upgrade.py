@@ -36,10 +36,7 @@ class UpgradeTests(LifecycleTestCase):
 
     def install(self):
         self.follow("gateway-install.md#gateway-api-crds")
-        # The previous build has no value "addresses".
-        self.run_as_administrator("helm install clarion deploy/chart -n metallb-system --create-namespace --wait")
-        self.apply("pool.yaml")
-        self.follow("gateway-install.md#ingress-with-helm")
+        self.follow("installation.md#values-file")
         self.follow("gateway-install.md#gateway-api-with-helm")
         self.apply("sites.yaml")
         self.apply("gateway.yaml")
