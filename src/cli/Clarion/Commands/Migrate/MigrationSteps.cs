@@ -93,16 +93,14 @@ internal sealed class MigrationSteps(MigrationPlan plan, MigrationFiles? files, 
         if (speakers.Labels.GetString("helm.toolkit.fluxcd.io/name") is { } name)
             return $"Add the contents of {valuesPath} to spec.values of HelmRelease {name}.";
         var release = speakers.Annotations.GetString("meta.helm.sh/release-name") ?? "clarion";
-        return $"Add the contents of {valuesPath} to your values file, and apply them with your chart: helm upgrade "
-            + $"{Quote(release)} deploy/chart -n {plan.Namespace} --reset-then-reuse-values --wait -f {valuesPath}"
-            + Repeat("--kubeconfig") + Repeat("--context", "--kube-context");
+        return $"Add the contents of {valuesPath} to your values file, and upgrade Helm release {release} "
+            + $"in namespace {plan.Namespace} with that file.";
     }
 
     private string? FindValue(string option) => words.SkipWhile(word => word != option).ElementAtOrDefault(1);
 
     /// <summary>Returns an option of this run after a space, or an empty string if the user did not pass it.</summary>
-    private string Repeat(string option, string? newName = null) =>
-        FindValue(option) is { } value ? $" {newName ?? option} {Quote(value)}" : "";
+    private string Repeat(string option) => FindValue(option) is { } value ? $" {option} {Quote(value)}" : "";
 
     private IEnumerable<string> RemoveOptions(params string[] options) =>
         words.Where((word, index) => !options.Contains(word) && (index == 0 || !options.Contains(words[index - 1])));

@@ -124,7 +124,8 @@ public sealed class MigrateReviewTests : IDisposable
         var run = await RecordedCli.RunAsync(api, "migrate --context=c");
 
         Assert.Matches("1. .*: clarion migrate --context c .* --output-dir migration\n", run.Error);
-        Assert.Matches("2. .*: helm upgrade lb .* -f migration/values.yaml .* --kube-context c\n", run.Error);
+        Assert.Matches("2. .* migration/values.yaml .* Helm release lb in namespace metallb-system ", run.Error);
+        Assert.DoesNotContain("deploy/chart", run.Error);
         Assert.Matches("3. .*: kubectl apply -f migration/resources.yaml .* --context c\n", run.Error);
     }
 
