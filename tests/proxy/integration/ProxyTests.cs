@@ -39,7 +39,7 @@ public sealed class ProxyTests : ManualTimeProxyTest
     {
         await ServeAsync(CreateRule());
         var response = await SendRawAsync(
-            "GET / HTTP/1.0\r\nHost: a.example:8080\r\nConnection: x-hop, host\r\nX-Own: 1\r\nX-Passed: 2\r\n"
+            "GET / HTTP/1.0\r\nHost: a.example:8080\r\nConnection: x-hop, host\r\nX-Hop: 1\r\nX-Passed: 2\r\n"
             + "X-Forwarded-For: 8.8.8.8\r\nX-Forwarded-Host: evil\r\nX-Real-IP: 8.8.8.8\r\n"
             + "Forwarded: for=8.8.8.8\r\nx-action: hop\r\n\r\n");
         foreach (var header in new[]
