@@ -48,8 +48,8 @@ internal sealed class PortListener : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await stopSource.CancelAsync();
-        socket.Dispose();
         await acceptLoop;
+        socket.Dispose();
         stopSource.Dispose();
     }
 
@@ -71,16 +71,12 @@ internal sealed class PortListener : IAsyncDisposable
             {
                 return;
             }
-            catch (SocketException exception) when (!stopSource.IsCancellationRequested)
+            catch (SocketException exception)
             {
                 if (exception.SocketErrorCode == SocketError.TooManyOpenSockets)
                     connections.FreeFileDescriptors();
                 // Other errors mean that the client disconnected before it was accepted.
                 await Task.Delay(RetryDelay, RealTime.Clock);
-            }
-            catch (SocketException)
-            {
-                return;
             }
         }
     }
