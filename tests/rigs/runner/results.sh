@@ -58,7 +58,8 @@ run_check() {
 # Prints each reason for skipping, with the first few suites or test classes to which it applies.
 print_skipped() {
     { grep -ash -A 1 --no-group-separator '\[SKIP\]$' "$results"/*.log || true; } | awk '{
-        name = $1
+        # Output of other tests can precede the name on the same line.
+        name = match($0, /Clarion\.[^ ]*/) ? substr($0, RSTART, RLENGTH) : $1
         # The name of a test is NAMESPACE.CLASS+NESTED_CLASS.METHOD(ARGUMENTS).
         sub(/\(.*/, "", name)
         sub(/\+.*/, ".", name)
