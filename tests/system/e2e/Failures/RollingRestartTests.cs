@@ -13,6 +13,12 @@ public sealed class RollingRestartTests(ClusterFixture fixture) : InstalledClust
     /// </summary>
     private const int MaxLostArpRequests = 50;
 
+    /// <summary>
+    /// The number of ARP requests, 2 ms apart, that two nodes may both reply to. A replacement pod that starts during
+    /// the handover also announces the IP until it receives the new owner's claim.
+    /// </summary>
+    private const int MaxConflicts = 100;
+
     [Fact]
     public async Task Rolling_restart_of_the_speakers_does_not_disrupt_traffic()
     {
@@ -75,9 +81,7 @@ public sealed class RollingRestartTests(ClusterFixture fixture) : InstalledClust
                 await Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System, Cancellation);
             });
             Assert.InRange(ArpProbeReply.GetMaxConsecutiveLosses(replies), 0, MaxLostArpRequests);
-            // The new owner starts to reply shortly before the old owner receives the claim. Each conflict is one ARP
-            // request, and requests are 2 ms apart.
-            Assert.InRange(ArpProbeReply.CountConflicts(replies), 0, 10);
+            Assert.InRange(ArpProbeReply.CountConflicts(replies), 0, MaxConflicts);
             Assert.NotEqual(node, await GetAnnouncer(FirstAddress));
         }
         finally
