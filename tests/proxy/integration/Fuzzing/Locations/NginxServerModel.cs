@@ -52,12 +52,16 @@ internal sealed class NginxServerModel
     }
 
     /// <summary>
-    /// Returns whether a reading of a path matches a protected expression that precedes the path's own location. A
-    /// request to nginx does not show that if a third expression precedes both.
+    /// Returns whether a reading of a path matches a protected location that precedes the path's own location. A
+    /// request to nginx does not show that if a third location precedes both.
     /// </summary>
-    public bool HasEarlierLogin(string path, string reading) => UsesRegex && locations
-        .TakeWhile(item => !item.Matches(path))
-        .Any(item => item.Ingress is { HasLogin: true } && item.Matches(reading));
+    public bool HasEarlierLogin(string path, string reading)
+    {
+        IEnumerable<Location> byPrecedence =
+            UsesRegex ? locations : locations.OrderByDescending(item => (item.IsExact, item.Path.Length));
+        return byPrecedence.TakeWhile(item => !Matches(item, path))
+            .Any(item => item.Ingress is { HasLogin: true } && Matches(item, reading));
+    }
 
     /// <summary>Splits a plain prefix into a location with a slash and, unless it exists, an exact location.</summary>
     private static List<Location> Expand(Location location, List<Location> declared)
@@ -68,6 +72,13 @@ internal sealed class NginxServerModel
         return declared.Exists(other => other.IsExact && other.Path == location.Path)
             ? [withSlash]
             : [withSlash, location with { IsExact = true }];
+    }
+
+    private bool Matches(Location location, string path)
+    {
+        if (UsesRegex)
+            return Regex.IsMatch(path, $"^{location.Path}", RegexOptions.IgnoreCase);
+        return location.IsExact ? path == location.Path : path.StartsWith(location.Path, StringComparison.Ordinal);
     }
 
     private List<Location> Collect(List<GeneratedIngress> oldestFirst)
@@ -120,7 +131,5 @@ internal sealed class NginxServerModel
         public bool IsRewritten => Ingress?.RewriteTarget is { } target && target != Path;
 
         public bool NeedsRegex => IsRewritten || Ingress is { UsesRegex: true };
-
-        public bool Matches(string path) => Regex.IsMatch(path, $"^{Path}", RegexOptions.IgnoreCase);
     }
 }
