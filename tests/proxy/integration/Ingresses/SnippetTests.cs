@@ -74,6 +74,17 @@ public sealed class SnippetTests : AnnotationTest
     }
 
     [Fact]
+    public async Task Only_headers_more_drops_the_leading_colons_of_a_value()
+    {
+        PutTlsSite("configuration-snippet=more_set_headers X-A::a:b; add_header X-B :a:b;");
+
+        using var response = await SendAsync("https://shop.example/");
+
+        Assert.Equal("a:b", GetHeader(response, "X-A"));
+        Assert.Equal(":a:b", GetHeader(response, "X-B"));
+    }
+
+    [Fact]
     public async Task Response_has_the_request_ID_and_a_separate_line_for_added_HSTS()
     {
         PutTlsSite("configuration-snippet=more_set_headers X-Id:$req_id Strict-Transport-Security:max-age=1; "

@@ -79,8 +79,10 @@ internal sealed class SnippetHeaders(NginxSettings settings)
 
     private static HttpHeader CreateRemoval(string name) => new(name, "");
 
-    private static HttpHeader ParseLine(string line) =>
-        line.Split(':', 2) is [var name, var value] ? new HttpHeader(name, value) : CreateRemoval(line);
+    /// <summary>Parses NAME: VALUE. The headers-more module skips all colons and spaces before the value.</summary>
+    private static HttpHeader ParseLine(string line) => line.Split(':', 2) is [var name, var value]
+        ? new HttpHeader(name, value.TrimStart(':', ' '))
+        : CreateRemoval(line);
 
     /// <summary>Combines the directives for the same header, each of which makes nginx send a line.</summary>
     private static IEnumerable<HttpHeader> JoinLines(IEnumerable<HttpHeader> headers) => headers
