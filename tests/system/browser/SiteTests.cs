@@ -43,10 +43,10 @@ public sealed class SiteTests(Chromium chromium, IngressFixture cluster)
     public async Task Overview_shows_the_health_and_the_traffic_of_each_site()
     {
         await SendTrafficUntil("#sites", @"api.example.com.*[1-9][\d.]*/s\s+[1-9][\d.]*%\s+\S+ ms");
-
-        await WaitForText(
+        await SendTrafficUntil(
             "#sites", @"shop.example.com\s+Up\s+shop\s+61 days left\s+open\s+2\s+[1-9][\d.]*/s\s+0%\s+\S+ ms");
-        await WaitForText("#sites", @"\*.preview.example.com\s+Up\s+blog\s+-\s+open\s+2\s+[\d.]*[1-9][\d.]*/s");
+        await SendTrafficUntil("#sites", @"\*.preview.example.com\s+Up\s+blog\s+-\s+open\s+2\s+[\d.]*[1-9][\d.]*/s");
+
         await WaitForText("#sites", @"admin.example.com\s+Up\s+shop\s+61 days left\s+(?!open)");
         await WaitForText("#sites", @"blog.example.com.*9 days left");
         await WaitForText("#sites tbody", @"^wiki.example.com\s+Down");
