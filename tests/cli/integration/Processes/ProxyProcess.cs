@@ -76,6 +76,8 @@ internal sealed class ProxyProcess : IAsyncDisposable
 
     public ValueTask DisposeAsync()
     {
+        if (process.HasExited)
+            TestContext.Current.TestOutputHelper?.WriteLine($"The proxy has exited:\n{process.Output}{process.Error}");
         client.Dispose();
         return process.DisposeAsync();
     }
