@@ -1,3 +1,4 @@
+using System.Numerics;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Protocols.Http;
@@ -32,8 +33,9 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
     /// <returns>True if the request is admitted. Otherwise a local reply has been set.</returns>
     public bool TryAdmit(Exchange exchange, HttpRule rule, WeightedBackend backend)
     {
-        // The upstream connection holds a copy of the headers, with one byte per character.
-        var bytes = MemoryCosts.Request + (exchange.HeaderBytes / 2) + GetAuthBytes(exchange, rule.AuthServers)
+        // The upstream connection copies the headers, with one byte per character, to a buffer that grows by doubling.
+        var copyBytes = BitOperations.RoundUpToPowerOf2((uint)exchange.HeaderBytes / sizeof(char));
+        var bytes = MemoryCosts.Request + copyBytes + GetAuthBytes(exchange, rule.AuthServers)
             + GetAuthBytes(exchange, backend.AuthServers);
         if (backend.UsesHttp2)
             bytes += MemoryCosts.Http2Response;

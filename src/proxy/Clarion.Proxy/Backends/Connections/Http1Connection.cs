@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
@@ -147,7 +146,7 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
         return Failure.FromException(isDisposed ? UpstreamException.CreateClosed() : exception);
     }
 
-    /// <summary>Ends the request, starts the idle timeout and returns any rented buffer.</summary>
+    /// <summary>Ends the request, starts the idle timeout and drops any enlarged buffer.</summary>
     public void EndRequest()
     {
         lock (gate)
@@ -156,7 +155,7 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
             clientDisconnected = default;
         }
         Timer = null;
-        ReplaceBuffer([]);
+        buffer = [];
         ResponseHeaders.Clear();
         if (chargedBytes > 0)
             SetCharge(0);
@@ -235,12 +234,8 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
     public void Advance(int length) => unreadStart += length;
 
     /// <summary>Doubles the buffer and preserves its content.</summary>
-    public void Grow()
-    {
-        var larger = ArrayPool<byte>.Shared.Rent(buffer.Length * 2);
-        buffer.CopyTo(larger, 0);
-        ReplaceBuffer(larger);
-    }
+    /// <remarks>The shared pool would keep 32 buffers of each size per core, which nobody is charged for.</remarks>
+    public void Grow() => Array.Resize(ref buffer, buffer.Length * 2);
 
     public void Dispose()
     {
@@ -270,12 +265,5 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
     {
         ClientConnection.Current?.Charge(bytes - chargedBytes);
         chargedBytes = bytes;
-    }
-
-    private void ReplaceBuffer(byte[] next)
-    {
-        if (buffer != initialBuffer)
-            ArrayPool<byte>.Shared.Return(buffer);
-        buffer = next;
     }
 }

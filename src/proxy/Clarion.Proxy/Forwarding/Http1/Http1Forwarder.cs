@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
@@ -82,7 +83,7 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
             var length = RequestHeaderWriter.Write(connection, attempt);
             await connection.SendAsync(connection.Buffer.AsMemory(0, length));
             if (body is not null)
-                bodyUpload = SendBodyAsync(connection, body, new RequestBodyStream(connection, attempt.Framing));
+                bodyUpload = SendBodyAsync(attempt, connection, body);
             ResponseStatusLine statusLine;
             while (!TryReadFinalHeaders(connection, attempt.Upgrade is not null, out statusLine))
                 connection.CommitReceived(await connection.ReceiveAsync());
@@ -177,8 +178,10 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
         await bodyUpload.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private static async Task SendBodyAsync(Http1Connection connection, RequestBody body, RequestBodyStream stream)
+    private static async Task SendBodyAsync(Attempt attempt, Http1Connection connection, RequestBody body)
     {
+        var pool = new MeteredMemoryPool(attempt.Exchange.Downstream.Connection);
+        var stream = new RequestBodyStream(connection, attempt.Framing, pool);
         try
         {
             await body.CopyToAsync(stream);

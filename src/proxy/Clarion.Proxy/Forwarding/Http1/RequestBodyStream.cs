@@ -1,17 +1,20 @@
+using System.Buffers;
 using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Exchanges;
 
 namespace Clarion.Proxy.Forwarding.Http1;
 
 /// <summary>Writes a request body to an HTTP/1.1 connection, with chunked encoding if its length is unknown.</summary>
-internal sealed class RequestBodyStream(Http1Connection connection, RequestFraming framing) : Stream
+/// <param name="pool">The source of the buffer for each chunk.</param>
+internal sealed class RequestBodyStream(Http1Connection connection, RequestFraming framing, MemoryPool<byte> pool)
+    : Stream
 {
     private const int MaxChunkLength = 16 * 1024;
 
     /// <summary>The space for the size line before a chunk and the CRLF after it, in bytes.</summary>
     private const int FramingLength = 16;
 
-    private readonly byte[] chunk = framing.IsChunked ? new byte[MaxChunkLength + FramingLength] : [];
+    private static readonly byte[] LastChunk = "0\r\n\r\n"u8.ToArray();
 
     public override bool CanRead => false;
 
@@ -33,11 +36,13 @@ internal sealed class RequestBodyStream(Http1Connection connection, RequestFrami
         while (framing.IsChunked && buffer.Length > 0)
         {
             var part = buffer[..Math.Min(buffer.Length, MaxChunkLength)];
-            var length = RequestHeaderWriter.WriteChunkLength(chunk, part.Length);
-            part.CopyTo(chunk.AsMemory(length));
+            using var lease = pool.Rent(part.Length + FramingLength);
+            var chunk = lease.Memory;
+            var length = RequestHeaderWriter.WriteChunkLength(chunk.Span, part.Length);
+            part.CopyTo(chunk[length..]);
             length += part.Length;
-            "\r\n"u8.CopyTo(chunk.AsSpan(length));
-            await connection.SendAsync(chunk.AsMemory(0, length + 2), cancellationToken);
+            "\r\n"u8.CopyTo(chunk.Span[length..]);
+            await connection.SendAsync(chunk[..(length + 2)], cancellationToken);
             buffer = buffer[part.Length..];
         }
 
@@ -46,13 +51,7 @@ internal sealed class RequestBodyStream(Http1Connection connection, RequestFrami
     }
 
     /// <summary>Ends the body. For chunked encoding, this sends the last chunk.</summary>
-    public async ValueTask FinishAsync()
-    {
-        if (!framing.IsChunked)
-            return;
-        "0\r\n\r\n"u8.CopyTo(chunk);
-        await connection.SendAsync(chunk.AsMemory(0, 5));
-    }
+    public ValueTask FinishAsync() => framing.IsChunked ? connection.SendAsync(LastChunk) : ValueTask.CompletedTask;
 
     public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         WriteAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
