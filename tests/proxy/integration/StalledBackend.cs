@@ -20,6 +20,8 @@ internal sealed class StalledBackend : IDisposable
     /// <summary>The number of connections that have been accepted.</summary>
     public int ConnectionCount => connections.Count;
 
+    public bool HasReceivedData => connections.Any(socket => socket.Available > 0);
+
     public void Dispose()
     {
         listener.Dispose();

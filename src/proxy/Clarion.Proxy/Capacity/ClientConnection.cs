@@ -38,6 +38,7 @@ internal sealed class ClientConnection
     private long bufferBytes;
     private string? closedReason;
     private Action? abort;
+    private bool hasEnded;
 
     /// <param name="onClosed">Called with the <see cref="CloseReason"/> when the proxy closes the connection.</param>
     /// <exception cref="SocketException">The client has already disconnected.</exception>
@@ -123,8 +124,19 @@ internal sealed class ClientConnection
     public void AddBufferBytes(long bytes) => Interlocked.Add(ref bufferBytes, bytes);
 
     /// <summary>Releases all charges and ignores later ones. Call it when the connection has ended.</summary>
+    /// <remarks>
+    /// Requests outlive an HTTP/2 connection that ends with a protocol error, and each of them keeps the headers of all
+    /// streams in memory. The release is therefore deferred until the last request has ended.
+    /// </remarks>
     public void ReleaseCharges()
     {
+        lock (gate)
+        {
+            hasEnded = true;
+            if (requests.Count > 0)
+                return;
+        }
+
         Budget.Charge(-Math.Max(0, Interlocked.Exchange(ref chargedBytes, Released)));
         // A timer that has captured Current must not keep Kestrel's state alive through this action.
         Volatile.Write(ref abort, null);
@@ -170,7 +182,13 @@ internal sealed class ClientConnection
     {
         WaitingSince = request.Transfer.LastActivity;
         lock (gate)
+        {
             requests.Remove(request);
+            if (request.EvictedBytes > 0)
+                Budget.Charge(-request.EvictedBytes);
+            if (hasEnded)
+                ReleaseCharges();
+        }
     }
 
     public IRequestInFlight[] GetRequests()
@@ -205,9 +223,22 @@ internal sealed class ClientConnection
     }
 
     /// <summary>Releases the capacity of one request immediately, and resets the request soon afterwards.</summary>
+    /// <remarks>
+    /// The request keeps its buffers until it ends. Their charge moves from the connection to the budget, so that it
+    /// counts toward <see cref="MemoryBudget.IsExhausted"/> but does not make the connection the next victim.
+    /// </remarks>
     public void Evict(IRequestInFlight request)
     {
-        request.ReleaseCapacity();
+        lock (gate)
+        {
+            if (!requests.Contains(request))
+                return;
+            var bytes = request.ChargedBytes;
+            request.ReleaseCapacity();
+            request.EvictedBytes += bytes;
+            Budget.Charge(bytes);
+        }
+
         // An abort can run the rest of the request, which must not delay the newcomer that needs the capacity.
         ThreadPool.UnsafeQueueUserWorkItem(Abort, request, preferLocal: false);
 

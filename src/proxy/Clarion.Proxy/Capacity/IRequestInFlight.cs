@@ -21,6 +21,15 @@ internal interface IRequestInFlight
     /// <summary>The part of <see cref="ProxyCapacity.Bodies"/> that the request holds, in bytes.</summary>
     long BufferedBytes { get; }
 
+    /// <summary>The part of the connection's charge that <see cref="ReleaseCapacity"/> releases, in bytes.</summary>
+    long ChargedBytes { get; }
+
+    /// <summary>
+    /// The memory that the request still occupies after an eviction has released its capacity, in bytes. The lock of
+    /// its <see cref="ClientConnection"/> guards it.
+    /// </summary>
+    long EvictedBytes { get; set; }
+
     /// <summary>The time since the request arrived.</summary>
     TimeSpan Elapsed { get; }
 

@@ -125,9 +125,10 @@ internal sealed class Quota(long capacity, Action<IPAddress, string>? onRejected
     {
         public long Bytes => bytes;
 
-        private ClientConnection? Connection { get; init; }
+        /// <summary>The bytes that <see cref="ChargeTo"/> has charged.</summary>
+        public long ChargedBytes { get; private init; }
 
-        private long ChargedBytes { get; init; }
+        private ClientConnection? Connection { get; init; }
 
         /// <summary>Charges a connection, and returns the permit to dispose instead of this one.</summary>
         public Permit ChargeTo(ClientConnection connection, long chargedBytes)

@@ -119,6 +119,10 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
 
     public long BufferedBytes => BufferedBody?.ChargedBytes ?? 0;
 
+    public long ChargedBytes => permit.ChargedBytes + AuthMeters.Sum(meter => meter.ChargedBytes) + BufferedBytes;
+
+    public long EvictedBytes { get; set; }
+
     public ClientTransfer Transfer { get; } = new(time, time.GetTimestamp());
 
     public HolderState State

@@ -61,8 +61,7 @@ internal sealed class PortListener : IAsyncDisposable
             try
             {
                 // New connections wait in the kernel's accept queue until eviction has caught up.
-                while (connections.Budget.IsExhausted)
-                    await Task.Delay(RetryDelay, RealTime.Clock, stopSource.Token);
+                await connections.Budget.WaitForRoomAsync(stopSource.Token);
                 var client = await pacer.PaceAsync(socket.AcceptAsync(stopSource.Token));
                 client.NoDelay = true;
                 _ = onAccepted(client);

@@ -106,7 +106,11 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
     {
         try
         {
-            await ValidateAndServeAsync(channel.Exchange!);
+            // A request that evicts another one takes its memory before the victim has freed any.
+            var budget = channel.Exchange!.Downstream.Connection.Budget;
+            if (budget.IsExhausted)
+                await budget.WaitForRoomAsync(channel.Context.RequestAborted);
+            await ValidateAndServeAsync(channel.Exchange);
         }
         catch (Exception exception)
         {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Clarion.Proxy.Capacity.Cpu;
 
 namespace Clarion.Proxy.Capacity.Memory;
 
@@ -20,6 +21,8 @@ internal sealed class MemoryBudget : IDisposable
 
     /// <summary>The pause after an eviction, in which the closed connections release their memory.</summary>
     private static readonly TimeSpan EvictionPause = TimeSpan.FromMilliseconds(10);
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly SemaphoreSlim checkDue = new(0);
     private readonly ManualResetEventSlim stopped = new();
@@ -57,6 +60,13 @@ internal sealed class MemoryBudget : IDisposable
     /// Whether eviction has fallen behind by an eighth of the limit. The proxy then stops taking on more memory.
     /// </summary>
     public bool IsExhausted => chargedBytes.Estimate + Volatile.Read(ref socketBytes) > Limit + (Limit / 8);
+
+    /// <summary>Waits until <see cref="IsExhausted"/> is false.</summary>
+    public async Task WaitForRoomAsync(CancellationToken cancellationToken)
+    {
+        while (IsExhausted)
+            await Task.Delay(PollInterval, RealTime.Clock, cancellationToken);
+    }
 
     /// <summary>Adds bytes, or releases them if the number is negative. It never blocks.</summary>
     public void Charge(long bytes)
