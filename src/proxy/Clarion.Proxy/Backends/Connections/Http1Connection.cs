@@ -234,7 +234,7 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
     public void Advance(int length) => unreadStart += length;
 
     /// <summary>Doubles the buffer and preserves its content.</summary>
-    /// <remarks>The shared pool would keep 32 buffers of each size per core, which nobody is charged for.</remarks>
+    /// <remarks>The shared pool would keep 32 buffers of each size per core, outside the memory budget.</remarks>
     public void Grow() => Array.Resize(ref buffer, buffer.Length * 2);
 
     public void Dispose()
