@@ -173,6 +173,8 @@ external_ips_of_service_on_another_port() {
 # Clarion holds a released IP for a Service that never returns.
 # Scenario: concurrent
 only_free_ip_is_held() {
+    # An intended difference: without a preference, the second Service goes to the least loaded node.
+    ADVERTISEMENT=$PREFER_N1
     name_ips_individually
     create_service
     expect_connection
