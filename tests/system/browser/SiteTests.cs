@@ -72,7 +72,9 @@ public sealed class SiteTests(Chromium chromium, IngressFixture cluster)
         await cluster.RunKubectlAsync("apply", string.Concat(
             Backend("shop", "search"), Backend("wiki", "web"),
             Secret("blog", "tls", "blog.example.com", daysLeft: 74)));
-        await WaitForText("#sites", @"wiki.example.com\s+Up");
+
+        // After the failed requests of other tests, a site stays Degraded until requests succeed again.
+        await SendTrafficUntil("#sites", @"wiki.example.com\s+Up");
 
         // The documentation's image has full charts, which take five minutes.
         if (IsUpdatingImages)
@@ -80,7 +82,7 @@ public sealed class SiteTests(Chromium chromium, IngressFixture cluster)
         await SendTrafficUntil("#tiles", @"REQUESTS\s+[1-9][\d.]*/s\s+5XX ERRORS\s+0%");
 
         await WaitForText("#sites", "blog.example.com.*74 days left");
-        await WaitForText("h1", "No problems found");
+        await SendTrafficUntil("h1", "No problems found");
         var height = await Tab.EvaluateExpressionAsync<int>("document.documentElement.scrollHeight");
         Assert.Equal(Tab.Viewport.Height, height);
         await SetColorScheme("light");
