@@ -154,10 +154,17 @@ public sealed partial class AlertTests(ClusterFixture fixture) : InstalledCluste
                 () => RunShell("kubectl set selector -n web service/shop app=page")),
             new AlertFault(
                 ["ClarionProxyStale"],
-                () => RunShell($"{proxyFirewall} 'table inet fault {{ chain output {{ "
-                    + "type filter hook output priority 0; tcp dport 9443 reject with tcp reset; }; }'"),
+                () => DisconnectProxy(proxyFirewall),
                 () => RunShell($"{proxyFirewall} delete table inet fault")),
         ];
+    }
+
+    private async Task DisconnectProxy(string proxyFirewall)
+    {
+        // This proxy may serve all requests, so it must first receive the change that makes the route fail.
+        await WaitForPods(1, """topk(1, rate(clarion_gateway_requests_total{code="5xx"}[15s]) > 0)""");
+        await RunShell($"{proxyFirewall} 'table inet fault {{ chain output {{ "
+            + "type filter hook output priority 0; tcp dport 9443 reject with tcp reset; }; }'");
     }
 
     private async Task ExhaustUnadvertisedPool()

@@ -1,4 +1,5 @@
 using Clarion.Testing.Clusters;
+using Clarion.Testing.Waiting;
 using Clarion.Tests.E2E.Documents;
 using Clarion.Tests.E2E.Setup;
 
@@ -33,9 +34,11 @@ public sealed class ScrapeTests(ClusterFixture fixture) : InstalledClusterTest(f
 
         await Apply(Guide.ReadBlocks("operations/monitoring.md").First(block => block.Language == "yaml").Text);
         var token = await RunShell("kubectl create token -n monitoring prometheus");
-        Assert.Contains(
-            "metallb_allocator_addresses_in_use_total{pool=\"lan\"} 2\n", await Scrape(owner, controller, token),
-            StringComparison.Ordinal);
+        // A controller that has just restarted reports the pools only after it becomes the leader.
+        const string PoolUsage = "metallb_allocator_addresses_in_use_total{pool=\"lan\"} 2\n";
+        await Eventually.WaitUntilAsync(
+            $"the controller reports {PoolUsage}", TimeSpan.FromSeconds(60), _ => Scrape(owner, controller, token),
+            text => text.Contains(PoolUsage, StringComparison.Ordinal), Cancellation);
         var metrics = await Scrape(owner, speaker, token);
         Assert.Contains(
             $"metallb_speaker_announced{{service=\"web/page\",protocol=\"layer2\",node=\"{owner.Name}\","
