@@ -154,12 +154,12 @@ public sealed partial class AlertTests(ClusterFixture fixture) : InstalledCluste
                 () => RunShell("kubectl set selector -n web service/shop app=page")),
             new AlertFault(
                 ["ClarionProxyStale"],
-                () => DisconnectProxy(proxyFirewall),
+                () => DisconnectProxyAfterRouteFails(proxyFirewall),
                 () => RunShell($"{proxyFirewall} delete table inet fault")),
         ];
     }
 
-    private async Task DisconnectProxy(string proxyFirewall)
+    private async Task DisconnectProxyAfterRouteFails(string proxyFirewall)
     {
         // This proxy may serve all requests, so it must first receive the change that makes the route fail.
         await WaitForPods(1, """topk(1, rate(clarion_gateway_requests_total{code="5xx"}[15s]) > 0)""");
