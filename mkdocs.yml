@@ -100,7 +100,6 @@ nav:
           - Configure BGP peers: guides/bgp-peers.md
           - Configure your router: guides/bgp-routers.md
       - Ingress and Gateway API:
-          - Enable Ingress and Gateway API: guides/gateway-install.md
           - Use Ingress: guides/ingress.md
           - Use Gateway API: guides/gateway.md
           - Share the proxies between teams: guides/gateway-sharing.md

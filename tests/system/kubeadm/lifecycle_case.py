@@ -47,11 +47,11 @@ class LifecycleTestCase(KubeadmTestCase):
         # Helm merges the additions to the values file, which a user would make in an editor.
         self.values += pages.get_values(link)
         (self.build.folder / "values.yaml").touch()
-        options = "-f values.yaml"
+        options = "--values values.yaml"
         for index, values in enumerate(self.values):
             (self.build.folder / f"values-{index}.yaml").write_text(values)
-            options += f" -f values-{index}.yaml"
-        self.run_as_administrator(script.replace("-f values.yaml", options))
+            options += f" --values values-{index}.yaml"
+        self.run_as_administrator(re.sub(r"(-f|--values) values\.yaml", options, script))
 
     def adapt(self, script):
         for pattern, replacement in SUBSTITUTIONS.items():

@@ -35,9 +35,10 @@ class UpgradeTests(LifecycleTestCase):
         self.verify_installation()
 
     def install(self):
-        self.follow("gateway-install.md#gateway-api-crds")
-        self.follow("installation.md#values-file")
-        self.follow("gateway-install.md#gateway-api-with-helm")
+        self.follow("installation.md#gateway-api-crds")
+        self.follow("installation.md#install-with-helm")
+        self.follow("installation.md#ingress-with-helm")
+        self.follow("installation.md#gateway-api-with-helm")
         self.apply("sites.yaml")
         self.apply("gateway.yaml")
         self.addresses = self.wait_for_sites()

@@ -49,7 +49,7 @@ class RehearsalTests(LifecycleTestCase):
         self.assertNotIn("10.89.0.2", kubectl("get", "services,ingresses"))
 
         self.follow("installation.md#install-with-manifests")
-        self.follow("gateway-install.md#ingress-with-manifests")
+        self.follow("installation.md#ingress-with-manifests")
         eventually(self.follow, "first-service.md#create-an-address-pool")
         self.verify_site()
 

@@ -11,7 +11,7 @@ public sealed partial class LifecyclePageTests
 {
     public static TheoryData<string> Pages =>
     [
-        "getting-started/installation.md", "guides/gateway-install.md", "operations/upgrades.md", "guides/uninstall.md",
+        "getting-started/installation.md", "operations/upgrades.md", "guides/uninstall.md",
     ];
 
     [Theory]

@@ -16,6 +16,7 @@ namespace Clarion.Tests.E2E.Certificates;
 [Trait("product", "proxy")]
 public sealed partial class HttpsTutorialTests(ClusterFixture fixture) : ClusterTest(fixture)
 {
+    private const string InstallationPage = "getting-started/installation.md";
     private const string ServicePage = "getting-started/first-service.md";
     private const string IngressPage = "getting-started/first-ingress.md";
     private const string GatewayPage = "getting-started/first-gateway.md";
@@ -59,7 +60,7 @@ public sealed partial class HttpsTutorialTests(ClusterFixture fixture) : Cluster
     {
         // The documented output has the printer columns of the real CRDs.
         await RunShell($"kubectl apply --server-side -f '{TestTools.GetPath("gateway-api/standard.yaml")}'");
-        await RunShell(Guide.CreateUpgradeScript("gateway:", "guides/gateway-install.md", folder.FullName));
+        await RunShell(Guide.CreateUpgradeScript("gateway:", InstallationPage, folder.FullName));
         await RunBlock("kind: Gateway", GatewayPage);
         await WaitForDocumentedOutput("kubectl get gateway", GatewayPage);
 
@@ -75,8 +76,7 @@ public sealed partial class HttpsTutorialTests(ClusterFixture fixture) : Cluster
         await ScriptImage.PushAsync("nginx", "Clusters/whoami.pl", Cancellation);
         await ScriptImage.PushAsync("acme-solver", "Certificates/acme-solver.pl", Cancellation);
         await RunShell(SchemalessCrd.CreateInstallScript("cert-manager.io", "ClusterIssuer", "Cluster"));
-        await RunBlock("--create-namespace --wait \\", "getting-started/installation.md");
-        await RunShell($"helm get values clarion -n metallb-system -o yaml >{folder}/values.yaml");
+        await RunShell(Guide.CreateUpgradeScript("addresses:", InstallationPage, folder.FullName));
         foreach (var (command, _) in ReadConsoleBlock("kubectl expose", ServicePage))
             await RunShell(command);
         await WaitForResponse(Client, FirstAddress);
