@@ -1,10 +1,11 @@
 using System.Diagnostics;
+using System.Text.RegularExpressions;
 using Clarion.Testing.Sources;
 
 namespace Clarion.Tests.Architecture.Documents;
 
 /// <summary>Checks that the published tables and charts match bench/results.json.</summary>
-public sealed class BenchmarkPageTests
+public sealed partial class BenchmarkPageTests
 {
     [Fact]
     [Trait("needs", "python")]
@@ -29,7 +30,7 @@ public sealed class BenchmarkPageTests
     public void Front_page_quotes_only_results_of_the_benchmark_page(string page)
     {
         var medians = File.ReadLines(Repository.GetPath("docs/benchmarks/index.md"))
-            .Select(row => GetResults(row).Select(cell => cell.Split(" (")[0]).ToList()).ToList();
+            .Select(row => GetCells(row).Select(RemoveParentheses).ToList()).ToList();
         var quotedRows = File.ReadLines(Repository.GetPath(page))
             .SkipWhile(line => !line.StartsWith("| Measurement |", StringComparison.Ordinal))
             .TakeWhile(line => line.Length > 0).Skip(2).ToList();
@@ -37,10 +38,26 @@ public sealed class BenchmarkPageTests
         Assert.NotEmpty(quotedRows);
         Rule.AssertNoViolations(
             from row in quotedRows
-            where !medians.Any(results => GetResults(row).All(results.Contains))
+            from comparison in GetComparisons(row)
+            where !medians.Any(results => comparison.All(results.Contains))
             select $"{page} has a row that is not on the benchmark page. Copy the current results into: {row}");
     }
 
-    private static IEnumerable<string> GetResults(string row) =>
+    /// <summary>
+    /// Returns the results of a row, and the numbers in its trade-off. Each group must come from one benchmark row.
+    /// </summary>
+    private static IEnumerable<IEnumerable<string>> GetComparisons(string row)
+    {
+        var cells = GetCells(row).ToList();
+        yield return cells.SkipLast(1).Select(RemoveParentheses);
+        yield return Quantity().Matches(cells[^1]).Select(match => match.Value);
+    }
+
+    private static string RemoveParentheses(string cell) => cell.Split(" (")[0];
+
+    private static IEnumerable<string> GetCells(string row) =>
         row.Split('|', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).Skip(1);
+
+    [GeneratedRegex(@"\d+([.,]\d+)*(%| (s|ms|µs|MB)\b)?")]
+    private static partial Regex Quantity();
 }

@@ -22,14 +22,15 @@ class RehearsalTests(LifecycleTestCase):
     def test_published_release_installs_serves_HTTPS_upgrades_rolls_back_and_uninstalls(self):
         self.start_nodes(1)
         self.publish()
-        install_chart, install_cli, *create_service = self.get_quick_start_of_a_release()
+        values, install_chart, install_cli, create_service = self.get_readme_blocks_of_a_release()
 
         USER_FOLDER.mkdir()
+        (USER_FOLDER / "values.yaml").write_text(values)
         self.build = Build(USER_FOLDER, self.get_pinned_image())
         self.run_on_client(USER_FOLDER, install_cli)
         self.create_cluster(self.build)
         images.push_archive("nginx", layout.STATE / "whoami.tar")
-        for script in [install_chart, *create_service]:
+        for script in [install_chart, create_service]:
             self.run_as_administrator(script)
         self.wait_for_sites(["service/web"])
         eventually(lambda: self.follow("installation.md#verification"))
@@ -71,11 +72,13 @@ class RehearsalTests(LifecycleTestCase):
         with self.assertRaisesRegex(system.ClusterError, f"Version {VERSION} is already released"):
             self.run_as_maintainer(push)
 
-    def get_quick_start_of_a_release(self):
+    def get_readme_blocks_of_a_release(self):
         self.run_as_maintainer(pages.get_script("development.md#first-release"))
-        quick_start = (CLONE / "README.md").read_text().split("\n## Quick start\n")[1].split("\n## ")[0]
-        self.assertNotRegex(quick_start, "deploy/install|<!--|-->")
-        return re.findall(r"^```sh\n(.*?)^```$", quick_start, re.MULTILINE | re.DOTALL)
+        readme = (CLONE / "README.md").read_text()
+        self.assertNotRegex(readme, "deploy/install|<!--|-->")
+        blocks = re.findall(r"^```(?:sh|yaml)\n(.*?)^```$", readme, re.MULTILINE | re.DOTALL)
+        # The lab and the tests need a clone.
+        return [block for block in blocks if not block.startswith("./")]
 
     def get_pinned_image(self):
         tag = f"ghcr.io/clarion-lb/clarion:{VERSION}"
