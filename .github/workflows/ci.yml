@@ -19,10 +19,13 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-24.04
+    strategy:
+      fail-fast: false
+      matrix:
+        # The jobs "basic" and "remainder" together equal ./test --full.
+        level: ${{ fromJSON((github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '["all"]' || '["basic", "remainder"]') }}
     # ./test --all takes many hours. This is the limit of a hosted runner.
     timeout-minutes: 360
-    env:
-      RUN_ALL: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
     steps:
       - uses: actions/checkout@v6
         with:
@@ -35,23 +38,24 @@ jobs:
           # A separate folder prevents a newer, preinstalled SDK from being selected.
           DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet
       - name: Fetch Debian's kernels for the tests in QEMU
-        if: env.RUN_ALL == 'true'
+        if: matrix.level == 'all'
         # The first boot fills the cache. Debian's QEMU is deleted, so that the suite later unpacks Ubuntu's.
         run: |
           cache=/root/.cache/clarion/guest
           docker run --rm -v "$PWD/tests/rigs/cluster/guest:/guest:ro" -v "$cache:$cache" debian:bookworm sh -ec \
             "apt-get update && apt-get install --yes busybox-static kmod xz-utils &&
               /guest true && GUEST_ARCH=arm64 /guest true && rm -r $cache/qemu-*"
-      - name: Remove Docker's containerd, which conflicts with the package that the test cluster installs
-        run: sudo apt-get remove --yes containerd.io
-      - name: Run the tests
-        # The network and e2e suites need root. ./test installs and downloads what the suites need.
+      - name: Run the basic level as an ordinary user
+        if: matrix.level == 'basic'
+        run: ./test
+      - name: Run the tests that need root
+        if: matrix.level != 'basic'
         run: |
-          options=()
-          if [ "$RUN_ALL" = true ]; then options=(--all); fi
+          # Docker's containerd conflicts with the package that the test cluster installs.
+          sudo apt-get remove --yes containerd.io
           # The release tests run git as root in a checkout that belongs to the runner's user.
           sudo git config --system --add safe.directory '*'
-          sudo env "PATH=$PATH" .ci/run "${options[@]}"
+          sudo env "PATH=$PATH" .ci/run --${{ matrix.level }}
       - name: Make the diagnostics readable
         if: failure()
         run: sudo chown -R "$USER" artifacts/test
@@ -59,7 +63,7 @@ jobs:
         if: failure()
         uses: actions/upload-artifact@v6
         with:
-          name: test-diagnostics
+          name: test-diagnostics-${{ matrix.level }}
           path: |
             artifacts/test
             !artifacts/test/*.tar

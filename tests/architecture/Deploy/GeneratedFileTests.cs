@@ -10,10 +10,6 @@ public sealed class GeneratedFileTests
     public void Committed_CRDs_match_the_API_types() => AssertFilesAreCurrent(GeneratedFiles.GenerateCrds());
 
     [Fact]
-    public void Committed_manifests_match_the_rendered_chart() =>
-        AssertFilesAreCurrent(GeneratedFiles.RenderManifests(Repository.Root, Chart.Helm));
-
-    [Fact]
     public void Chart_manifests_and_documentation_use_the_current_version()
     {
         AssertFilesAreCurrent(GeneratedFiles.UpdateVersions(Repository.Root));

@@ -6,7 +6,7 @@ namespace Clarion.Tests.Architecture.Documents;
 public sealed partial class ThreatModelTests
 {
     private const string Page = "docs/security-guarantees.md";
-    private const string DefaultTrait = """[Trait("set", "default")]""";
+    private const string FullLevelTrait = """[Trait("level", "full")]""";
 
     private static readonly string Text = File.ReadAllText(Repository.GetPath(Page));
 
@@ -30,28 +30,29 @@ public sealed partial class ThreatModelTests
         select $"{Page} names the test {name.Value}, which does not exist. Correct the name or remove the guarantee.");
 
     [Fact]
-    public async Task Every_named_test_is_in_the_default_set()
+    public void Every_named_test_runs_in_CI()
     {
-        var table = await Script.RunAsync("tests/rigs/runner/suites", "table");
-        var suites = table.Select(row => row.Split(' ', StringSplitOptions.RemoveEmptyEntries))
-            .Select(columns => (Folder: $"{columns[1]}/", Set: columns[2])).ToList();
+        var suites = File.ReadLines(Repository.GetPath("tests/rigs/runner/suites")).Where(row => !row.StartsWith('#'))
+            .Select(row => row.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+            .Select(columns => (Folder: $"{columns[1]}/", Level: columns[2])).ToList();
         Rule.AssertNoViolations(
             from name in TestName().Matches(Text)
             from file in FindDeclaringFiles(name)
-            let set = suites.First(suite => file.StartsWith(suite.Folder, StringComparison.Ordinal)).Set
-            where set != "default" && !(set == "mixed" && HasDefaultTrait(file, name.Groups["method"].Value))
-            select $"{Page} names the test {name.Value}, which ./test does not run. Mark the method with "
-                + $"{DefaultTrait}, or move it to a suite of the default set.");
+            let level = suites.First(suite => file.StartsWith(suite.Folder, StringComparison.Ordinal)).Level
+            where level is not ("basic" or "full")
+            where !(level == "mixed" && HasFullLevelTrait(file, name.Groups["method"].Value))
+            select $"{Page} names the test {name.Value}, which ./test --full does not run. Mark the method with "
+                + $"{FullLevelTrait}, or move it to a suite of the basic or the full level.");
     }
 
     private static IEnumerable<string> FindDeclaringFiles(Match name) => FilesByClass[name.Groups["class"].Value]
         .Where(file => File.ReadAllText(Repository.GetPath(file))
             .Contains($" {name.Groups["method"].Value}(", StringComparison.Ordinal));
 
-    private static bool HasDefaultTrait(string file, string method) => File.ReadLines(Repository.GetPath(file))
+    private static bool HasFullLevelTrait(string file, string method) => File.ReadLines(Repository.GetPath(file))
         .TakeWhile(line => !line.Contains($" {method}(", StringComparison.Ordinal))
         .Reverse().TakeWhile(line => line.Length > 0)
-        .Any(line => line.Trim() == DefaultTrait);
+        .Any(line => line.Trim() == FullLevelTrait);
 
     [GeneratedRegex(@"^\| Guarantee \| Test \|\n\|---\|---\|\n(?<row>\|.*\n)+", RegexOptions.Multiline)]
     private static partial Regex GuaranteeTable();

@@ -63,6 +63,5 @@ public sealed class ReferenceTests
     private static AssemblyUsage ReadAssembly(string name) =>
         AssemblyUsage.Read(Path.Combine(AppContext.BaseDirectory, $"{name}.dll"));
 
-    private static AssemblyUsage ReadViolatingAssembly() => AssemblyUsage.Read(
-        Repository.GetPath("tests/architecture/violations/bin/Debug/net10.0/Clarion.Violations.dll"));
+    private static AssemblyUsage ReadViolatingAssembly() => ReadAssembly("Clarion.Violations");
 }

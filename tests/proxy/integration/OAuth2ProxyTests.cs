@@ -16,7 +16,6 @@ using Microsoft.AspNetCore.Http;
 namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Runs the real oauth2-proxy with the arguments and routes of docs/guides/external-auth.md.</summary>
-[Trait("needs", "oauth2-proxy")]
 public sealed class OAuth2ProxyTests : ProxyTest
 {
     private const string Host = "app.company-a.example";

@@ -5,8 +5,9 @@ uses_external_cluster() { [ -n "${CLARION_KUBECONFIG:-}" ]; }
 
 # Prints the groups of tests/rigs/runner/packages that a suite needs.
 list_package_groups() {
+    [ "${levels[$1]}" != basic ] || return 0
     case $1 in
-    docs | scripts | *-unit | architecture | simulation | bench) ;;
+    docs | scripts | tooling | bench) ;;
     faults | comparison | platforms) echo "$1" cluster ;;
     e2e)
         if ! uses_external_cluster; then
@@ -20,11 +21,6 @@ list_package_groups() {
     *) echo "$1" ;;
     esac
 }
-
-is_offline() { [ "$mode" = quick ] || [ "$may_install" = no ]; }
-
-# install_packages GROUP...: a failure is not fatal, because the tests that lack a package are skipped.
-install_packages() { is_offline || [ "$EUID" != 0 ] || [ $# = 0 ] || tests/rigs/runner/packages "$@" || true; }
 
 # Exports CLARION_TOOLS. The argument is a Kubernetes version, or empty for the default.
 select_kubernetes_version() {
@@ -41,8 +37,7 @@ select_kubernetes_version() {
 install_tools() {
     local options=()
     [ -z "$kubernetes_version" ] || options+=(--kubernetes "$kubernetes_version")
-    ! is_offline || options+=(--offline)
-    ! command -v python3 >/dev/null || tests/rigs/runner/install "${options[@]}" "${test_paths[@]}" >/dev/null
+    ! command -v python3 >/dev/null || tests/rigs/runner/install "${options[@]}" "${tool_users[@]}" >/dev/null
 }
 
 install_prerequisites() {
@@ -51,7 +46,8 @@ install_prerequisites() {
         # shellcheck disable=SC2207 # The names contain no spaces.
         groups+=($(list_package_groups "$suite"))
     done
-    install_packages tools "${groups[@]}"
+    # A failure is not fatal, because the tests that lack a package are skipped.
+    [ "$EUID" != 0 ] || tests/rigs/runner/packages tools "${groups[@]}" || true
     install_tools
 }
 

@@ -104,5 +104,9 @@ summarize() {
         total_failed=1
     fi
     echo "$total_passed passed, $total_failed failed, $total_skipped skipped"
+    if [ "$level" = basic ]; then
+        echo "Left out: the linters and the chart, integration, network and cluster tests." \
+            "Run them with: sudo ./test --full"
+    fi
     [ "$total_failed" = 0 ]
 }

@@ -6,7 +6,6 @@ using Clarion.Testing.Processes;
 namespace Clarion.Tests.Integration.Deploy;
 
 /// <summary>Tests how deploy/image/build selects libraries. Library names and packages vary by distribution.</summary>
-[Trait("needs", "image-tools")]
 public sealed partial class ImageBuildTests : IDisposable
 {
     /// <summary>This executable links zlib and other libraries that Clarion does not link.</summary>

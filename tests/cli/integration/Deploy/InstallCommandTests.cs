@@ -33,7 +33,6 @@ public sealed class InstallCommandTests : IDisposable
 
     [Fact]
     [Trait("needs", "kube-apiserver")]
-    [Trait("needs", "image-tools")]
     public async Task Install_pushes_the_image_and_a_second_run_upgrades_it_keeping_the_values_without_a_file()
     {
         TestTools.RequirePrograms("skopeo");

@@ -94,7 +94,7 @@ public sealed class InstallOverMetalLbTests : IAsyncLifetime
     {
         await server.RunHelmAsync(
             "install", "metallb", MetalLbChart, "--create-namespace", "-f",
-            "tests/architecture/Deploy/metallb-values.yaml",
+            "tests/tooling/Deploy/metallb-values.yaml",
             "--set=speaker.logLevel=debug");
         await CreatePeerAsync();
         var originalSpec = await GetPeerSpecAsync(V1Beta2Peers);

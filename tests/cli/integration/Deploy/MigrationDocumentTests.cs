@@ -10,7 +10,6 @@ namespace Clarion.Tests.Integration.Deploy;
 /// Runs the commands in the migration guide against the objects that kube-vip and PureLB leave behind.
 /// </summary>
 [NeedsApiServer]
-[Trait("needs", "executable")]
 public sealed class MigrationDocumentTests
 {
     private const string SetupScript =

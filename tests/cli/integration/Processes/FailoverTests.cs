@@ -6,7 +6,6 @@ using Clarion.Tests.Integration.Kubernetes;
 namespace Clarion.Tests.Integration.Processes;
 
 [NeedsApiServer]
-[Trait("needs", "executable")]
 public sealed class FailoverTests(ControllerPairFixture fixture) : IClassFixture<ControllerPairFixture>
 {
     [Fact]

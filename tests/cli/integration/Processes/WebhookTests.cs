@@ -16,7 +16,6 @@ namespace Clarion.Tests.Integration.Processes;
 /// Tests the admission webhook end to end with kubectl. The unit suite covers the individual validation rules.
 /// </summary>
 [NeedsApiServer]
-[Trait("needs", "executable")]
 public sealed class WebhookTests(ControllerPairFixture fixture) : IClassFixture<ControllerPairFixture>, IAsyncLifetime
 {
     private const string Host = "metallb-webhook-service.metallb-system.svc";

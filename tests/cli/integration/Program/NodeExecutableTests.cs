@@ -5,7 +5,6 @@ using Clarion.Tests.Integration.Commands;
 namespace Clarion.Tests.Integration.Program;
 
 /// <summary>Verifies which command lines <c>clarion</c> passes on to <c>clarion-node</c>.</summary>
-[Trait("needs", "executable")]
 public sealed class NodeExecutableTests : IAsyncLifetime
 {
     private readonly string folder = Directory.CreateTempSubdirectory("clarion-executables-").FullName;

@@ -8,7 +8,6 @@ using Clarion.Tests.Integration.Speaker;
 namespace Clarion.Tests.Integration.Program;
 
 /// <summary>Verifies how the clarion binary handles closed pipes, full disks and shared output files.</summary>
-[Trait("needs", "executable")]
 public sealed class OutputTests(EmbeddedApiServerFixture api) : IDisposable
 {
     private readonly string folder = Directory.CreateTempSubdirectory("clarion-output-").FullName;

@@ -7,7 +7,6 @@ using Microsoft.AspNetCore.Http;
 namespace Clarion.Tests.Integration.Proxy.Applications;
 
 /// <summary>Runs git against <c>git http-backend</c>, with git's smart HTTP protocol.</summary>
-[Trait("needs", "git")]
 public sealed class GitTests : ApplicationTest
 {
     private bool hasReceivedChunkedPush;

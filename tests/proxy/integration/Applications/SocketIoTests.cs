@@ -5,7 +5,6 @@ using Clarion.Testing.Sources;
 namespace Clarion.Tests.Integration.Proxy.Applications;
 
 /// <summary>Runs python-socketio as the client and the server.</summary>
-[Trait("needs", "python-socketio")]
 public sealed class SocketIoTests : ApplicationTest
 {
     private const string ServerScript = """

@@ -5,7 +5,6 @@ using Clarion.Testing.Sources;
 namespace Clarion.Tests.Integration.Proxy.Applications;
 
 /// <summary>Runs rclone as the client and the server for S3 and WebDAV.</summary>
-[Trait("needs", "rclone")]
 public sealed class StorageTests : ApplicationTest
 {
     private static readonly string[] UnusualNames =

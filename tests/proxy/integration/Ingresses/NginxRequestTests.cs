@@ -104,7 +104,6 @@ public sealed class NginxRequestTests : AnnotationTest
         Assert.Contains("Content-Length: 0", await GetLinesAsync(Url, Upload([])));
 
     [Fact]
-    [Trait("needs", "web-servers")]
     public async Task WSGI_application_gets_the_length_of_a_body_of_up_to_1_MiB_and_every_body_is_intact()
     {
         await using var server = new RealServer(ServerKind.Gunicorn, "");

@@ -2,7 +2,9 @@ using Xunit.v3;
 
 namespace Clarion.Tests.Integration.Kubernetes;
 
-/// <summary>Marks tests that start a real kube-apiserver. <c>./test --quick</c> skips them.</summary>
+/// <summary>
+/// Marks tests that start a real kube-apiserver. <c>./test --all</c> repeats them on other Kubernetes versions.
+/// </summary>
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]
 internal sealed class NeedsApiServerAttribute : Attribute, ITraitAttribute
 {

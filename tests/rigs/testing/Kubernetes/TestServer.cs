@@ -54,6 +54,7 @@ public abstract class TestServer : IAsyncDisposable
             // HttpClient would follow a redirect without the token, and the result would be a misleading 403.
             AllowAutoRedirect = false,
             ServerCertificateCustomValidationCallback = (_, _, _, _) => true,
+            UseProxy = false,
         };
         var client = new HttpClient(handler) { BaseAddress = new Uri($"https://127.0.0.1:{Port}") };
         client.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", Token);

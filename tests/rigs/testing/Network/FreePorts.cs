@@ -70,9 +70,8 @@ public static class FreePorts
     {
         // The probe must not listen. A child process that another test starts holds a copy of the socket until its
         // exec, and a listening copy would occupy the port. A bound copy does not, because of SO_REUSEADDR.
-        using var probe = new Socket(AddressFamily.InterNetworkV6, SocketType.Stream, ProtocolType.Tcp);
-        probe.DualMode = true;
-        return TryBind(probe, new IPEndPoint(IPAddress.IPv6Any, port));
+        using var probe = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        return TryBind(probe, new IPEndPoint(Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any, port));
     }
 
     private static bool TryBind(Socket socket, EndPoint endPoint)

@@ -8,7 +8,7 @@ add_floating_ips() {
     wait_for_report n1 "$IP6"
 }
 
-# Scenario: concurrent default
+# Scenario: concurrent main
 floating_ip_on_nodes() {
     add_floating_ips
     name_ips_individually
@@ -70,7 +70,7 @@ status:
 EOF
 }
 
-# Scenario: concurrent default
+# Scenario: concurrent main
 external_ip_of_node() {
     route_ips_to_n1
     add_edge_node

@@ -24,7 +24,7 @@ hide_host_from_client() {
 }
 
 # A router between both LANs replies on the nodes' LAN for the pool of the second LAN.
-# Scenario: concurrent default
+# Scenario: concurrent main
 proxy_arp_on_another_network() {
     use_second_lan
     join_second_lan n1 n2
@@ -73,7 +73,7 @@ same_address_on_unrelated_network() {
 }
 
 # An intended difference: a new IP waits while a switch still replies for a host that has gone.
-# Scenario: concurrent default
+# Scenario: concurrent main
 arp_suppression_replies_for_departed_host() {
     add_lan_host
     hide_host_from_client
@@ -110,7 +110,7 @@ automatic_allocation_avoids_other_host() {
 }
 
 # Clients that resolve the IP to n2 fail with either product, so only the status is tested.
-# Scenario: concurrent clarion-only default
+# Scenario: concurrent clarion-only main
 leftover_address_on_another_node() {
     use_local_endpoint n1
     create_service

@@ -60,7 +60,7 @@ roll_out_with_local_policy() {
 # Scenario: concurrent
 rollout_with_cluster_policy() { roll_out 20 create_service_on_n1; }
 
-# Scenario: concurrent default
+# Scenario: concurrent main
 rollout_with_prestop_delay() { roll_out_with_local_policy 20 create_service_on_n1; }
 
 # Scenario: three-nodes

@@ -48,7 +48,7 @@ selected_nodes_interfaces_and_services() {
 }
 
 # The router has an on-link route for a pool outside the nodes' subnet.
-# Scenario: concurrent default
+# Scenario: concurrent main
 routed_pool() {
     use_range "$ROUTED4" "$ROUTED6"
     CLIENT=far

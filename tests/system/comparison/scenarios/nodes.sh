@@ -9,7 +9,7 @@ owner_loses_power() {
     measure_outage
 }
 
-# Scenario: two-nodes default
+# Scenario: two-nodes main
 speaker_hangs() {
     create_service_on_n1
     start_client
@@ -39,7 +39,7 @@ speaker_pauses() {
     on_clarion is_announced_by n1
 }
 
-# Scenario: two-nodes default
+# Scenario: two-nodes main
 speaker_is_removed_from_node() {
     create_service_on_n1
     start_client
@@ -199,7 +199,7 @@ expect_request_rate() {
     expect_at_most $(($2 * (SECONDS - start))) $((count)) "requests from $1"
 }
 
-# Scenario: two-nodes default
+# Scenario: two-nodes main
 arp_rate_of_idle_node() {
     # The gratuitous announcements after the previous failover must end first.
     retry expect_request_rate n1 1

@@ -10,10 +10,9 @@ namespace Clarion.Tests.E2E.Bgp;
 /// Checks that nodes advertise Services to a BGP router and that a client behind the router reaches them.
 /// </summary>
 [SecondCluster]
-[Trait("product", "loadbalancer")]
 public sealed class BgpTests(ClusterFixture fixture) : RoutedTest(fixture)
 {
-    [Trait("set", "default")]
+    [Trait("level", "full")]
     [Fact]
     public async Task MetalLB_BGP_tutorial_with_a_ConfigMap_works_unchanged()
     {

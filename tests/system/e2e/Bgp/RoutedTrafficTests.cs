@@ -9,7 +9,6 @@ namespace Clarion.Tests.E2E.Bgp;
 /// data over long-lived connections, and one client opens a new connection every 10 ms.
 /// </summary>
 [SecondCluster]
-[Trait("product", "loadbalancer")]
 public sealed class RoutedTrafficTests(ClusterFixture fixture) : RoutedTest(fixture)
 {
     private const int StreamingConnectionCount = 200;

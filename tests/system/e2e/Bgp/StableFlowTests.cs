@@ -8,10 +8,9 @@ namespace Clarion.Tests.E2E.Bgp;
 /// </summary>
 [NeedsLabCluster]
 [SecondCluster]
-[Trait("product", "loadbalancer")]
 public sealed class StableFlowTests(ClusterFixture fixture) : RoutedTest(fixture)
 {
-    [Trait("set", "default")]
+    [Trait("level", "full")]
     [Fact]
     public async Task Stable_flows_survive_a_drain_an_undrain_and_a_crash_and_leave_no_rules_when_disabled()
     {

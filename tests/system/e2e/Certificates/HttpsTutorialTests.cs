@@ -13,7 +13,6 @@ namespace Clarion.Tests.E2E.Certificates;
 /// </summary>
 [NeedsLabCluster]
 [SecondCluster]
-[Trait("product", "proxy")]
 public sealed partial class HttpsTutorialTests(ClusterFixture fixture) : ClusterTest(fixture)
 {
     private const string InstallationPage = "getting-started/installation.md";

@@ -4,7 +4,6 @@ using Clarion.Tests.E2E.Setup;
 namespace Clarion.Tests.E2E.Commands;
 
 /// <summary>Runs <c>clarion check</c> through the real API server's pod proxy and the real kube-proxy.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class CheckCommandTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     [Fact]

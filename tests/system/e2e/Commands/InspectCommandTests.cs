@@ -7,7 +7,6 @@ namespace Clarion.Tests.E2E.Commands;
 /// <summary>
 /// Runs the inspection commands as an operator would, from outside the cluster and in the controller's pod.
 /// </summary>
-[Trait("product", "loadbalancer")]
 public sealed class InspectCommandTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     [Fact]

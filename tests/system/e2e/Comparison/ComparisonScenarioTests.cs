@@ -8,8 +8,7 @@ namespace Clarion.Tests.E2E.Comparison;
 /// </summary>
 [NeedsLabCluster]
 [SecondCluster]
-[Trait("set", "default")]
-[Trait("product", "loadbalancer")]
+[Trait("level", "full")]
 public sealed class ComparisonScenarioTests(ClusterFixture fixture) : ClusterTest(fixture)
 {
     [Fact]
@@ -17,7 +16,7 @@ public sealed class ComparisonScenarioTests(ClusterFixture fixture) : ClusterTes
     {
         await Clarion.InstallAsync(Cancellation);
         var command = Cluster.CreateShellCommand(
-            "tests/system/comparison/run --product clarion --default-set --current-cluster ''");
+            "tests/system/comparison/run --product clarion --main --current-cluster ''");
 
         var output = await (command with { TimeLimit = TimeSpan.FromMinutes(15) }).RunOrThrowAsync(Cancellation);
 

@@ -7,7 +7,6 @@ namespace Clarion.Tests.E2E.Documents;
 /// <summary>Follows the stable flows guides in layer 2 mode, with a Service that already has clients.</summary>
 [NeedsLabCluster]
 [SecondCluster]
-[Trait("product", "loadbalancer")]
 public sealed class FlowGuideTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     private const string WaitForRolloutCommand = "kubectl rollout status -n metallb-system ds/speaker --timeout=110s";

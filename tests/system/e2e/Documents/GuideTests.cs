@@ -5,7 +5,6 @@ using Clarion.Tests.E2E.Setup;
 namespace Clarion.Tests.E2E.Documents;
 
 /// <summary>Runs the commands of the documentation pages that have no dedicated test.</summary>
-[Trait("product", "loadbalancer")]
 public sealed partial class GuideTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     /// <summary>

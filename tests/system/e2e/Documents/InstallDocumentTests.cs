@@ -10,7 +10,6 @@ namespace Clarion.Tests.E2E.Documents;
 /// kubeadm suite runs the installation, upgrade and uninstall pages.
 /// </summary>
 [SecondCluster]
-[Trait("product", "loadbalancer")]
 public sealed class InstallDocumentTests(ClusterFixture fixture) : ClusterTest(fixture)
 {
     /// <summary>

@@ -6,7 +6,6 @@ namespace Clarion.Tests.E2E.Failures;
 
 /// <summary>Checks that layer 2 mode keeps working during an API server outage.</summary>
 [NeedsLabCluster]
-[Trait("product", "loadbalancer")]
 public sealed class ApiServerStoppedTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     private static readonly TimeSpan OutageDuration = TimeSpan.FromSeconds(60);

@@ -5,7 +5,6 @@ namespace Clarion.Tests.E2E.Failures;
 
 /// <summary>Checks failover and recovery when a node loses its network link.</summary>
 [NeedsLabCluster]
-[Trait("product", "loadbalancer")]
 public sealed class CableCutTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     /// <summary>

@@ -4,7 +4,6 @@ using Clarion.Tests.E2E.Setup;
 namespace Clarion.Tests.E2E.Failures;
 
 /// <summary>Checks recovery from a controller crash.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class ControllerKilledTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     [Fact]

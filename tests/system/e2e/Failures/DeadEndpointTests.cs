@@ -6,7 +6,6 @@ namespace Clarion.Tests.E2E.Failures;
 
 /// <summary>Checks the Helm value <c>controller.removeDeadEndpoints</c> with a real power failure.</summary>
 [NeedsLabCluster]
-[Trait("product", "loadbalancer")]
 public sealed class DeadEndpointTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     private static readonly string PodOnEveryNode =

@@ -10,7 +10,6 @@ namespace Clarion.Tests.E2E.Failures;
 /// <summary>
 /// Injects five faults into a Helm installation and checks that every diagnostic tool reports each of them.
 /// </summary>
-[Trait("product", "loadbalancer")]
 public sealed class FiveFaultsTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     private const string ConflictingAddress = "10.89.0.249";

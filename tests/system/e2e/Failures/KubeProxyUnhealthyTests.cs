@@ -4,7 +4,6 @@ using Clarion.Tests.E2E.Setup;
 namespace Clarion.Tests.E2E.Failures;
 
 /// <summary>Checks that a node hands over its IPs when its kube-proxy fails the health check.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class KubeProxyUnhealthyTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     /// <summary>This taint makes the health endpoint of kube-proxy return 503 (KEP-3836).</summary>

@@ -7,7 +7,6 @@ namespace Clarion.Tests.E2E.Failures;
 /// <summary>Checks failover and recovery when a node loses power.</summary>
 [NeedsLabCluster]
 [SecondCluster]
-[Trait("product", "loadbalancer")]
 public sealed class NodePoweredOffTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     /// <summary>
@@ -21,7 +20,7 @@ public sealed class NodePoweredOffTests(ClusterFixture fixture) : InstalledClust
     /// </summary>
     private const int MaxLostArpRequests = 5 * MaxLostConnections;
 
-    [Trait("set", "default")]
+    [Trait("level", "full")]
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -5,7 +5,6 @@ using Clarion.Tests.E2E.Setup;
 namespace Clarion.Tests.E2E.Failures;
 
 /// <summary>Checks that layer 2 announcements continue while speaker pods are replaced.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class RollingRestartTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     /// <summary>

@@ -4,7 +4,6 @@ using Clarion.Tests.E2E.Setup;
 namespace Clarion.Tests.E2E.Failures;
 
 /// <summary>Checks that IPs do not move when a speaker is paused or killed while its node stays up.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class SpeakerKilledTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     /// <summary>

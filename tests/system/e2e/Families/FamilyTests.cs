@@ -3,7 +3,6 @@ using Clarion.Tests.E2E.Setup;
 namespace Clarion.Tests.E2E.Families;
 
 /// <summary>Checks IPv4, IPv6 and dual-stack Services from the LAN and through a router.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class FamilyTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     private const string SecondAddress = "10.89.0.201";

@@ -16,7 +16,6 @@ namespace Clarion.Tests.E2E.Faults;
 /// </summary>
 [NeedsLabCluster]
 [Trait("suite", "faults")]
-[Trait("product", "loadbalancer")]
 public sealed class FaultMatrixTests(ClusterFixture fixture) : ClusterTest(fixture)
 {
     private const int DefaultPairCount = 12;

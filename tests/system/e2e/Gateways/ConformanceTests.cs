@@ -10,7 +10,6 @@ namespace Clarion.Tests.E2E.Gateways;
 /// </summary>
 [NeedsLabCluster]
 [Trait("needs", "gateway-api-experimental")]
-[Trait("product", "proxy")]
 public sealed partial class ConformanceTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     /// <summary>
@@ -67,7 +66,7 @@ public sealed partial class ConformanceTests(ClusterFixture fixture) : Installed
         return Task.CompletedTask;
     }
 
-    [Trait("set", "default")]
+    [Trait("level", "full")]
     [Fact]
     public async Task Conformance_suite_passes_for_all_Gateway_profiles()
     {

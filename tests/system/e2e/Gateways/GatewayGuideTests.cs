@@ -10,7 +10,6 @@ using Clarion.Tests.E2E.Setup;
 namespace Clarion.Tests.E2E.Gateways;
 
 /// <summary>Runs the commands and manifests of the Gateway guides and checks the documented results.</summary>
-[Trait("product", "proxy")]
 public sealed class GatewayGuideTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     private const int RequestCount = 10_000;
@@ -45,7 +44,7 @@ public sealed class GatewayGuideTests(ClusterFixture fixture) : InstalledCluster
         await base.CleanUpAsync();
     }
 
-    [Trait("set", "default")]
+    [Trait("level", "full")]
     [Fact]
     public async Task Each_tenant_gets_a_separate_Gateway_IP_with_isolated_routes_and_weighted_backends()
     {

@@ -7,7 +7,6 @@ namespace Clarion.Tests.E2E.Gateways;
 
 /// <summary>Serves an Ingress with TLS on a cluster without the Gateway API CRDs.</summary>
 [NeedsLabCluster]
-[Trait("product", "proxy")]
 public sealed class IngressTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     private const string Host = "shop.example";
@@ -36,7 +35,7 @@ public sealed class IngressTests(ClusterFixture fixture) : InstalledClusterTest(
         await base.CleanUpAsync();
     }
 
-    [Trait("set", "default")]
+    [Trait("level", "full")]
     [Fact]
     public async Task Ingress_with_TLS_gets_an_IP_redirects_to_HTTPS_and_serves_the_site()
     {

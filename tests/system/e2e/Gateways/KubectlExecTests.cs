@@ -7,7 +7,6 @@ namespace Clarion.Tests.E2E.Gateways;
 
 /// <summary>Runs <c>kubectl exec</c> through a Gateway whose backend is the API server.</summary>
 [NeedsLabCluster]
-[Trait("product", "proxy")]
 public sealed class KubectlExecTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     private const string Host = "api.example";

@@ -28,7 +28,7 @@ public sealed class ImageTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("set", "default")]
+    [Trait("level", "full")]
     public async Task Speaker_command_runs_an_executable_with_much_less_type_data()
     {
         var clarion = $"{await UnpackRootFileSystemAsync()}/usr/bin/clarion";

@@ -5,7 +5,6 @@ namespace Clarion.Tests.E2E.InvalidInput;
 /// <summary>Checks the handling of errors in the legacy ConfigMap of MetalLB v0.12 and earlier.</summary>
 [RunsAnywhere]
 [SecondCluster]
-[Trait("product", "loadbalancer")]
 public sealed class InvalidConfigMapTests(ClusterFixture fixture) : InvalidInputTest(fixture)
 {
     private const string ValidConfig =

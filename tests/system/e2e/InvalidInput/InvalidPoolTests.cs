@@ -5,7 +5,6 @@ namespace Clarion.Tests.E2E.InvalidInput;
 /// <summary>Checks the handling of invalid IPAddressPools, with and without the admission webhook.</summary>
 [RunsAnywhere]
 [SecondCluster]
-[Trait("product", "loadbalancer")]
 public sealed class InvalidPoolTests(ClusterFixture fixture) : InvalidInputTest(fixture)
 {
     private const string LanPoolHeader =

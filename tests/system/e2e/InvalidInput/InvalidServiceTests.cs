@@ -5,7 +5,6 @@ namespace Clarion.Tests.E2E.InvalidInput;
 /// <summary>Checks the handling of Services that request an IP or a pool that is not available.</summary>
 [RunsAnywhere]
 [SecondCluster]
-[Trait("product", "loadbalancer")]
 public sealed class InvalidServiceTests(ClusterFixture fixture) : InvalidInputTest(fixture)
 {
     [Theory]

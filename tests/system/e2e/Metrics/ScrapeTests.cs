@@ -6,7 +6,6 @@ using Clarion.Tests.E2E.Setup;
 namespace Clarion.Tests.E2E.Metrics;
 
 /// <summary>Scrapes metrics as Prometheus does, with the ClusterRole from docs/operations/monitoring.md.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class ScrapeTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     protected override async Task PrepareAsync()

@@ -6,7 +6,6 @@ namespace Clarion.Tests.E2E.Migration;
 
 /// <summary>Follows the guide from ingress-nginx while a tunnel pod and a client on the LAN send requests.</summary>
 [NeedsLabCluster]
-[Trait("product", "proxy")]
 public sealed class IngressNginxGuideTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     private const string Page = "guides/migrate-from-ingress-nginx.md";

@@ -6,7 +6,6 @@ namespace Clarion.Tests.E2E.Upgrades;
 
 /// <summary>Checks reapplying, upgrading and downgrading an installation that uses the plain manifests.</summary>
 [SecondCluster]
-[Trait("product", "loadbalancer")]
 public sealed class ManifestUpgradeTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     private const string OtherTag = "9.9.9";

@@ -9,7 +9,6 @@ namespace Clarion.Tests.E2E.Upgrades;
 /// Checks migration from MetalLB to Clarion and back. The script metallb.pl simulates the speakers of MetalLB.
 /// </summary>
 [SecondCluster]
-[Trait("product", "loadbalancer")]
 public sealed class MetalLbTests(ClusterFixture fixture) : InstalledClusterTest(fixture)
 {
     private const string Image = "quay.io/metallb/speaker:v0.16.2";

@@ -7,7 +7,6 @@ namespace Clarion.Tests.E2E.Walkthrough;
 
 /// <summary>Follows a MetalLB tutorial without changes, on a cluster that has no load balancer installed.</summary>
 [SecondCluster]
-[Trait("product", "loadbalancer")]
 public sealed partial class TutorialTests(ClusterFixture fixture) : ClusterTest(fixture)
 {
     private const string ApplyConfigMapCommand =
@@ -51,11 +50,11 @@ public sealed partial class TutorialTests(ClusterFixture fixture) : ClusterTest(
         EOF
         """;
 
-    [Trait("set", "default")]
+    [Trait("level", "full")]
     [Fact]
     public Task MetalLB_tutorial_works_unchanged_with_a_ConfigMap() => FollowTutorialAsync(ApplyConfigMapCommand);
 
-    [Trait("set", "default")]
+    [Trait("level", "full")]
     [Fact]
     public Task MetalLB_tutorial_works_with_an_IPAddressPool_and_an_L2Advertisement() =>
         FollowTutorialAsync(ApplyPoolAndAdvertisementCommand);

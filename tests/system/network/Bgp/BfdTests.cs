@@ -6,7 +6,6 @@ using Clarion.Tests.Network.Topology;
 namespace Clarion.Tests.Network.Bgp;
 
 /// <summary>Tests BFD on sessions with real routers. See also <see cref="InteroperationTests"/>.</summary>
-[Trait("product", "loadbalancer")]
 public sealed partial class BfdTests
 {
     /// <summary>

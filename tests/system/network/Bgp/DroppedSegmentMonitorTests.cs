@@ -3,7 +3,6 @@ using Clarion.Tests.Network.Topology;
 namespace Clarion.Tests.Network.Bgp;
 
 /// <summary>Tests how a node diagnoses a router whose TCP segments the kernel drops.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class DroppedSegmentMonitorTests
 {
     [Theory]

@@ -4,7 +4,6 @@ using Clarion.Testing.Sources;
 namespace Clarion.Tests.Network.Bgp;
 
 /// <summary>Checks that the documented interoperability table matches <see cref="InteroperationTests"/>.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class FeatureTableTests
 {
     private static readonly (string Name, string Title)[] Routers =

@@ -6,7 +6,6 @@ namespace Clarion.Tests.Network.Bgp;
 /// <summary>
 /// Tests BGP against the routers in docs/guides/bgp-routers.md, using the example configurations from that page.
 /// </summary>
-[Trait("product", "loadbalancer")]
 public sealed class InteroperationTests
 {
     /// <summary>
@@ -102,7 +101,7 @@ public sealed class InteroperationTests
     }
 
     [Trait(Feature, "TCP MD5 password")]
-    [Trait("set", "default")]
+    [Trait("level", "full")]
     [Theory]
     [InlineData("frr", "secret")]
     [InlineData("bird", "secret")]

@@ -4,7 +4,6 @@ using Clarion.Tests.Network.Topology;
 namespace Clarion.Tests.Network.Bgp;
 
 /// <summary>Tests the choice of the next hop on an interface that has several addresses.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class NextHopTests
 {
     private const string DualStack = """, "dualStackAddressFamily": true""";

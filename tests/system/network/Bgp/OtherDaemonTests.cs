@@ -5,7 +5,6 @@ using Clarion.Tests.Network.Topology;
 namespace Clarion.Tests.Network.Bgp;
 
 /// <summary>Tests a speaker on a node where BIRD already peers with the router from the node's address.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class OtherDaemonTests
 {
     private const string Conflict = "Active 0  another BGP daemon on this node has a session with";

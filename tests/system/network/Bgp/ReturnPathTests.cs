@@ -6,7 +6,6 @@ namespace Clarion.Tests.Network.Bgp;
 /// <summary>
 /// Tests asymmetric routing: the node's default route does not use the interface that faces its BGP router.
 /// </summary>
-[Trait("product", "loadbalancer")]
 public sealed class ReturnPathTests
 {
     private const string LoadBalancerIp = "203.0.113.1";

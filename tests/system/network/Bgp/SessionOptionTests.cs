@@ -4,12 +4,11 @@ using Clarion.Tests.Network.Topology;
 namespace Clarion.Tests.Network.Bgp;
 
 /// <summary>Tests the BGPPeer options that affect a session's packets, as observed by a router or the kernel.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class SessionOptionTests
 {
     private const string Route = "203.0.113.1";
 
-    [Trait("set", "default")]
+    [Trait("level", "full")]
     [Fact]
     public async Task TTL_security_drops_packets_from_distant_peers()
     {

@@ -10,7 +10,6 @@ namespace Clarion.Tests.Network.Bgp;
 /// to a node, and the node's default route points back to the router. Port 80 is translated to a pod by DNAT, as
 /// kube-proxy would do.
 /// </summary>
-[Trait("product", "loadbalancer")]
 public sealed partial class UnservedPortTests : IAsyncLifetime
 {
     private const string BothPrefixes = "203.0.113.1/32 2001:db8:2::1/128";

@@ -14,7 +14,6 @@ namespace Clarion.Tests.Network.Check;
 
 /// <summary>Runs <c>clarion check</c> against real speakers, with faults in the kernel of nodes and routers.</summary>
 [Collection(nameof(FullLabTestGroup))]
-[Trait("product", "loadbalancer")]
 public sealed class CheckCommandTests(FaultyLab lab) : IClassFixture<FaultyLab>
 {
     /// <summary>The result and the step lines that the check of each IP must contain.</summary>

@@ -6,7 +6,6 @@ using Clarion.Tests.Network.Topology;
 namespace Clarion.Tests.Network.ControlPlane;
 
 /// <summary>Tests <c>clarion vip</c> with real kernels, API servers and kubectl.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class VipAgentTests : IAsyncDisposable
 {
     private const string Vip = ControlPlaneLan.Vip;
@@ -19,7 +18,7 @@ public sealed class VipAgentTests : IAsyncDisposable
     public ValueTask DisposeAsync() => lan.DisposeAsync();
 
     [Fact]
-    [Trait("set", "default")]
+    [Trait("level", "full")]
     public async Task Kubectl_works_through_the_VIP_after_a_power_loss_and_after_a_killed_API_server()
     {
         await lan.StartAsync(nodeCount: 3);

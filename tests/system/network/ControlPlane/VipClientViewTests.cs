@@ -9,7 +9,6 @@ using static Clarion.Tests.Network.ControlPlane.Faults.VipFaultTest;
 namespace Clarion.Tests.Network.ControlPlane;
 
 /// <summary>Tests the faults that affect clients although the API servers work. Stubs replace those servers.</summary>
-[Trait("product", "loadbalancer")]
 [Collection(nameof(VipFaultTestGroup))]
 public sealed class VipClientViewTests : IAsyncDisposable
 {

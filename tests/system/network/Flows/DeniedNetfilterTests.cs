@@ -5,7 +5,6 @@ using Clarion.Tests.Network.Topology;
 namespace Clarion.Tests.Network.Flows;
 
 /// <summary>Tests speakers whose security policy denies netfilter's netlink socket.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class DeniedNetfilterTests
 {
     [Fact]

@@ -9,7 +9,6 @@ using Clarion.Tests.Network.Topology;
 namespace Clarion.Tests.Network.Flows;
 
 /// <summary>Tests the nftables rules for stable flows against a real kernel.</summary>
-[Trait("product", "loadbalancer")]
 public abstract class KernelRuleTests(IpFamily family, bool hasSplitSubnets = false) : FlowTest(family, hasSplitSubnets)
 {
     [Theory]
@@ -237,7 +236,7 @@ public abstract class KernelRuleTests(IpFamily family, bool hasSplitSubnets = fa
                 " mss:(1370|1358) ", await Tool.RunAsync(Lab.Network.RemoteClient.WrapCommand("ss", "-tin")));
         }
 
-        [Trait("set", "default")]
+        [Trait("level", "full")]
         [Fact]
         public async Task Tunnel_port_accepts_packets_only_from_nodes()
         {

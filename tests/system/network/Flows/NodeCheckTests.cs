@@ -7,7 +7,6 @@ using Clarion.Speaker.Flows;
 namespace Clarion.Tests.Network.Flows;
 
 /// <summary>Tests the check that determines whether a node supports stable flows.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class NodeCheckTests() : FlowTest(IpFamily.IPv4)
 {
     private const int CapabilityVersion3 = 0x20080522;

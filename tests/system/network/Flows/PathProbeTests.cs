@@ -9,7 +9,6 @@ using Clarion.Tests.Network.Topology;
 namespace Clarion.Tests.Network.Flows;
 
 /// <summary>Tests the path probes, and the fallback to kube-proxy, against a real kernel.</summary>
-[Trait("product", "loadbalancer")]
 public abstract class PathProbeTests(IpFamily family) : FlowTest(family)
 {
     private string Protocol => Table.Split(' ')[0];

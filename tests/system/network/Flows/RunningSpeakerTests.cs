@@ -13,7 +13,6 @@ namespace Clarion.Tests.Network.Flows;
 
 /// <summary>Tests the path from real speakers' probes to the StableFlows condition of a Service.</summary>
 [Collection(nameof(FullLabTestGroup))]
-[Trait("product", "loadbalancer")]
 public sealed class RunningSpeakerTests(SharedLab lab) : IClassFixture<SharedLab>
 {
     private static readonly ObjectKey ServiceKey = new("default", "web");

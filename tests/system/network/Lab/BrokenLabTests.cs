@@ -5,7 +5,6 @@ namespace Clarion.Tests.Network.Lab;
 
 /// <summary>Tests what the user sees when a lab process fails or the lab is busy.</summary>
 [Collection(nameof(FullLabTestGroup))]
-[Trait("product", "loadbalancer")]
 public sealed class BrokenLabTests
 {
     [Fact]

@@ -7,7 +7,6 @@ namespace Clarion.Tests.Network.Lab;
 
 /// <summary>Tests the lab's keyboard controls on a terminal.</summary>
 [Collection(nameof(FullLabTestGroup))]
-[Trait("product", "loadbalancer")]
 public sealed class KeyTests
 {
     [Fact]

@@ -2,7 +2,6 @@ using Clarion.Lab;
 
 namespace Clarion.Tests.Network.Lab;
 
-[Trait("product", "loadbalancer")]
 public sealed class LabLockTests : IDisposable
 {
     private readonly DirectoryInfo tempDirectory = Directory.CreateTempSubdirectory("clarion-");

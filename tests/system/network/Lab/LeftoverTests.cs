@@ -6,7 +6,6 @@ namespace Clarion.Tests.Network.Lab;
 
 /// <summary>Tests that a lab leaves no namespaces, processes or files behind, regardless of how it exits.</summary>
 [Collection(nameof(FullLabTestGroup))]
-[Trait("product", "loadbalancer")]
 public sealed class LeftoverTests
 {
     [Fact]

@@ -10,7 +10,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Clarion.Tests.Network.Lab;
 
 /// <summary>Tests how the lab uses ARP to find the node that announces an IP.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class OwnerTests
 {
     private const string Address = "10.0.0.199";

@@ -2,7 +2,6 @@ namespace Clarion.Tests.Network.Lab;
 
 /// <summary>Tests commands that must leave a running lab unchanged.</summary>
 [Collection(nameof(FullLabTestGroup))]
-[Trait("product", "loadbalancer")]
 public sealed class RunningLabTests(SharedLab lab) : IClassFixture<SharedLab>
 {
     [Fact]

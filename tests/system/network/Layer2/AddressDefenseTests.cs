@@ -5,7 +5,6 @@ using Clarion.Tests.Network.Topology;
 namespace Clarion.Tests.Network.Layer2;
 
 /// <summary>Tests address defense: another host starts to use an address that the speaker already announces.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class AddressDefenseTests
 {
     private const string RouterMac = "02:00:00:00:00:03";

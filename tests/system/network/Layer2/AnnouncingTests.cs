@@ -5,7 +5,6 @@ using Clarion.Tests.Network.Topology;
 namespace Clarion.Tests.Network.Layer2;
 
 /// <summary>Tests gratuitous ARP and unsolicited Neighbor Advertisements.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class AnnouncingTests
 {
     private const string PreviousOwnerMac = "02:00:00:00:00:77";

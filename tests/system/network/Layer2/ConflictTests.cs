@@ -7,7 +7,6 @@ namespace Clarion.Tests.Network.Layer2;
 /// Tests address conflict detection. The speaker assumes that there is no conflict after 12 ms without a reply, and
 /// corrects the outcome if a reply arrives later. The tests therefore wait for the final outcome.
 /// </summary>
-[Trait("product", "loadbalancer")]
 public sealed class ConflictTests
 {
     [Theory]

@@ -11,7 +11,6 @@ namespace Clarion.Tests.Network.Layer2;
 /// Packets to dead nodes queue in the kernel while it tries to resolve their link-layer addresses. These tests verify
 /// that the queue does not block packets to live nodes.
 /// </summary>
-[Trait("product", "loadbalancer")]
 public sealed class DeadNeighborTests
 {
     private const ushort Port = 7946;

@@ -4,7 +4,6 @@ using Clarion.Tests.Network.Topology;
 namespace Clarion.Tests.Network.Layer2;
 
 /// <summary>Tests the speaker under a flood of ARP requests or Neighbor Solicitations.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class FloodTests
 {
     /// <summary>

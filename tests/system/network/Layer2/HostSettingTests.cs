@@ -2,7 +2,6 @@ using Clarion.Tests.Network.Topology;
 
 namespace Clarion.Tests.Network.Layer2;
 
-[Trait("product", "loadbalancer")]
 public sealed class HostSettingTests
 {
     [Fact]

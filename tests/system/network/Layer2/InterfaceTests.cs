@@ -3,7 +3,6 @@ using Clarion.Tests.Network.Topology;
 namespace Clarion.Tests.Network.Layer2;
 
 /// <summary>Tests how the speaker selects network interfaces and reacts when they change.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class InterfaceTests
 {
     /// <summary>

@@ -7,7 +7,6 @@ using Clarion.Tests.Network.Topology;
 namespace Clarion.Tests.Network.Layer2;
 
 /// <summary>Tests malformed frames and unusual but valid frames.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class InvalidFrameTests
 {
     private static readonly MacAddress NodeMac = new(0x0200_0000_0001);

@@ -3,7 +3,6 @@ using Clarion.Tests.Network.Topology;
 namespace Clarion.Tests.Network.Layer2;
 
 /// <summary>Tests the speaker's membership in IPv6 solicited-node multicast groups.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class MulticastTests
 {
     [Fact]

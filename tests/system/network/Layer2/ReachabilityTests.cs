@@ -6,7 +6,6 @@ namespace Clarion.Tests.Network.Layer2;
 /// <summary>
 /// Follows a kernel neighbor entry through the states of Neighbor Unreachability Detection (RFC 4861, section 7.3.2).
 /// </summary>
-[Trait("product", "loadbalancer")]
 public sealed class ReachabilityTests
 {
     private static readonly MacAddress NodeMac = new(0x0200_0000_0001);

@@ -3,7 +3,6 @@ using Clarion.Tests.Network.Topology;
 namespace Clarion.Tests.Network.Layer2;
 
 /// <summary>Tests the speaker's replies to ARP requests and Neighbor Solicitations.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class ResponderTests
 {
     [Fact]

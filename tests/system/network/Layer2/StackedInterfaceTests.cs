@@ -6,7 +6,6 @@ using Clarion.Tests.Network.Topology;
 namespace Clarion.Tests.Network.Layer2;
 
 /// <summary>Tests interfaces that are stacked on other interfaces.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class StackedInterfaceTests
 {
     private static readonly MacAddress ClientMac = new(0x0200_0000_0002);

@@ -4,7 +4,6 @@ using Clarion.Tests.Network.Topology;
 namespace Clarion.Tests.Network.Layer2;
 
 /// <summary>Tests subnet-aware placement with two real speakers.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class SubnetPlacementTests
 {
     [Fact]

@@ -5,7 +5,6 @@ using Clarion.Tests.Network.Topology;
 
 namespace Clarion.Tests.Network.Links;
 
-[Trait("product", "loadbalancer")]
 public sealed class KernelAddressTableTests
 {
     [Theory]

@@ -6,7 +6,6 @@ using Clarion.Linux.Netlink;
 
 namespace Clarion.Tests.Network.Links;
 
-[Trait("product", "loadbalancer")]
 public sealed class LinkTableTests
 {
     private const byte AF_UNSPEC = 0;

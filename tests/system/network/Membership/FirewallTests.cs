@@ -1,7 +1,6 @@
 namespace Clarion.Tests.Network.Membership;
 
 /// <summary>Tests two speakers on one network when a host firewall blocks the traffic between them.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class FirewallTests
 {
     [Fact]

@@ -3,7 +3,6 @@ using Clarion.Tests.Network.Topology;
 namespace Clarion.Tests.Network.Membership;
 
 /// <summary>Tests two speakers whose node IPs are on a cluster network that is separate from the served one.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class ServedNetworkTests
 {
     [Fact]

@@ -1,7 +1,6 @@
 namespace Clarion.Tests.Network.Membership;
 
 /// <summary>Tests a two-node cluster in which one speaker process is suspended.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class SuspendedSpeakerTests
 {
     [Fact]

@@ -1,7 +1,6 @@
 namespace Clarion.Tests.Network.Membership;
 
 /// <summary>Tests a two-node cluster without an IPv4 gateway.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class TiebreakerTests
 {
     [Fact]

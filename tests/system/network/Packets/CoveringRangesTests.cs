@@ -2,7 +2,6 @@ using Clarion.Linux.Packets;
 
 namespace Clarion.Tests.Network.Packets;
 
-[Trait("product", "loadbalancer")]
 public sealed class CoveringRangesTests
 {
     [Theory]

@@ -33,7 +33,6 @@ public abstract class CommandLineDocumentTests(ServerFixture api) : IDisposable
 
     private readonly string folder = Directory.CreateTempSubdirectory("clarion-document-").FullName;
 
-    [Trait("needs", "executable")]
     public sealed class OnEmbeddedApiServer(EmbeddedApiServerFixture api) : CommandLineDocumentTests(api);
 
     [NeedsApiServer]

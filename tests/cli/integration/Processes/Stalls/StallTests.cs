@@ -12,7 +12,6 @@ namespace Clarion.Tests.Integration.Processes.Stalls;
 /// </summary>
 [CollectionDefinition(nameof(StallTests), DisableParallelization = true)]
 [Collection(nameof(StallTests))]
-[Trait("needs", "executable")]
 public sealed class StallTests
 {
     /// <summary>The number of steps in which the clients arrive. The bystander sends requests after each one.</summary>

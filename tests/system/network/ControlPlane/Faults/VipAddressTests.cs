@@ -3,7 +3,6 @@ using Clarion.Tests.Network.Layer2;
 namespace Clarion.Tests.Network.ControlPlane.Faults;
 
 /// <summary>Tests kernel settings and other programs that affect the address.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class VipAddressTests(SharedControlPlane shared) : VipFaultTest(shared)
 {
     [Fact]

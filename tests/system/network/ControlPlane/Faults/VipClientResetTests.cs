@@ -6,7 +6,6 @@ using Clarion.Tests.Network.Topology;
 namespace Clarion.Tests.Network.ControlPlane.Faults;
 
 /// <summary>Tests that idle clients in every location notice a move of the VIP, over IPv4 and IPv6.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class VipClientResetTests(SharedControlPlane shared) : VipFaultTest(shared)
 {
     /// <summary>The time in which the owner reports a new client to its peers several times.</summary>

@@ -5,7 +5,6 @@ using Clarion.Tests.Network.Topology;
 namespace Clarion.Tests.Network.ControlPlane.Faults;
 
 /// <summary>Tests which faults of the API servers and of etcd move the VIP.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class VipHealthTests(SharedControlPlane shared) : VipFaultTest(shared)
 {
     [Fact]

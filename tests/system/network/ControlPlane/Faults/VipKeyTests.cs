@@ -3,7 +3,6 @@ using Clarion.Tests.Network.Topology;
 namespace Clarion.Tests.Network.ControlPlane.Faults;
 
 /// <summary>Tests that only current messages with a valid key influence the agents.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class VipKeyTests(SharedControlPlane shared) : VipFaultTest(shared)
 {
     [Fact]

@@ -3,7 +3,6 @@ using Clarion.Tests.Network.Topology;
 namespace Clarion.Tests.Network.ControlPlane.Faults;
 
 /// <summary>Tests partitions and firewalls. All API servers keep their connection to etcd.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class VipPartitionTests(SharedControlPlane shared) : VipFaultTest(shared)
 {
     [Fact]

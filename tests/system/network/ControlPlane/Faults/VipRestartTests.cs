@@ -3,7 +3,6 @@ using Clarion.Tests.Network.Topology;
 namespace Clarion.Tests.Network.ControlPlane.Faults;
 
 /// <summary>Tests restarts of agents and nodes.</summary>
-[Trait("product", "loadbalancer")]
 public sealed class VipRestartTests(SharedControlPlane shared) : VipFaultTest(shared)
 {
     [Fact]

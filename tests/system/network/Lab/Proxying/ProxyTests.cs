@@ -10,7 +10,6 @@ namespace Clarion.Tests.Network.Lab.Proxying;
 /// <summary>
 /// Tests the lab's simulated kube-proxy against a real kernel, with one client and a node that hosts two endpoints.
 /// </summary>
-[Trait("product", "loadbalancer")]
 public sealed class ProxyTests
 {
     private const string ServiceIp = "10.0.8.1";

@@ -1,15 +1,15 @@
 using System.Text.Json.Nodes;
 using Clarion.Kubernetes.Yaml;
 
-namespace Clarion.Tests.Architecture.Deploy;
+namespace Clarion.Tests.Tooling.Deploy;
 
 /// <summary>Checks that the chart works with values that were written for MetalLB's chart.</summary>
 public sealed class MetalLbValuesTests
 {
     private static readonly string[] ValueFiles =
     [
-        "-f", Repository.GetPath("tests/architecture/Deploy/metallb-values.yaml"),
-        "-f", Repository.GetPath("tests/architecture/Deploy/metallb-obsolete-values.yaml"),
+        "-f", Repository.GetPath("tests/tooling/Deploy/metallb-values.yaml"),
+        "-f", Repository.GetPath("tests/tooling/Deploy/metallb-obsolete-values.yaml"),
     ];
 
     [Fact]

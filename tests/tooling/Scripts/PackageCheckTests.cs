@@ -1,4 +1,4 @@
-namespace Clarion.Tests.Architecture.Suites;
+namespace Clarion.Tests.Tooling.Scripts;
 
 /// <summary>Checks which packages <c>tests/rigs/runner/packages</c> reports as missing.</summary>
 public sealed class PackageCheckTests

@@ -1,7 +1,7 @@
 using Clarion.Manifests.Output;
 using Clarion.Testing.Sources;
 
-namespace Clarion.Tests.Architecture.Deploy;
+namespace Clarion.Tests.Tooling.Deploy;
 
 /// <summary>Renders the chart of the checkout under test.</summary>
 internal static class Chart

@@ -1,4 +1,4 @@
-namespace Clarion.Tests.Architecture;
+namespace Clarion.Tests;
 
 /// <summary>Provides access to the files of the checkout under test.</summary>
 internal static class Repository
@@ -15,15 +15,19 @@ internal static class Repository
     /// </summary>
     public static IEnumerable<string> FindFiles(string folder, string pattern) =>
         Directory.Exists(GetPath(folder))
-            ? Directory.EnumerateFiles(GetPath(folder), pattern, SearchOption.AllDirectories)
-                .Select(path => Path.GetRelativePath(Root, path))
-                .Where(path => !path.Split('/').Any(part => ExcludedFolders.Contains(part)))
+            ? Search(GetPath(folder), pattern).Select(path => Path.GetRelativePath(Root, path))
                 .Order(StringComparer.Ordinal)
             : [];
 
     /// <summary>Returns the matching files of the products and the tools.</summary>
     public static IEnumerable<string> FindSources(string pattern) =>
         FindFiles("src", pattern).Concat(FindFiles("tools", pattern));
+
+    /// <summary>Does not enter the excluded folders, which can be unreadable or change during the search.</summary>
+    private static IEnumerable<string> Search(string folder, string pattern) => Directory.EnumerateDirectories(folder)
+        .Where(child => !ExcludedFolders.Contains(Path.GetFileName(child)))
+        .SelectMany(child => Search(child, pattern))
+        .Concat(Directory.EnumerateFiles(folder, pattern));
 
     private static string FindRoot()
     {

@@ -1,13 +1,12 @@
 using System.Diagnostics;
 using Clarion.Testing.Sources;
 
-namespace Clarion.Tests.Architecture.Deploy;
+namespace Clarion.Tests.Tooling.Scripts;
 
 /// <summary>Checks the GitHub Actions workflows, which cannot run outside GitHub.</summary>
 public sealed class WorkflowTests
 {
     [Fact]
-    [Trait("needs", "actionlint")]
     public async Task Workflows_pass_actionlint()
     {
         var actionlint = TestTools.GetPath("actionlint");

@@ -1,6 +1,6 @@
-namespace Clarion.Tests.Architecture;
+namespace Clarion.Tests;
 
-/// <summary>Provides the assertion that the architecture tests share.</summary>
+/// <summary>Provides the assertion that the architecture and tooling tests share.</summary>
 internal static class Rule
 {
     /// <summary>Fails the test if there are violations, and prints each violation on a separate line.</summary>

@@ -1,4 +1,4 @@
-namespace Clarion.Tests.Architecture.Deploy;
+namespace Clarion.Tests.Tooling.Deploy;
 
 /// <summary>Checks what the <c>ingress</c> values of the Helm chart render.</summary>
 public sealed class IngressChartTests

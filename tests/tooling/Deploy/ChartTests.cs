@@ -1,12 +1,20 @@
-namespace Clarion.Tests.Architecture.Deploy;
+using Clarion.Manifests.Output;
+
+namespace Clarion.Tests.Tooling.Deploy;
 
 /// <summary>Checks how the Helm chart renders and validates its values.</summary>
 public sealed class ChartTests
 {
     [Fact]
+    public void Committed_manifests_match_the_rendered_chart() => Rule.AssertNoViolations(
+        from file in GeneratedFiles.RenderManifests(Repository.Root, Chart.Helm)
+        where File.ReadAllText(Repository.GetPath(file.Key)) != file.Value
+        select $"{file.Key} is stale. Run: dotnet run --project deploy/generator");
+
+    [Fact]
     public void Chart_accepts_the_default_values_of_MetalLB_and_changes_only_the_settings_they_specify()
     {
-        var values = Repository.GetPath("tests/architecture/Deploy/metallb-values.yaml");
+        var values = Repository.GetPath("tests/tooling/Deploy/metallb-values.yaml");
         var changedLines = GetTrimmedLines(Chart.Render()).Except(
             GetTrimmedLines(Chart.Render("-f", values)));
         Assert.Equal(

@@ -1,6 +1,6 @@
 using Clarion.Testing.Sources;
 
-namespace Clarion.Tests.Architecture.Suites;
+namespace Clarion.Tests.Tooling.Scripts;
 
 /// <summary>Checks how <c>tests/rigs/runner/install</c> uses <c>SHA256SUMS</c>, without a network.</summary>
 public sealed class ToolDownloadTests

@@ -1,6 +1,6 @@
 using Clarion.Testing.Sources;
 
-namespace Clarion.Tests.Unit.Bgp;
+namespace Clarion.Tests.Integration.Bgp;
 
 /// <summary>
 /// Reads the BGP message corpora that <c>tests/rigs/runner/install</c> downloads. The messages come from real routers

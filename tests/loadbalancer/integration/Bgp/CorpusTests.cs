@@ -2,7 +2,7 @@ using Clarion.Bgp.Messages;
 using Clarion.Bgp.Update;
 using Clarion.Testing.Sources;
 
-namespace Clarion.Tests.Unit.Bgp;
+namespace Clarion.Tests.Integration.Bgp;
 
 /// <summary>
 /// Tests the parsers against captured and fuzzed messages. Invalid input must produce an error value, never an
@@ -14,7 +14,7 @@ public sealed class CorpusTests
     public void Captured_router_messages_are_accepted_unless_listed_as_invalid()
     {
         var invalidCaptureNames = File
-            .ReadLines(Path.Combine(SourceTree.Root, "tests/loadbalancer/unit/Bgp/invalid-captures.txt"))
+            .ReadLines(Path.Combine(SourceTree.Root, "tests/loadbalancer/integration/Bgp/invalid-captures.txt"))
             .ToHashSet();
         var mismatches = new List<string>();
         foreach (var (name, bytes) in Corpus.Read("bgp-captures"))
@@ -23,8 +23,8 @@ public sealed class CorpusTests
             Assert.StartsWith($"t{(int)header.Type}-", name, StringComparison.Ordinal);
             error ??= header.Type switch
             {
-                MessageType.Open => OpenMessage.Read(Messages.GetBody(bytes), out _),
-                MessageType.Update => GetUpdateError(Messages.GetBody(bytes)),
+                MessageType.Open => OpenMessage.Read(bytes.AsSpan(MessageHeader.Size), out _),
+                MessageType.Update => GetUpdateError(bytes.AsSpan(MessageHeader.Size)),
                 _ => null,
             };
             var isRejected = error is not null;
@@ -71,7 +71,7 @@ public sealed class CorpusTests
         if (bytes.Length >= MessageHeader.Size)
         {
             MessageHeader.Read(bytes, MessageHeader.MaxExtendedLength, out _);
-            ParseBodyAsAllTypes(Messages.GetBody(bytes));
+            ParseBodyAsAllTypes(bytes[MessageHeader.Size..]);
         }
 
         ParseBodyAsAllTypes(bytes);

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Clarion.Tests.Architecture;
+namespace Clarion.Tests.Tooling.Scripts;
 
 /// <summary>Runs the scripts of the checkout under test.</summary>
 internal static class Script
