@@ -74,6 +74,17 @@ def prepare(options):
         os.environ[variable] = os.path.abspath(os.environ.get(variable) or build())
 
 
+def select_openssl():
+    """Returns the variables that give clients and proxies the released image's OpenSSL, with its default settings.
+
+    A machine's openssl.cnf can select a key exchange such as P-384, whose cost hides the proxies' own.
+    """
+    executable = Path(os.environ["CLARION_TOOLS"], "benchmarks/openssl")
+    if not executable.exists():
+        sys.exit("The proxy scenario needs OpenSSL 3.5. Put micromamba on the PATH and run tests/rigs/runner/install.")
+    return {"OPENSSL_CONF": os.devnull, "LD_LIBRARY_PATH": str(executable.resolve().parents[1] / "lib")}
+
+
 def describe_machine():
     model = re.search(r"model name\s*: (.*)", Path("/proc/cpuinfo").read_text())
     gibibytes = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") / 2**30
@@ -102,7 +113,8 @@ def measure(name, commit, is_quick):
                   "idlePercent": measure_idle_percent()}
     command = ["tests/rigs/cluster/isolated", "timeout", "--foreground", "--verbose", SCENARIO_TIMEOUT,
                sys.executable, "-Bm", "harness.recorder", name, folder, "quick" if is_quick else "full"]
-    if subprocess.call(command, cwd=ROOT, stdin=subprocess.DEVNULL) != 0:
+    environment = os.environ | (select_openssl() if name == "proxy" else {})
+    if subprocess.call(command, cwd=ROOT, env=environment, stdin=subprocess.DEVNULL) != 0:
         return None
     return conditions | json.loads((folder / "result.json").read_text())
 

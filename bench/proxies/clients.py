@@ -9,7 +9,7 @@ import statistics
 import subprocess
 
 from harness.processes import read_cpu_seconds
-from testcluster.layout import STATE
+from testcluster.layout import STATE, TOOLS
 from testcluster.system import ClusterError, run
 
 from .products import BODY_BYTES, CERTIFICATE, HTTP_PORT, HTTPS_PORT, SITE
@@ -26,6 +26,9 @@ LOADS = {
 }
 LATENCY_REQUESTS_PER_SECOND = 1_000
 LATENCY_CLIENTS = 10
+OPENSSL = TOOLS / "benchmarks/openssl"
+# The first choice of current browsers and of OpenSSL 3.5.
+KEY_EXCHANGE = "X25519MLKEM768"
 
 
 def run_load(arguments, seconds):
@@ -63,6 +66,13 @@ def measure_latency(seconds):
     percentiles = statistics.quantiles((int(line.split()[2]) / 1000 for line in log.read_text().splitlines()), n=100)
     log.unlink()
     return {"p50": percentiles[49], "p99": percentiles[98]}
+
+
+def check_key_exchange():
+    """Fails unless the proxy negotiates the expected group, because the group dominates the cost of a handshake."""
+    output = run(OPENSSL, "s_client", "-connect", f"127.0.0.1:{HTTPS_PORT}", "-servername", SITE, input="")
+    if f"Negotiated TLS1.3 group: {KEY_EXCHANGE}" not in output:
+        raise ClusterError(f"The proxy does not use {KEY_EXCHANGE}. Check which OpenSSL it loads.\n{output}")
 
 
 def run_handshakes(count):

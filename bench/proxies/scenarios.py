@@ -3,6 +3,7 @@
 import contextlib
 import os
 import statistics
+import sys
 import time
 
 from harness.processes import read_cpu_seconds, read_private_megabytes
@@ -24,7 +25,7 @@ LOAD_SECONDS = 0.5
 def run_proxy(recorder):
     """Compares Clarion with the other proxies, or with the build in CLARION_BASELINE."""
     recorder.add_version("nginx", "nginx", "-v")
-    recorder.add_version("OpenSSL", "openssl", "version")
+    recorder.add_version("OpenSSL", sys.executable, "-c", "import ssl; print(ssl.OPENSSL_VERSION)")
     *other_cores, proxy_core = sorted(os.sched_getaffinity(0))
     os.sched_setaffinity(0, other_cores)
     with _open_cluster(recorder, "all") as api:
@@ -95,7 +96,9 @@ def _compare_products(recorder, commands, core):
     for load in clients.LOADS:
         for product in _alternate(commands, core, recorder.choose(16, quick=1)):
             _measure_load(recorder, product, load)
-    for measure in [_measure_handshakes, _measure_latency, _measure_memory]:
+    for product in _alternate(commands, core, recorder.choose(16, quick=1)):
+        _measure_handshakes(recorder, product)
+    for measure in [_measure_latency, _measure_memory]:
         for product in _alternate(commands, core, recorder.choose(5, quick=1)):
             measure(recorder, product)
 
@@ -123,6 +126,7 @@ def _measure_load(recorder, product, load):
 
 def _measure_handshakes(recorder, product):
     pid = find_process("proxy")
+    clients.check_key_exchange()
     # The first handshakes initialize the TLS library.
     clients.run_handshakes(10)
     count = recorder.choose(200, quick=10)
