@@ -63,5 +63,6 @@ public sealed class ReferenceTests
     private static AssemblyUsage ReadAssembly(string name) =>
         AssemblyUsage.Read(Path.Combine(AppContext.BaseDirectory, $"{name}.dll"));
 
-    private static AssemblyUsage ReadViolatingAssembly() => ReadAssembly("Clarion.Violations");
+    private static AssemblyUsage ReadViolatingAssembly() => AssemblyUsage.Read(
+        Repository.GetPath("tests/architecture/violations/bin/Debug/net10.0/Clarion.Violations.dll"));
 }
