@@ -20,6 +20,7 @@ internal static class PropertyChecks
     {
         var seed = (ulong)ReadNumber("CLARION_PROPERTY_SEED");
         property.Check(Config.QuickThrowOnFailure
+            .WithQuietOnSuccess(true)
             .WithReplay(seed, Gamma)
             .WithMaxTest(cases * ReadNumber("CLARION_PROPERTY_FACTOR"))
             .WithEndSize(maxSize));

@@ -63,6 +63,11 @@ public sealed class ReferenceTests
     private static AssemblyUsage ReadAssembly(string name) =>
         AssemblyUsage.Read(Path.Combine(AppContext.BaseDirectory, $"{name}.dll"));
 
-    private static AssemblyUsage ReadViolatingAssembly() => AssemblyUsage.Read(
-        Repository.GetPath("tests/architecture/violations/bin/Debug/net10.0/Clarion.Violations.dll"));
+    private static AssemblyUsage ReadViolatingAssembly()
+    {
+        // The output folder, such as bin/Debug/net10.0, depends on the configuration.
+        var project = Repository.GetPath("tests/architecture");
+        var output = Path.GetRelativePath(project, AppContext.BaseDirectory);
+        return AssemblyUsage.Read(Path.Combine(project, "violations", output, "Clarion.Violations.dll"));
+    }
 }

@@ -9,8 +9,11 @@ public sealed partial class SourceTests
     public void Source_files_follow_the_layout_rules()
     {
         var files = FindSourceFiles().Select(SourceFile.Read).ToList();
-        foreach (var warning in files.SelectMany(file => file.GetLengthWarnings()))
-            TestContext.Current.AddWarning(warning);
+        var warnings = files.SelectMany(file => file.GetLengthWarnings()).ToList();
+        var report = Path.Combine(AppContext.BaseDirectory, "long-code.txt");
+        File.WriteAllLines(report, warnings);
+        if (warnings.Count > 0)
+            TestContext.Current.AddWarning($"{warnings.Count} files and methods are long. See {report}.");
         Rule.AssertNoViolations(files.SelectMany(file => file.FindViolations()));
     }
 

@@ -26,14 +26,31 @@ read_count() {
     grep -so '"summary":{[^}]*}' "$2" | sed -n "1s/.*\"$1\":\([0-9]*\).*/\1/p" | grep . || echo 0
 }
 
+# show_progress NAME: replaces the lines that xUnit prints for every test with a count, at most every ten seconds.
+show_progress() {
+    local line finished=0 started=$SECONDS reported=$SECONDS
+    while IFS= read -r line || [ -n "$line" ]; do
+        case $line in
+        *' [STARTING]' | *' [NOT RUN]' | '  Discovering: '* | '  Discovered: '*) ;;
+        *' [FINISHED] Time: '*)
+            finished=$((finished + 1))
+            [ $((SECONDS - reported)) -ge 10 ] || continue
+            reported=$SECONDS
+            echo "    $1: test $finished finished after $((SECONDS - started)) s"
+            ;;
+        *) printf '%s\n' "$line" ;;
+        esac
+    done
+}
+
 # run_tests NAME COMMAND...: runs an xUnit executable and records its results.
 run_tests() {
     local name=$1 started=$SECONDS status=0 passed failed skipped
-    local report=$results/$name.json options=(-ctrf "$results/$name.json" -noLogo -noColor)
+    local report=$results/$name.json options=(-ctrf "$results/$name.json" -reporter verbose -noLogo -noColor)
     [ -z "$filter" ] || options+=(-method "*$filter*")
     options+=("${version_filters[@]}")
     log "$name"
-    "${@:2}" "${options[@]}" </dev/null > >(tee "$results/$name.log") || status=$?
+    "${@:2}" "${options[@]}" </dev/null > >(show_progress "$name" | tee "$results/$name.log") || status=$?
 
     passed=$(read_count passed "$report")
     failed=$(read_count failed "$report")

@@ -428,7 +428,7 @@ public sealed class VipSimulationTests
     [Fact]
     public void Changes_of_health_move_the_VIP_only_to_a_healthier_node()
     {
-        for (var seed = 0; seed < SeedCount; seed++)
+        Parallel.For(0, SeedCount, seed =>
         {
             var network = new VirtualControlPlane(seed);
             for (var step = 0; step < 8; step++)
@@ -440,13 +440,13 @@ public sealed class VipSimulationTests
             }
 
             Assert.False(network.HadTwoOwners, $"Seed {seed}");
-        }
+        });
     }
 
     [Fact]
     public void After_random_faults_a_connected_network_has_one_owner_whose_API_server_is_ready()
     {
-        for (var seed = 0; seed < SeedCount; seed++)
+        Parallel.For(0, SeedCount, seed =>
         {
             var network = new VirtualControlPlane(seed, nodeCount: 2 + (seed % 4)) { HasGateway = seed % 3 != 0 };
             network.LossRate = network.Random.NextDouble() / 5;
@@ -464,7 +464,7 @@ public sealed class VipSimulationTests
             network.Run(62);
             var owners = network.Agents.FindAll(agent => agent.HasAddress);
             Assert.True(owners is [{ IsRunning: true, ApiServer: ReadyzResult.Passed }], $"Seed {seed}");
-        }
+        });
     }
 
     private static void InjectRandomFault(VirtualControlPlane network)

@@ -44,7 +44,8 @@ public sealed class AdjRibOutTests
                 // Send all pending messages.
             }
 
-            Assert.Equal(desired.OrderBy(GetSortKey), table.Routes.OrderBy(GetSortKey));
+            Assert.Equal(desired.Count, table.Routes.Count);
+            Assert.DoesNotContain(desired, route => route.Value != table.Routes.GetValueOrDefault(route.Key));
             Assert.Equal((desired.Count, BothFamilies.Length), (routes.Count, table.CompletedFamilies.Count));
         }
     }
@@ -137,9 +138,6 @@ public sealed class AdjRibOutTests
         ExtendedCommunities = random.Next(4) == 0 ? [0x4004_fde9_4700_0000] : [],
         LargeCommunities = random.Next(4) == 0 ? [new LargeCommunity(65_000, 1, uint.MaxValue)] : [],
     };
-
-    private static (IpAddress, int) GetSortKey(KeyValuePair<Prefix, RouteAttributes> route) =>
-        (route.Key.Network, route.Key.Length);
 
     private bool TrySendNext(AdjRibOut routes, PeerTable table, bool hasFourOctetAsn)
     {
