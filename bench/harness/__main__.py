@@ -82,7 +82,10 @@ def select_openssl():
     executable = Path(os.environ["CLARION_TOOLS"], "benchmarks/openssl")
     if not executable.exists():
         sys.exit("The proxy scenario needs OpenSSL 3.5. Put micromamba on the PATH and run tests/rigs/runner/install.")
-    return {"OPENSSL_CONF": os.devnull, "LD_LIBRARY_PATH": str(executable.resolve().parents[1] / "lib")}
+    prefix = executable.resolve().parents[1]
+    # An older openssl command crashes with the newer library.
+    return {"OPENSSL_CONF": os.devnull, "LD_LIBRARY_PATH": f"{prefix}/lib",
+            "PATH": f"{prefix}/bin:{os.environ['PATH']}"}
 
 
 def describe_machine():

@@ -70,7 +70,7 @@ def _create_certificates():
              f"IP:{lan_ipv4('cp')}", f"IP:{lan_ipv6('cp')}", f"IP:{layout.MANAGEMENT_REMOTE_IP}", "IP:10.96.0.1"]
     create = ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", 365]
     run(*create, "-keyout", PKI / "ca.key", "-out", PKI / "ca.crt", "-subj", "/CN=test-cluster-ca",
-        "-addext", "keyUsage=critical,keyCertSign,cRLSign")
+        "-addext", "basicConstraints=critical,CA:TRUE", "-addext", "keyUsage=critical,keyCertSign,cRLSign")
     run(*create, "-keyout", PKI / "api.key", "-out", PKI / "api.crt", "-subj", "/CN=kube-apiserver",
         "-CA", PKI / "ca.crt", "-CAkey", PKI / "ca.key",
         "-addext", "basicConstraints=CA:FALSE", "-addext", "subjectAltName=" + ",".join(names))
