@@ -25,14 +25,14 @@ public sealed class ControllerSmokeTests : IDisposable
             $"--addresses={firstIp}-{lastIp}");
         await controller.WaitUntilReadyAsync(Cancellation);
 
-        Assert.Equal(firstIp, await CreateServiceAsync(server, "shop", family));
-        Assert.Equal(lastIp, await CreateServiceAsync(server, "blog", family));
+        Assert.Equal(firstIp, await RequestAddressAsync(server, "shop", family));
+        Assert.Equal(lastIp, await RequestAddressAsync(server, "blog", family));
     }
 
     public void Dispose() => File.Delete(kubeconfig);
 
     /// <summary>Creates a Service of type LoadBalancer, and returns the IP that appears in its status.</summary>
-    private static async Task<string?> CreateServiceAsync(TestServer server, string name, string family)
+    private static async Task<string?> RequestAddressAsync(TestServer server, string name, string family)
     {
         var manifest = $$"""
             {

@@ -9,11 +9,8 @@ public sealed partial class SourceTests
     public void Source_files_follow_the_layout_rules()
     {
         var files = FindSourceFiles().Select(SourceFile.Read).ToList();
-        var warnings = files.SelectMany(file => file.GetLengthWarnings()).ToList();
         var report = Path.Combine(AppContext.BaseDirectory, "long-code.txt");
-        File.WriteAllLines(report, warnings);
-        if (warnings.Count > 0)
-            TestContext.Current.AddWarning($"{warnings.Count} files and methods are long. See {report}.");
+        File.WriteAllLines(report, files.SelectMany(file => file.GetLengthWarnings()));
         Rule.AssertNoViolations(files.SelectMany(file => file.FindViolations()));
     }
 

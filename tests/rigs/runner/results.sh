@@ -36,7 +36,7 @@ show_progress() {
             finished=$((finished + 1))
             [ $((SECONDS - reported)) -ge 10 ] || continue
             reported=$SECONDS
-            echo "    $1: test $finished finished after $((SECONDS - started)) s"
+            echo "    $1: $finished tests finished in $((SECONDS - started)) s"
             ;;
         *) printf '%s\n' "$line" ;;
         esac
@@ -45,12 +45,16 @@ show_progress() {
 
 # run_tests NAME COMMAND...: runs an xUnit executable and records its results.
 run_tests() {
-    local name=$1 started=$SECONDS status=0 passed failed skipped
+    local name=$1 started=$SECONDS status=0 passed failed skipped output
     local report=$results/$name.json options=(-ctrf "$results/$name.json" -reporter verbose -noLogo -noColor)
     [ -z "$filter" ] || options+=(-method "*$filter*")
     options+=("${version_filters[@]}")
     log "$name"
-    "${@:2}" "${options[@]}" </dev/null > >(show_progress "$name" | tee "$results/$name.log") || status=$?
+    exec {output}> >(show_progress "$name" | tee "$results/$name.log")
+    "${@:2}" "${options[@]}" </dev/null >&"$output" {output}>&- || status=$?
+    exec {output}>&-
+    # Wait for the rest of the output. The wait is limited, because a leftover process can keep the pipe open.
+    timeout 10 tail --pid=$! --sleep-interval=0.1 --follow /dev/null || true
 
     passed=$(read_count passed "$report")
     failed=$(read_count failed "$report")
@@ -122,7 +126,7 @@ summarize() {
     fi
     echo "$total_passed passed, $total_failed failed, $total_skipped skipped"
     if [ "$level" = basic ]; then
-        echo "Left out: the linters and the chart, integration, network and cluster tests." \
+        echo "Left out: linters, chart tests, integration tests and system tests." \
             "Run them with: sudo ./test --full"
     fi
     [ "$total_failed" = 0 ]

@@ -36,6 +36,7 @@ class RehearsalTests(LifecycleTestCase):
         eventually(lambda: self.follow("installation.md#verification"))
 
         self.follow("upgrades.md#save-the-values")
+        # The README has enabled Ingress, so this only checks that the command works without a clone.
         self.follow("first-ingress.md#enable-ingress")
         self.follow("first-ingress.md#create-an-ingress")
         self.add_certificate()
