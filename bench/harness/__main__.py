@@ -79,7 +79,7 @@ def select_openssl():
 
     A machine's openssl.cnf can select a key exchange such as P-384, whose cost hides the proxies' own.
     """
-    executable = Path(os.environ["CLARION_TOOLS"], "benchmarks/openssl")
+    executable = Path(os.environ["CLARION_TOOLS"], "release/openssl")
     if not executable.exists():
         sys.exit("The proxy scenario needs OpenSSL 3.5. Put micromamba on the PATH and run tests/rigs/runner/install.")
     prefix = executable.resolve().parents[1]

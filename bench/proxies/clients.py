@@ -26,7 +26,7 @@ LOADS = {
 }
 LATENCY_REQUESTS_PER_SECOND = 1_000
 LATENCY_CLIENTS = 10
-OPENSSL = TOOLS / "benchmarks/openssl"
+OPENSSL = TOOLS / "release/openssl"
 # The first choice of current browsers and of OpenSSL 3.5.
 KEY_EXCHANGE = "X25519MLKEM768"
 

@@ -9,6 +9,7 @@ internal static unsafe partial class OpenSsl
 {
     public const int CRYPTO_EX_INDEX_SSL_CTX = 1;
     public const int SSL_CTRL_SET_MAX_CERT_LIST = 51;
+    public const int SSL_CTRL_SET_GROUPS_LIST = 92;
     public const int SSL_VERIFY_PEER = 1;
     public const int X509_V_ERR_CERT_REJECTED = 28;
 
@@ -22,6 +23,16 @@ internal static unsafe partial class OpenSsl
 
     [LibraryImport(Library, EntryPoint = "SSL_CTX_ctrl")]
     public static partial nint ControlContext(nint context, int command, nint number, nint argument);
+
+    [LibraryImport(Library, EntryPoint = "SSL_ctrl")]
+    public static partial nint ControlConnection(nint connection, int command, nint number, ReadOnlySpan<byte> text);
+
+    [LibraryImport(Library, EntryPoint = "OpenSSL_version_num")]
+    public static partial nuint GetVersion();
+
+    [LibraryImport(Library, EntryPoint = "SSL_CTX_set_client_hello_cb")]
+    public static partial void SetClientHelloCallback(
+        nint context, delegate* unmanaged<nint, nint, nint, int> callback, nint argument);
 
     [LibraryImport(Library, EntryPoint = "SSL_CTX_set_cert_verify_callback")]
     public static partial void SetChainVerifier(

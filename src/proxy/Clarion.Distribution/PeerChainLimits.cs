@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
 namespace Clarion.Distribution;
@@ -24,21 +23,10 @@ public static unsafe class PeerChainLimits
     private const string AlternativeNamesOid = "2.5.29.17";
     private const string NameConstraintsOid = "2.5.29.30";
 
-    private static readonly Lazy<int> Registration = new(
-        () => OpenSsl.RegisterCallbacks(OpenSsl.CRYPTO_EX_INDEX_SSL_CTX, 0, 0, &OnContextCreated, 0, 0));
-
     /// <summary>Receives the reason if a handshake of the current asynchronous method exceeds a limit.</summary>
     public static AsyncLocal<Action<string>?> OnRejected { get; } = new();
 
-    /// <summary>Applies the limits to each OpenSSL context that the process creates from now on.</summary>
-    public static void Enable()
-    {
-        if (Registration.Value < 0)
-            throw new CryptographicException("OpenSSL did not register the limits on certificate chains.");
-    }
-
-    [UnmanagedCallersOnly]
-    private static void OnContextCreated(nint context, nint value, nint data, int index, nint number, nint argument)
+    internal static void Apply(nint context)
     {
         OpenSsl.ControlContext(context, OpenSsl.SSL_CTRL_SET_MAX_CERT_LIST, MaxChainBytes, 0);
         OpenSsl.SetChainVerifier(context, &CheckChain, 0);

@@ -70,7 +70,7 @@ internal sealed class ProxyServer : IAsyncDisposable
         ILogger logger, RequestStatistics statistics, TimeProvider time, bool isAccessLogEnabled = false,
         ProxyLimits? limits = null, AccessOptions? accessOptions = null)
     {
-        PeerChainLimits.Enable();
+        TlsDefaults.Enable();
         // Otherwise the window of an HTTP/2 response could grow from MemoryCosts.Http2Response to 16 MiB.
         AppContext.SetSwitch("System.Net.SocketsHttpHandler.Http2FlowControl.DisableDynamicWindowSizing", true);
         this.statistics = statistics;

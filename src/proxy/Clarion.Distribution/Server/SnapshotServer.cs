@@ -37,7 +37,7 @@ public sealed class SnapshotServer(
     /// <summary>Accepts connections until canceled. Returns immediately if the port cannot be opened.</summary>
     public async Task RunAsync(ServerCredentials credentials, CancellationToken cancellationToken)
     {
-        PeerChainLimits.Enable();
+        TlsDefaults.Enable();
         await credentials.Loaded.WaitAsync(cancellationToken);
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         try

@@ -1,4 +1,6 @@
+using System.Collections.ObjectModel;
 using System.Net.Security;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography.X509Certificates;
 using Clarion.Proxy.Protocols.Tls;
 using Clarion.Routing.Snapshots;
@@ -34,6 +36,14 @@ internal sealed class CertificateCache
     /// <summary>Returns why a certificate of the last snapshot is unusable, or null if it is usable.</summary>
     public string? FindError(TlsCertificate certificate) => parsed[certificate].Error;
 
+    /// <summary>
+    /// Calls a constructor that .NET does not expose. The public factory builds its own chain, which omits a
+    /// cross-signed root if the proxy's CA bundle has that root. Older clients need the omitted certificate.
+    /// </summary>
+    [UnsafeAccessor(UnsafeAccessorKind.Constructor)]
+    private static extern SslStreamCertificateContext CreateContext(
+        X509Certificate2 target, ReadOnlyCollection<X509Certificate2> intermediates, SslCertificateTrust? trust);
+
     private static (ServedCertificate? Certificate, string? Error) Parse(TlsCertificate certificate)
     {
         try
@@ -42,7 +52,7 @@ internal sealed class CertificateCache
             chain.ImportFromPem(certificate.Chain);
             // The certificate is left to the garbage collector, because handshakes in progress may still use it.
             var leaf = X509Certificate2.CreateFromPem(certificate.Chain, certificate.Key);
-            return (new ServedCertificate(SslStreamCertificateContext.Create(leaf, chain, offline: true)), null);
+            return (new ServedCertificate(CreateContext(leaf, [.. chain.Skip(1)], trust: null)), null);
         }
         catch (Exception exception)
         {

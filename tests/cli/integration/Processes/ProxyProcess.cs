@@ -24,14 +24,17 @@ internal sealed class ProxyProcess : IAsyncDisposable
     /// <param name="credentials">The directory with the proxy's certificate.</param>
     /// <param name="processorCount">The number of cores that the runtime assumes, or null for all.</param>
     /// <param name="openFileLimit">The hard limit on open files, or null to inherit it.</param>
-    public ProxyProcess(int controllerPort, string credentials, int? processorCount = null, int? openFileLimit = null)
+    /// <param name="environment">Additional environment variables.</param>
+    public ProxyProcess(
+        int controllerPort, string credentials, int? processorCount = null, int? openFileLimit = null,
+        Dictionary<string, string>? environment = null)
     {
         var command = new Command(
             "prlimit", $"--nofile=1024:{openFileLimit}",
             SourceTree.Program, "gateway-proxy", $"--controller=127.0.0.1:{controllerPort}",
             $"--credentials={credentials}", $"--health-probe-port={healthPort}")
         {
-            Environment = new Dictionary<string, string>
+            Environment = new Dictionary<string, string>(environment ?? [])
             {
                 ["DOTNET_GCHeapHardLimit"] = $"{MemoryLimitBytes * 3 / 4:x}",
                 ["DOTNET_PROCESSOR_COUNT"] = $"{processorCount ?? Environment.ProcessorCount}",

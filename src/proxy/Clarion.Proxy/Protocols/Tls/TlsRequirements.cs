@@ -33,6 +33,22 @@ internal sealed class TlsRequirements
     private static readonly Dictionary<string, TlsCipherSuite> SuitesByName =
         Enum.GetValues<TlsCipherSuite>().ToDictionary(suite => suite.ToString());
 
+    /// <summary>
+    /// The TLS 1.2 suites of OpenSSL's list <c>DEFAULT</c>, which nginx offers to backends. CBC and RSA key exchange
+    /// come last, because only old devices need them. Some of the combinations do not exist.
+    /// </summary>
+    private static readonly string[] DefaultBackendSuites =
+    [
+        .. from keyExchange in (string[])["ECDHE_ECDSA", "ECDHE_RSA", "DHE_RSA", "RSA"]
+           from cipher in (string[])
+           [
+               "AES_256_GCM_SHA384", "AES_128_GCM_SHA256", "CHACHA20_POLY1305_SHA256", "AES_256_CBC_SHA384",
+               "AES_256_CBC_SHA256", "AES_128_CBC_SHA256", "AES_256_CBC_SHA", "AES_128_CBC_SHA",
+           ]
+           orderby keyExchange == "RSA", cipher.Contains("CBC", StringComparison.Ordinal)
+           select $"TLS_{keyExchange}_WITH_{cipher}",
+    ];
+
     private static readonly TlsRequirements Defaults = new(new ListenerTlsSettings());
     private static readonly ConditionalWeakTable<ListenerTlsSettings, TlsRequirements> Cache = [];
     private static readonly ConditionalWeakTable<BackendTlsSettings, CipherSuitesPolicy> BackendPolicies = [];
@@ -93,14 +109,15 @@ internal sealed class TlsRequirements
     };
 #pragma warning restore CA5398
 
-    /// <summary>Returns the cipher suites for a backend, or null for the defaults. TLS 1.3 stays enabled.</summary>
+    /// <summary>Returns the cipher suites for a backend. TLS 1.3 stays enabled.</summary>
     public static CipherSuitesPolicy? GetBackendPolicy(BackendTlsSettings settings)
     {
-        if (settings.CipherSuites is not { } names || OperatingSystem.IsWindows())
+        if (OperatingSystem.IsWindows())
             return null;
         if (BackendPolicies.TryGetValue(settings, out var cached))
             return cached;
-        var listed = names.Split(':').Where(SuitesByName.ContainsKey).Select(name => SuitesByName[name]);
+        var names = settings.CipherSuites?.Split(':') ?? DefaultBackendSuites;
+        var listed = names.Where(SuitesByName.ContainsKey).Select(name => SuitesByName[name]);
         return BackendPolicies.GetOrAdd(settings, new CipherSuitesPolicy([.. Tls13Suites, .. listed]));
     }
 
