@@ -69,42 +69,26 @@ public sealed class BasicAuthFilterTests : AccessFilterTest
     }
 
     [Fact]
-    public async Task Client_with_too_many_failures_keeps_its_login_and_cannot_test_guesses_against_the_cache()
+    public async Task Guesses_are_slowed_down_and_lock_out_no_user_at_the_same_address()
     {
         await ServeAsync(CreateBasicAuth(("ann", "a"), ("bob", "b")));
-        Assert.Equal(200, await GetStatusAsync(First, Basic("ann", "a")));
-        Assert.Equal(200, await GetStatusAsync(Second, Basic("bob", "b")));
+        // With this offset, no periodic timer of the proxy is due at the same time as a delayed response.
+        Time.Advance(TimeSpan.FromMilliseconds(7));
         for (var i = 0; i < PasswordVerifier.MaxFailuresPerMinute; i++)
-            Assert.Equal(401, await GetStatusAsync(Second, Basic("ann", $"guess {i}")));
-
-        var limited = await SendAsync(Second, Basic("ann", "a"));
-        Assert.Equal(429, limited.Status);
-        Assert.Equal("3", limited["Retry-After"]);
-        Assert.Equal(200, await GetStatusAsync(Second, Basic("bob", "b")));
-        Assert.Equal(200, await GetStatusAsync(First, Basic("ann", "a")));
-        Time.Advance(TimeSpan.FromSeconds(3));
-        Assert.Equal(200, await GetStatusAsync(Second, Basic("ann", "a")));
-    }
-
-    [Fact]
-    public async Task Guesses_for_a_logged_in_user_are_limited_at_the_address_of_that_user()
-    {
-        await ServeAsync(CreateBasicAuth(("ann", "a"), ("bob", "b")));
-        Assert.Equal(200, await GetStatusAsync(First, Basic("ann", "a")));
+            Assert.Equal(401, await GetStatusAsync(First, Basic("ann", $"guess {i}")));
         Assert.Equal(200, await GetStatusAsync(First, Basic("bob", "b")));
-        Assert.Equal(200, await GetStatusAsync(Second, Basic("ann", "a")));
-        // The guesses for a user must also count after the address has reached its own limit.
-        for (var i = 0; i < PasswordVerifier.MaxFailuresPerMinute; i++)
-            Assert.Equal(401, await GetStatusAsync(First, Basic($"user{i}", "guess")));
-        for (var i = 0; i < PasswordVerifier.MaxFailuresPerMinute; i++)
-            Assert.Equal(429, await GetStatusAsync(First, Basic("ann", $"guess {i}")));
 
-        Assert.Equal(429, await GetStatusAsync(First, Basic("ann", "a")));
-        Assert.Equal(200, await GetStatusAsync(Second, Basic("ann", "a")));
-        for (var i = 0; i < 2 * PasswordVerifier.MaxFailuresPerMinute; i++)
+        var interval = TimeSpan.FromMinutes(1) / PasswordVerifier.MaxFailuresPerMinute;
+        for (var i = 0; i < 3 * PasswordVerifier.MaxFailuresPerMinute; i++)
+        {
+            var guess = GetStatusAsync(First, Basic("ann", "guess"));
+            await Time.WaitForTimerAsync(delay => delay == interval, Cancellation);
+            Assert.Equal(200, await GetStatusAsync(First, Basic("ann", "a")));
             Assert.Equal(200, await GetStatusAsync(First, Basic("bob", "b")));
-        Time.Advance(TimeSpan.FromSeconds(3));
-        Assert.Equal(200, await GetStatusAsync(First, Basic("ann", "a")));
+            Assert.False(guess.IsCompleted);
+            Time.Advance(interval);
+            Assert.Equal(401, await guess);
+        }
     }
 
     private static ProxyPolicy CreatePolicy(string hash) =>

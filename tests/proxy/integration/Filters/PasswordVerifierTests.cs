@@ -13,9 +13,10 @@ namespace Clarion.Tests.Integration.Proxy.Filters;
 public sealed class PasswordVerifierTests : IDisposable
 {
     private const string Site = "a/site";
+    private const string Hash = "{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g=";
 
     private static readonly BasicAuthRule Rule =
-        new("Site", new Dictionary<string, string> { ["ann"] = "{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g=" });
+        new("Site", new Dictionary<string, string> { ["ann"] = Hash, ["bob"] = Hash });
 
     private readonly FairScheduler scheduler = new();
     private readonly AccessState state;
@@ -69,11 +70,46 @@ public sealed class PasswordVerifierTests : IDisposable
     public void Guesses_cannot_be_tested_against_a_pending_verification_without_limit()
     {
         var login = VerifyAsync(Site, 1, "password");
-        for (var i = 0; i < PasswordVerifier.MaxFailuresPerMinute; i++)
+        for (var i = 0; i < 2 * PasswordVerifier.MaxFailuresPerMinute; i++)
             _ = VerifyAsync(Site, 1, $"guess {i}");
 
         Assert.Null(GetOutcome(login));
         Assert.Equal(PasswordOutcome.TooManyFailures, GetOutcome(VerifyAsync(Site, 1, "password")));
+    }
+
+    [Theory]
+    [InlineData("ann")]
+    [InlineData("unknown")]
+    public void Parallel_guesses_are_limited_even_against_the_cache_and_affect_only_that_name_and_client(string user)
+    {
+        Assert.Equal(PasswordOutcome.Valid, Verify(1, "password", "ann").Outcome);
+
+        var guesses = Enumerable.Range(0, 1_000).Select(i => Verify(1, $"guess {i}", user)).ToList();
+
+        var tested = guesses.FindAll(guess => guess.Outcome != PasswordOutcome.TooManyFailures);
+        Assert.Equal(
+            Enumerable.Repeat(0, 20).Concat(Enumerable.Range(1, 20).Select(position => 3 * position)),
+            tested.Select(guess => (int)guess.Delay.TotalSeconds));
+        Assert.Equal(guesses[^1], Verify(1, "password", user));
+        Assert.Equal(new PasswordResult(PasswordOutcome.Valid), Verify(1, "password", "bob"));
+        Assert.Equal(new PasswordResult(PasswordOutcome.Valid), Verify(2, "password", "ann"));
+    }
+
+    [Fact]
+    public void Guesses_for_many_names_are_limited_and_do_not_affect_a_logged_in_user()
+    {
+        Verify(1, "password", "ann");
+
+        var guesses = Enumerable.Range(0, 1_000).Select(i => Verify(1, "guess", $"user{i}")).ToList();
+
+        Assert.Equal(
+            2 * PasswordVerifier.MaxTotalFailuresPerMinute,
+            guesses.Count(guess => guess.Outcome == PasswordOutcome.Invalid));
+        Assert.Equal(PasswordOutcome.Valid, Verify(1, "password", "ann").Outcome);
+        // Guesses against the cache must still count after the client has reached its total.
+        for (var i = 0; i < 2 * PasswordVerifier.MaxFailuresPerMinute; i++)
+            Verify(1, $"guess {i}", "ann");
+        Assert.Equal(PasswordOutcome.TooManyFailures, Verify(1, "password", "ann").Outcome);
     }
 
     [Fact]
@@ -93,6 +129,15 @@ public sealed class PasswordVerifierTests : IDisposable
 
     private static PasswordOutcome? GetOutcome(Task<PasswordResult> result) =>
         result.IsCompleted ? result.Result.Outcome : null;
+
+    /// <summary>Verifies a password without waiting for the delay of a rejection.</summary>
+    private PasswordResult Verify(int client, string password, string user)
+    {
+        var result = VerifyAsync(Site, client, password, user);
+        if (!result.IsCompleted)
+            scheduler.Dequeue(out _).Invoke();
+        return result.Result;
+    }
 
     private Task<PasswordResult> VerifyAsync(string policy, int client, string password, string user = "ann")
     {

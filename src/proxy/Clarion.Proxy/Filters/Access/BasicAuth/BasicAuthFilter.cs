@@ -55,6 +55,10 @@ internal sealed class BasicAuthFilter(
             var result = await verification;
             if (result.Outcome != PasswordOutcome.Valid)
             {
+                if (result.Delay > TimeSpan.Zero && !admission.TryAdmit(exchange, []))
+                    return;
+                await Task.Delay(result.Delay, exchange.Time, exchange.Context.RequestAborted)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 await RejectAsync(exchange, rule, result);
                 return;
             }

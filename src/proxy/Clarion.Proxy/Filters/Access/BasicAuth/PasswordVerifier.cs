@@ -11,22 +11,21 @@ namespace Clarion.Proxy.Filters.Access.BasicAuth;
 /// <summary>Verifies the passwords of one policy with a bounded cost. It is thread-safe.</summary>
 /// <remarks>
 /// <list type="number">
-/// <item>Credentials that this client has already used successfully are accepted.</item>
-/// <item>Requests with the same client and credentials share one verification.</item>
-/// <item>The attempt counts as a failure until it succeeds. A client with too many failures is rejected.</item>
-/// <item>
-/// Credentials that another client has used successfully are accepted. This step follows the failure limit, because an
-/// attacker could otherwise test any number of guesses against the cache.
-/// </item>
+/// <item>Credentials that have been verified before are accepted, and equal requests share one verification.</item>
+/// <item>Any other attempt counts as a failure until it succeeds, both for its user name and for all names.</item>
 /// <item>The password is hashed on a dedicated thread, where namespaces and networks take turns.</item>
 /// </list>
-/// The first two steps reveal whether a guess is right even to a client with too many failures. They are therefore
-/// skipped while the client has too many attempts for the same user.
+/// A client can be a tunnel with many users, so a right password is never delayed. Instead, a failure is reported only
+/// when its token buckets are half full again. A client empties a bucket only if it does not wait for those responses.
+/// Its attempts are then rejected unseen, because the cache would otherwise test any number of guesses.
 /// </remarks>
 internal sealed partial class PasswordVerifier : IPolicyState
 {
-    /// <summary>The failures that a client can have at once, and then in each minute.</summary>
+    /// <summary>The failures that a client can have for one user name in each minute.</summary>
     internal const int MaxFailuresPerMinute = 20;
+
+    /// <summary>The failures that a client can have for all user names in each minute.</summary>
+    internal const int MaxTotalFailuresPerMinute = 60;
 
     /// <summary>The limit on the passwords from one network that wait for verification.</summary>
     internal const int MaxPendingPerNetwork = 8;
@@ -34,6 +33,7 @@ internal sealed partial class PasswordVerifier : IPolicyState
     /// <summary>The limit on all passwords of the policy that wait for verification.</summary>
     internal const int MaxPending = 64;
 
+    private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan CacheIdleTimeout = TimeSpan.FromHours(1);
 
     /// <summary>
@@ -49,9 +49,8 @@ internal sealed partial class PasswordVerifier : IPolicyState
     private readonly string ns;
     private readonly AccessState state;
     private readonly TokenBuckets failures;
-    private readonly TokenBuckets attemptsPerUser;
+    private readonly TokenBuckets failuresPerUser;
     private readonly DigestCache verifiedPasswords;
-    private readonly DigestCache logins;
 
     /// <summary>Whether an unsupported hash has been logged since the last sweep.</summary>
     private bool hasLoggedHash;
@@ -62,13 +61,12 @@ internal sealed partial class PasswordVerifier : IPolicyState
         this.policy = policy;
         this.state = state;
         ns = AccessState.GetNamespace(policy);
-        var time = state.Time;
-        failures = new TokenBuckets(
-            MaxFailuresPerMinute, TimeSpan.FromMinutes(1), MaxFailuresPerMinute, ns, state.LimitKeys, time);
-        attemptsPerUser = new TokenBuckets(
-            MaxFailuresPerMinute, TimeSpan.FromMinutes(1), MaxFailuresPerMinute, ns, state.LimitKeys, time);
-        verifiedPasswords = new DigestCache(CacheIdleTimeout, ns, state.CachedCredentials, time);
-        logins = new DigestCache(CacheIdleTimeout, ns, state.CachedCredentials, time);
+        failures = CreateBuckets(MaxTotalFailuresPerMinute);
+        failuresPerUser = CreateBuckets(MaxFailuresPerMinute);
+        verifiedPasswords = new DigestCache(CacheIdleTimeout, ns, state.CachedCredentials, state.Time);
+
+        TokenBuckets CreateBuckets(int perMinute) =>
+            new TokenBuckets(perMinute, Minute, burst: 2 * perMinute, ns, state.LimitKeys, state.Time);
     }
 
     /// <returns>A completed task, unless the password must be hashed.</returns>
@@ -81,21 +79,15 @@ internal sealed partial class PasswordVerifier : IPolicyState
         var userAtClient = client with { Key = KeyedDigest.Compute(credentials.User) ^ client.Key };
         lock (gate)
         {
-            var mayReuseLogin = attemptsPerUser.HasToken(userAtClient);
-            if (mayReuseLogin && logins.TryRenew(login))
+            var hasToken = failuresPerUser.HasToken(userAtClient);
+            if (hasToken && verifiedPasswords.TryRenew(digest))
                 return ValueTask.FromResult(new PasswordResult(PasswordOutcome.Valid));
-            if (mayReuseLogin && pending.TryGetValue(login, out var shared))
+            if (hasToken && pending.TryGetValue(login, out var shared))
                 return new ValueTask<PasswordResult>(shared.Result);
-            // Invented names would fill the table. This does not reveal a name, because a wrong password gets the same
-            // response with and without a token.
-            if (hash is not null)
-                attemptsPerUser.TryTake(userAtClient, out _);
-            if (!failures.TryTake(client, out var retryAfter))
+            if (!failuresPerUser.TryTake(userAtClient, out var retryAfter) || !failures.TryTake(client, out retryAfter))
                 return ValueTask.FromResult(new PasswordResult(PasswordOutcome.TooManyFailures, retryAfter));
-            if (verifiedPasswords.TryRenew(digest))
-                return ValueTask.FromResult(Accept(digest, client));
             if (!TryReserveQueueSlot(client))
-                return ValueTask.FromResult(new PasswordResult(PasswordOutcome.QueueFull));
+                return ValueTask.FromResult(Reject(PasswordOutcome.QueueFull, client, userAtClient));
             // The continuations must not run on the threads that hash passwords.
             var result = new TaskCompletionSource<PasswordResult>(TaskCreationOptions.RunContinuationsAsynchronously);
             pending[login] = (client.Network, result.Task);
@@ -104,12 +96,12 @@ internal sealed partial class PasswordVerifier : IPolicyState
             {
                 try
                 {
-                    result.SetResult(Complete(Verify(rule, credentials), digest, client));
+                    result.SetResult(Complete(Verify(rule, credentials), digest, client, userAtClient));
                 }
                 catch (Exception exception)
                 {
                     // An exception on a scheduler's thread would end the process, so fail only the requests.
-                    Complete(isValid: false, digest, client);
+                    Complete(isValid: false, digest, client, userAtClient);
                     result.SetException(exception);
                 }
             });
@@ -120,18 +112,16 @@ internal sealed partial class PasswordVerifier : IPolicyState
     public void Sweep()
     {
         failures.Sweep();
-        attemptsPerUser.Sweep();
+        failuresPerUser.Sweep();
         verifiedPasswords.Sweep();
-        logins.Sweep();
         Volatile.Write(ref hasLoggedHash, false);
     }
 
     public void Dispose()
     {
         failures.Dispose();
-        attemptsPerUser.Dispose();
+        failuresPerUser.Dispose();
         verifiedPasswords.Dispose();
-        logins.Dispose();
     }
 
     /// <summary>
@@ -170,28 +160,33 @@ internal sealed partial class PasswordVerifier : IPolicyState
         return isMatch && isKnownUser;
     }
 
-    private PasswordResult Complete(bool isValid, UInt128 digest, LimitedClient client)
+    private PasswordResult Complete(bool isValid, UInt128 digest, LimitedClient client, LimitedClient userAtClient)
     {
         lock (gate)
         {
             pending.Remove(digest ^ client.Key);
             state.PendingPasswords.ReleaseSlots(ns);
-            return isValid ? Accept(digest, client) : new PasswordResult(PasswordOutcome.Invalid);
+            if (!isValid)
+                return Reject(PasswordOutcome.Invalid, client, userAtClient);
+            failures.Refund(client);
+            failuresPerUser.Refund(userAtClient);
+            verifiedPasswords.Add(digest);
+            return new PasswordResult(PasswordOutcome.Valid);
         }
     }
 
-    private PasswordResult Accept(UInt128 digest, LimitedClient client)
+    private PasswordResult Reject(PasswordOutcome outcome, LimitedClient client, LimitedClient userAtClient)
     {
-        failures.Refund(client);
-        verifiedPasswords.Add(digest);
-        logins.Add(digest ^ client.Key);
-        return new PasswordResult(PasswordOutcome.Valid);
+        TimeSpan[] refillTimes = [failures.GetRefillTime(client), failuresPerUser.GetRefillTime(userAtClient), Minute];
+        return new PasswordResult(outcome, Delay: refillTimes.Max() - Minute);
     }
 }
 
 /// <summary>The result of <see cref="PasswordVerifier.VerifyAsync"/>.</summary>
 /// <param name="RetryAfter">The time until a client with too many failures can try again.</param>
-internal readonly record struct PasswordResult(PasswordOutcome Outcome, TimeSpan RetryAfter = default);
+/// <param name="Delay">The time to wait before the rejection is sent. It is at most one minute.</param>
+internal readonly record struct PasswordResult(
+    PasswordOutcome Outcome, TimeSpan RetryAfter = default, TimeSpan Delay = default);
 
 internal enum PasswordOutcome
 {

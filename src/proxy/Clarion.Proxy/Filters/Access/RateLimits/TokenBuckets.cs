@@ -52,12 +52,15 @@ internal sealed class TokenBuckets : KeyTable
     }
 
     /// <summary>Returns whether a client's bucket has a token, without taking it.</summary>
-    public bool HasToken(LimitedClient client)
+    public bool HasToken(LimitedClient client) => GetRefillTime(client).Ticks + ticksPerToken <= refillTicks;
+
+    /// <summary>Returns the time until a client's bucket is full again.</summary>
+    public TimeSpan GetRefillTime(LimitedClient client)
     {
         lock (Gate)
         {
             var now = NowTicks;
-            return GetFullAt(client, now) + ticksPerToken - now <= refillTicks;
+            return TimeSpan.FromTicks(GetFullAt(client, now) - now);
         }
     }
 
