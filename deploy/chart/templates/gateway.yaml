@@ -421,6 +421,8 @@ spec:
               readOnly: true
             - name: snapshot
               mountPath: /run/clarion
+            - name: request-bodies
+              mountPath: /tmp
       volumes:
         # The gateway controller fills this Secret. Because the keys are listed, the kubelet retries the mount until
         # they exist. Otherwise it would mount the empty Secret and refresh it only a minute later.
@@ -438,6 +440,9 @@ spec:
         - name: snapshot
           emptyDir:
             medium: Memory
+        # The proxy limits its files itself. The kubelet would enforce a sizeLimit by evicting the pod.
+        - name: request-bodies
+          emptyDir: {}
 {{- if .Values.gateway.enabled }}
 ---
 apiVersion: gateway.networking.k8s.io/v1

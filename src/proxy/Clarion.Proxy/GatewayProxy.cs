@@ -4,6 +4,7 @@ using Clarion.Api.Views;
 using Clarion.Distribution;
 using Clarion.Distribution.Client;
 using Clarion.Hosting.Loops;
+using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
@@ -30,6 +31,9 @@ public sealed partial class GatewayProxy(
     TimeProvider time,
     ILogger logger) : IDisposable
 {
+    /// <inheritdoc cref="BodyDisk.DefaultMinFreePercent"/>
+    public const int DefaultMinFreeDiskPercent = BodyDisk.DefaultMinFreePercent;
+
     /// <summary>The grace period for requests, WebSockets and connections, from the start of the shutdown.</summary>
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromMinutes(5);
 
@@ -47,6 +51,9 @@ public sealed partial class GatewayProxy(
     /// </summary>
     public string? NotReadyReason => notReadyReason;
 
+    /// <summary>The part of the disk that buffered request bodies leave free, from 0 to 100.</summary>
+    public int MinFreeDiskPercent { get; init; } = DefaultMinFreeDiskPercent;
+
     public Meter Meter => statistics.Meter;
 
     /// <summary>The handler that serves the recent failures and traffic to the CLI.</summary>
@@ -57,7 +64,8 @@ public sealed partial class GatewayProxy(
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        await using var server = new ProxyServer(logger, statistics, time, isAccessLogEnabled);
+        var limits = ProxyLimits.CreateForProcess() with { Disk = new BodyDisk(MinFreeDiskPercent) };
+        await using var server = new ProxyServer(logger, statistics, time, isAccessLogEnabled, limits);
         // The host name of a pod is the pod's name.
         var client = new SnapshotClient(
             new ControllerConnector(controller, credentialsDirectory, time), Environment.MachineName, time, logger);

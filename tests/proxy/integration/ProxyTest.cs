@@ -23,12 +23,16 @@ public abstract class ProxyTest : IAsyncLifetime
 
     /// <param name="time">The clock for all timeouts of the proxy, except those of Kestrel and of the kernel.</param>
     private protected ProxyTest(
-        TimeProvider time, AccessOptions? accessOptions = null, int? maxConnections = null, long? memoryBytes = null)
+        TimeProvider time, AccessOptions? accessOptions = null, int? maxConnections = null, long? memoryBytes = null,
+        BodyDisk? disk = null)
     {
         var defaults = ProxyLimits.CreateForProcess();
         var limits = new ProxyLimits(
             maxConnections ?? defaults.MaxConnections, memoryBytes ?? defaults.MemoryBytes,
-            (memoryBytes / 4) ?? defaults.RequestBytes);
+            (memoryBytes / 4) ?? defaults.RequestBytes)
+        {
+            Disk = disk ?? defaults.Disk,
+        };
         Statistics = new RequestStatistics(time);
         Proxy = new ProxyServer(Logs, Statistics, time, isAccessLogEnabled: true, limits, accessOptions);
     }

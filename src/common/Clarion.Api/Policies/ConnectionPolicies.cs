@@ -61,6 +61,10 @@ public sealed record TlsPolicy(
 /// </param>
 /// <param name="HealthCheck">An active health check, which each proxy sends to each endpoint.</param>
 /// <param name="HashBy">The parts of a request that select the endpoint by consistent hashing.</param>
+/// <param name="BufferRequestBody">
+/// Whether the proxy reads the whole request body before it contacts an HTTP/1.1 backend. Defaults to true for an
+/// Ingress, and to false for a route.
+/// </param>
 public sealed record UpstreamPolicy(
     [property: Length(1, 32), Rule(1, PolicyRules.Duration, PolicyRules.DurationMessage)] string? ConnectTimeout = null,
     [property: Length(1, 32), Rule(1, PolicyRules.Duration, PolicyRules.DurationMessage)] string? ReadTimeout = null,
@@ -68,7 +72,8 @@ public sealed record UpstreamPolicy(
     [property: Items(0, 16, MaxItemLength = 64)] IReadOnlyList<string>? AllowedUpgrades = null,
     [property: OneOf("Never", "Safe", "Always")] string? ReuseConnections = null,
     HealthCheckPolicy? HealthCheck = null,
-    [property: Items(1, 8)] IReadOnlyList<HashByPolicy>? HashBy = null);
+    [property: Items(1, 8)] IReadOnlyList<HashByPolicy>? HashBy = null,
+    bool? BufferRequestBody = null);
 
 /// <summary>An active health check.</summary>
 /// <param name="Path">

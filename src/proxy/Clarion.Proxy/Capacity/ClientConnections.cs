@@ -91,10 +91,10 @@ internal sealed class ClientConnections : IDisposable
     /// <summary>Closes some connections, because the process has no file descriptor left.</summary>
     public void FreeFileDescriptors() => evictor.TryEvictBatch();
 
-    /// <summary>Lists the requests in flight as the holders of a quota.</summary>
+    /// <summary>Lists the requests in flight as holders of the request budget.</summary>
     /// <param name="reason">The reason that is reported for an eviction.</param>
-    public IEnumerable<Holder> GetRequestHolders(Func<IRequestInFlight, long> getSize, string reason) =>
-        All.SelectMany(connection => GetRequestHolders(connection, getSize, reason));
+    public IEnumerable<Holder> GetRequestHolders(string reason) =>
+        All.SelectMany(connection => GetRequestHolders(connection, reason));
 
     /// <summary>Lists the relayed connections as holders of the request budget.</summary>
     public IEnumerable<Holder> GetRelayHolders(string reason) =>
@@ -112,13 +112,12 @@ internal sealed class ClientConnections : IDisposable
             request.Abort(LocalReplyReason.IdleTimeout);
     }
 
-    private IEnumerable<Holder> GetRequestHolders(
-        ClientConnection connection, Func<IRequestInFlight, long> getSize, string reason)
+    private IEnumerable<Holder> GetRequestHolders(ClientConnection connection, string reason)
     {
         foreach (var request in connection.GetRequests())
         {
             yield return new Holder(
-                request.Client.Key, request.Owner, request.State, getSize(request), request.Transfer.Delay, Evict);
+                request.Client.Key, request.Owner, request.State, request.AdmittedBytes, request.Transfer.Delay, Evict);
 
             void Evict()
             {
@@ -138,7 +137,7 @@ internal sealed class ClientConnections : IDisposable
         var whole = connection.ToHolder(connection.ChargedBytes, Reason, time);
         if (whole.State == HolderState.WaitingForClient)
             return [whole];
-        var waiting = GetRequestHolders(connection, request => request.AdmittedBytes + request.BufferedBytes, Reason)
+        var waiting = GetRequestHolders(connection, Reason)
             .Where(holder => holder.State == HolderState.WaitingForClient)
             .ToList();
         var bufferShare = connection.BufferBytes / Math.Max(1, waiting.Count);

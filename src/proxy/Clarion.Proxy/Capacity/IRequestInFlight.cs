@@ -18,9 +18,6 @@ internal interface IRequestInFlight
     /// <summary>The part of <see cref="ProxyCapacity.Requests"/> that the request holds, in bytes.</summary>
     long AdmittedBytes { get; }
 
-    /// <summary>The part of <see cref="ProxyCapacity.Bodies"/> that the request holds, in bytes.</summary>
-    long BufferedBytes { get; }
-
     /// <summary>The part of the connection's charge that <see cref="ReleaseCapacity"/> releases, in bytes.</summary>
     long ChargedBytes { get; }
 

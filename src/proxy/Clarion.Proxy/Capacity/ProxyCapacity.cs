@@ -13,7 +13,7 @@ namespace Clarion.Proxy.Capacity;
 internal sealed partial class ProxyCapacity : IDisposable
 {
     private const string TooManyRequests = "too_many_requests";
-    private const string TooManyBodies = "too_many_buffered_bodies";
+    private const string BodyBufferFull = "body_buffer_full";
 
     /// <summary>The minimum time between two log lines with the same reason.</summary>
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(10);
@@ -36,20 +36,13 @@ internal sealed partial class ProxyCapacity : IDisposable
             limits.RequestBytes,
             TooManyRequests,
             new Evictor(
-                () => Connections.GetRequestHolders(request => request.AdmittedBytes, TooManyRequests)
+                () => Connections.GetRequestHolders(TooManyRequests)
                     .Concat(Connections.GetRelayHolders(TooManyRequests)),
                 EvictionPolicy.ChooseUnlessEstablished));
         Mirrors = CreateQuota(limits.RequestBytes / 8, "too_many_mirrored_requests");
         Encoders = CreateQuota(limits.RequestBytes / 4, "too_many_encoders");
         Pages = CreateQuota(limits.RequestBytes / 8, "too_many_page_requests");
-        // Streaming a new body is better than aborting a steady upload.
-        Bodies = CreateQuota(
-            limits.RequestBytes / 2,
-            TooManyBodies,
-            new Evictor(
-                () => Connections.GetRequestHolders(request => request.BufferedBytes, TooManyBodies)
-                    .Where(holder => holder.IsStalled),
-                EvictionPolicy.ChooseWaiting));
+        Bodies = new DiskQuota(limits.Disk);
         var udpSessionBytes = limits.RequestBytes / 4;
         UdpSessions = new Quota(udpSessionBytes);
         statistics.Capacity.Limits = new BudgetSizes(limits.MemoryBytes, limits.RequestBytes, udpSessionBytes);
@@ -67,8 +60,8 @@ internal sealed partial class ProxyCapacity : IDisposable
     /// <summary>The memory for requests and relayed connections in flight to backends.</summary>
     public Quota Requests { get; }
 
-    /// <summary>The memory for buffered request bodies.</summary>
-    public Quota Bodies { get; }
+    /// <summary>The disk space for buffered request bodies.</summary>
+    public DiskQuota Bodies { get; }
 
     /// <summary>The memory for mirrored requests.</summary>
     public Quota Mirrors { get; }
@@ -97,6 +90,10 @@ internal sealed partial class ProxyCapacity : IDisposable
     private static partial void LogShedding(
         ILogger logger, string reason, IPAddress client, string owner, string limit);
 
+    [LoggerMessage(1536, LogLevel.Warning,
+        "A request body from client {Client} for {Owner} was not buffered. {Cause} " + DiskQuota.Advice)]
+    private static partial void LogUnbufferedBody(ILogger logger, IPAddress client, string owner, string cause);
+
     private Quota CreateQuota(long bytes, string sheddingReason, Evictor? evictor = null) =>
         new Quota(bytes, (client, owner) => ReportShedding(sheddingReason, client, owner), evictor);
 
@@ -111,12 +108,23 @@ internal sealed partial class ProxyCapacity : IDisposable
     public void ReportShedding(string reason, IPAddress client, string owner)
     {
         statistics.Capacity.CountShedding(reason);
-        var now = time.GetTimestamp();
-        var isDue = lastLogTimestamps.TryGetValue(reason, out var last)
-            ? time.GetElapsedTime(last, now) >= LogInterval
-                && lastLogTimestamps.TryUpdate(reason, now, last)
-            : lastLogTimestamps.TryAdd(reason, now);
-        if (isDue)
+        if (IsLogDue(reason))
             LogShedding(logger, reason, client, owner, Limits.DescribeLimitToRaise(reason));
+    }
+
+    /// <summary>Counts a body that did not fit on the disk, and logs it unless one was logged recently.</summary>
+    public void ReportUnbufferedBody(IPAddress client, string owner, string cause)
+    {
+        statistics.Capacity.CountShedding(BodyBufferFull);
+        if (IsLogDue(BodyBufferFull))
+            LogUnbufferedBody(logger, client, owner, cause);
+    }
+
+    private bool IsLogDue(string reason)
+    {
+        var now = time.GetTimestamp();
+        return lastLogTimestamps.TryGetValue(reason, out var last)
+            ? time.GetElapsedTime(last, now) >= LogInterval && lastLogTimestamps.TryUpdate(reason, now, last)
+            : lastLogTimestamps.TryAdd(reason, now);
     }
 }

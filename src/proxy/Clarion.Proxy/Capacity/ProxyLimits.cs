@@ -42,6 +42,9 @@ internal sealed record ProxyLimits(int MaxConnections, long MemoryBytes, long Re
     /// </summary>
     public string? CgroupStatisticsFile { get; init; }
 
+    /// <summary>The disk for buffered request bodies.</summary>
+    public BodyDisk Disk { get; init; } = new(BodyDisk.DefaultMinFreePercent);
+
     /// <summary>Derives the limits from the container's memory limit and the file descriptor limit.</summary>
     public static ProxyLimits CreateForProcess()
     {

@@ -1,48 +1,101 @@
 using System.Buffers;
-using System.Collections.Concurrent;
-using System.Diagnostics.CodeAnalysis;
+using System.Net;
 using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Capacity.Cpu;
+using Microsoft.Win32.SafeHandles;
 
 namespace Clarion.Proxy.Exchanges;
 
 /// <summary>
-/// Holds the start of a request body in memory. Capacity is acquired as the data arrives and is released as it is
-/// sent, so neither an idle client nor a long upload reserves a whole buffer.
+/// Holds the start of a request body in a temporary file, which is written first and then read once. Space is acquired
+/// as the data arrives, so declaring a large body reserves nothing. Calls must not overlap.
 /// </summary>
-internal sealed class BufferedBody(Exchange exchange, Quota quota)
+/// <param name="owner">The NAMESPACE/NAME of the route.</param>
+/// <param name="client">The client's key. See <see cref="ClientAddress.Key"/>.</param>
+internal sealed class BufferedBody(DiskQuota quota, string owner, IPAddress client) : IDisposable
 {
-    public const int SegmentBytes = 16 * 1024;
+    /// <summary>The threads for all file operations, so that a slow disk delays only buffered uploads.</summary>
+    private static readonly Lazy<FairScheduler> Scheduler =
+        new(() => FairScheduler.Start(threadCount: 3, maxThreadsPerClient: 2));
 
-    private readonly Queue<byte[]> segments = new();
+    private SafeFileHandle? file;
+    private long acquiredBytes;
+    private long writtenBytes;
+    private long readBytes;
 
-    /// <summary>The permits are separate, because an eviction must not remove data from a body that is sent.</summary>
-    private readonly ConcurrentStack<Quota.Permit> permits = new();
+    public bool HasUnreadData => readBytes < writtenBytes;
 
-    /// <summary>The part of the quota that the body holds, in bytes. It can be read on any thread.</summary>
-    public int ChargedBytes => permits.Count * SegmentBytes;
+    /// <summary>Appends all of the data or none of it.</summary>
+    /// <returns>Null on success, and otherwise a sentence with the cause.</returns>
+    public Task<string?> TryAppendAsync(ReadOnlySequence<byte> data) => RunAsync(() => TryAppend(data));
 
-    /// <summary>Copies the first <see cref="SegmentBytes"/> of the data, unless the quota is full.</summary>
-    public bool TryAddSegment(ReadOnlySequence<byte> data)
+    /// <summary>Reads the next part and returns its length. The last read deletes the file.</summary>
+    /// <exception cref="InvalidDataException">The disk has lost the data.</exception>
+    public Task<int> ReadAsync(Memory<byte> buffer) => RunAsync(() => Read(buffer.Span));
+
+    /// <summary>Deletes the file in the background, because the kernel needs time to free a large one.</summary>
+    public void Dispose()
     {
-        if (!quota.TryAcquire(exchange.Owner, exchange.Backend, exchange.Client.Key, SegmentBytes, out var permit))
-            return false;
-        permits.Push(permit.ChargeTo(exchange.Downstream.Connection, SegmentBytes));
-        segments.Enqueue(data.Slice(0, SegmentBytes).ToArray());
-        return true;
+        if (acquiredBytes > 0)
+            Scheduler.Value.Enqueue(owner, client, Close);
     }
 
-    /// <summary>Removes the oldest segment, and returns false if there is none.</summary>
-    public bool TryTake([NotNullWhen(true)] out byte[]? segment)
+    private async Task<T> RunAsync<T>(Func<T> operation)
     {
-        if (permits.TryPop(out var permit))
-            permit.Dispose();
-        return segments.TryDequeue(out segment);
+        await Scheduler.Value.WaitForTurn(owner, client);
+        try
+        {
+            return operation();
+        }
+        finally
+        {
+            // The caller must not continue on the scheduler's thread.
+            await Task.Yield();
+        }
     }
 
-    /// <summary>Returns all capacity to the quota. It can be called on any thread.</summary>
-    public void ReleaseCapacity()
+    private string? TryAppend(ReadOnlySequence<byte> data)
     {
-        while (permits.TryPop(out var permit))
-            permit.Dispose();
+        try
+        {
+            if (!quota.TryAcquire(owner, client, data.Length))
+                return $"The client or the route has used its share of the disk after {writtenBytes} bytes.";
+            acquiredBytes += data.Length;
+            file ??= quota.Disk.CreateFile();
+            RandomAccess.Write(file, [.. data], writtenBytes);
+            writtenBytes += data.Length;
+            return null;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return $"Cannot write a temporary file: {exception.Message.TrimEnd('.')}.";
+        }
+    }
+
+    private int Read(Span<byte> buffer)
+    {
+        // A failed write can have left a part of its data at the end of the file.
+        var length = (int)Math.Min(buffer.Length, writtenBytes - readBytes);
+        try
+        {
+            if (RandomAccess.Read(file!, buffer[..length], readBytes) < length)
+                throw new EndOfStreamException();
+        }
+        catch (IOException exception)
+        {
+            throw new InvalidDataException($"Cannot read a buffered request body: {exception.Message}", exception);
+        }
+
+        readBytes += length;
+        if (!HasUnreadData)
+            Close();
+        return length;
+    }
+
+    private void Close()
+    {
+        file?.Dispose();
+        quota.Release(owner, client, acquiredBytes);
+        acquiredBytes = 0;
     }
 }

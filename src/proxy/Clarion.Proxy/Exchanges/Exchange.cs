@@ -63,6 +63,9 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// <summary>The number of bytes of the body that have been read.</summary>
     public long BodyBytesRead => body?.Length ?? 0;
 
+    /// <summary>Whether the proxy has started to read the body, which sends <c>100 Continue</c>.</summary>
+    public bool HasRequestedBody => body is not null;
+
     /// <summary>Whether the request has a body whose end the proxy has not read yet.</summary>
     public bool IsUploading => Framing.HasBody && body is not { IsComplete: true };
 
@@ -117,9 +120,7 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
 
     public long AdmittedBytes => permit.Bytes + AuthMeters.Sum(meter => meter.ChargedBytes);
 
-    public long BufferedBytes => BufferedBody?.ChargedBytes ?? 0;
-
-    public long ChargedBytes => permit.ChargedBytes + AuthMeters.Sum(meter => meter.ChargedBytes) + BufferedBytes;
+    public long ChargedBytes => permit.ChargedBytes + AuthMeters.Sum(meter => meter.ChargedBytes);
 
     public long EvictedBytes { get; set; }
 
@@ -251,7 +252,6 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
 
     public void ReleaseCapacity()
     {
-        BufferedBody?.ReleaseCapacity();
         foreach (var meter in AuthMeters)
             meter.Dispose();
         ReplacePermit(default);

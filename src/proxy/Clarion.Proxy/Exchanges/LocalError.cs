@@ -1,4 +1,5 @@
 using System.Text;
+using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
 using Microsoft.AspNetCore.WebUtilities;
@@ -29,7 +30,8 @@ internal static class LocalError
     {
         var response = exchange.Context.Response;
         var status = $"{response.StatusCode} {ReasonPhrases.GetReasonPhrase(response.StatusCode)}".TrimEnd();
-        var line = $"{status}: {exchange.Reason} (request ID {RequestId.Find(exchange.Headers)})\n";
+        var advice = exchange.Reason == LocalReplyReason.BodyBufferFull ? $". {DiskQuota.Advice}." : "";
+        var line = $"{status}: {exchange.Reason} (request ID {RequestId.Find(exchange.Headers)}){advice}\n";
         response.ContentType = "text/plain; charset=utf-8";
         response.ContentLength = line.Length;
         await response.BodyWriter.WriteAsync(Encoding.ASCII.GetBytes(line));

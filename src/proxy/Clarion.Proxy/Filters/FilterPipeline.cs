@@ -32,8 +32,7 @@ internal sealed class FilterPipeline : IDisposable
     private readonly AccessState access;
     private readonly NamespaceQueue matchQueue;
     private readonly ContentSender content;
-    private readonly Quota encoders;
-    private readonly Quota bodies;
+    private readonly ProxyCapacity capacity;
     private readonly RequestAdmission admission;
     private readonly RetryingForwarder forwarder;
     private readonly ForwardFilter forward;
@@ -46,8 +45,7 @@ internal sealed class FilterPipeline : IDisposable
         this.access = access;
         this.matchQueue = matchQueue;
         content = new ContentSender(capacity.Pages);
-        encoders = capacity.Encoders;
-        bodies = capacity.Bodies;
+        this.capacity = capacity;
         this.admission = admission;
         forwarder = new RetryingForwarder(mirrors, capacity.Limits.IdleUpstreamBytes, time);
         forward = new ForwardFilter(forwarder, getSnapshot);
@@ -87,7 +85,7 @@ internal sealed class FilterPipeline : IDisposable
     /// </summary>
     private IFilter?[] CreateResponseFilters(FilterScope scope, EffectivePolicy policy) =>
     [
-        CompressionFilter.Create(policy, scope, encoders),
+        CompressionFilter.Create(policy, scope, capacity.Encoders),
         ResponseHeaderFilter.Create(policy, scope.Rule),
         ErrorPageFilter.Create(policy, scope, content),
     ];
@@ -136,7 +134,7 @@ internal sealed class FilterPipeline : IDisposable
             RegexRewriteFilter.Create(policy, scope, matchQueue),
             RouteResponseHeaderFilter.Create(rule),
             UpstreamFilter.Create(policy, scope),
-            BodyBufferFilter.Create(rule, bodies),
+            BodyBufferFilter.Create(rule, policy, capacity),
             forward,
         ];
     }

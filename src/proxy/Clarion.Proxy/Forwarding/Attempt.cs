@@ -113,6 +113,7 @@ internal sealed class Attempt(Exchange exchange)
         exchange.HasEndpointResponse = false;
         if (body?.Fault is var (status, reason))
         {
+            Failure = body.FileFailure;
             exchange.SetLocalReply(status, reason);
             return AttemptResult.Completed;
         }

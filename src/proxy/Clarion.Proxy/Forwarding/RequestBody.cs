@@ -1,8 +1,11 @@
 using System.Buffers;
 using System.Net;
 using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Protocols.Http;
+using Clarion.Proxy.Telemetry;
+using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Forwarding;
 
@@ -15,6 +18,8 @@ namespace Clarion.Proxy.Forwarding;
 /// </param>
 internal sealed class RequestBody(Exchange exchange, ReplayBuffer? replay) : HttpContent
 {
+    private const int FileReadBytes = 64 * 1024;
+
     private readonly CancellationTokenSource stopSource = new();
     private readonly TaskCompletionSource copyFinished = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int hasStarted;
@@ -29,6 +34,9 @@ internal sealed class RequestBody(Exchange exchange, ReplayBuffer? replay) : Htt
 
     /// <summary>The local reply for an error in the client's body, or null if there is none.</summary>
     public (int Status, string Reason)? Fault { get; private set; }
+
+    /// <summary>The cause of a <see cref="Fault"/> in the file of a buffered body, or null.</summary>
+    public Failure? FileFailure { get; private set; }
 
     /// <summary>Whether the client reset its connection or its stream during the upload.</summary>
     public bool IsAbandoned { get; private set; }
@@ -61,7 +69,7 @@ internal sealed class RequestBody(Exchange exchange, ReplayBuffer? replay) : Htt
         catch (Exception exception) when (!isWriting)
         {
             if (exception is not OperationCanceledException || !linkedSource.IsCancellationRequested)
-                RecordClientFailure(exception);
+                RecordReadFailure(exception);
             throw;
         }
         finally
@@ -86,12 +94,8 @@ internal sealed class RequestBody(Exchange exchange, ReplayBuffer? replay) : Htt
             await WriteAsync(stream, new ReadOnlySequence<byte>(replay.Bytes), cancellationToken);
         if (replay?.IsComplete == true)
             return;
-        while (exchange.BufferedBody?.TryTake(out var bytes) == true)
-        {
-            var segment = new ReadOnlySequence<byte>(bytes);
-            replay?.Add(segment, isLast: false);
-            await WriteAsync(stream, segment, cancellationToken);
-        }
+        if (exchange.BufferedBody is { HasUnreadData: true } file)
+            await CopyFileAsync(file, stream, cancellationToken);
 
         var body = exchange.Body;
         if (!body.TryRead(out var data))
@@ -118,6 +122,19 @@ internal sealed class RequestBody(Exchange exchange, ReplayBuffer? replay) : Htt
         }
     }
 
+    private async Task CopyFileAsync(BufferedBody file, Stream stream, CancellationToken cancellationToken)
+    {
+        using var buffer = new MeteredMemoryPool(exchange.Downstream.Connection).Rent(FileReadBytes);
+        while (file.HasUnreadData)
+        {
+            var length = await file.ReadAsync(buffer.Memory);
+            var data = new ReadOnlySequence<byte>(buffer.Memory[..length]);
+            replay?.Add(data, isLast: false);
+            await WriteAsync(stream, data, cancellationToken);
+            exchange.Transfer.OnActivity();
+        }
+    }
+
     /// <summary>Writes and flushes data. If that fails, <see cref="isWriting"/> remains set.</summary>
     private async ValueTask WriteAsync(Stream stream, ReadOnlySequence<byte> data, CancellationToken cancellationToken)
     {
@@ -128,9 +145,15 @@ internal sealed class RequestBody(Exchange exchange, ReplayBuffer? replay) : Htt
         isWriting = false;
     }
 
-    private void RecordClientFailure(Exception exception)
+    private void RecordReadFailure(Exception exception)
     {
         Fault = ClientBody.GetReply(exception);
+        if (exception is InvalidDataException)
+        {
+            FileFailure = new Failure(LocalReplyReason.Failure, exception.Message);
+            Fault = (StatusCodes.Status500InternalServerError, LocalReplyReason.Failure);
+        }
+
         IsAbandoned = Fault is null;
         replay?.IsDiscarded = true;
     }

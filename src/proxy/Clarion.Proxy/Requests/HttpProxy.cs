@@ -128,7 +128,13 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
             context.Response.Headers.Connection = "close";
         if (MayBeWithinBody(exchange))
             return exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest);
-        exchange.Downstream.HasCarriedHttp1Body |= exchange.Framing.HasBody && context.Request.Protocol != "HTTP/2";
+        if (exchange.Framing.HasBody && context.Request.Protocol != "HTTP/2")
+        {
+            exchange.Downstream.HasCarriedHttp1Body = true;
+            if (exchange.ReceivedHeaders.Expect.Count > 0)
+                context.Response.OnStarting(CloseUnlessBodyWasRequested, exchange);
+        }
+
         if (HttpMethods.IsConnect(context.Request.Method))
         {
             if (!ProtocolUpgrade.IsExtendedConnect(context))
@@ -206,6 +212,17 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
     /// <remarks>An abort closes the socket first, but cancels <c>RequestAborted</c> later on another thread.</remarks>
     private static bool MayBeWithinBody(Exchange exchange) =>
         exchange.Downstream.HasCarriedHttp1Body && !exchange.Downstream.Connection.Socket.Connected;
+
+    /// <summary>
+    /// Closes the connection after a response that replaces <c>100 Continue</c>. The client may omit the body, and its
+    /// next request would then be read as that body (RFC 9110, section 10.1.1).
+    /// </summary>
+    private static Task CloseUnlessBodyWasRequested(object state)
+    {
+        if (state is Exchange { HasRequestedBody: false } exchange)
+            exchange.Context.Response.Headers.Connection = "close";
+        return Task.CompletedTask;
+    }
 
     /// <summary>Sets the canonical request, whose method is also the one that filters and backends see.</summary>
     /// <returns>False for another spelling of HEAD, for which Kestrel would expect a response with a body.</returns>

@@ -12,8 +12,11 @@ internal static class LocalReplyReason
     /// <summary>The request body exceeds the limit of the route or the Gateway.</summary>
     public const string BodyTooLarge = "BodyTooLarge";
 
-    /// <summary>The client paused its request body for longer than the body timeout.</summary>
+    /// <summary>The client paused its request body for too long, or sent a buffered body too slowly.</summary>
     public const string BodyTimeout = "BodyTimeout";
+
+    /// <summary>The disk has no room for a body that must be buffered, because it has no declared length.</summary>
+    public const string BodyBufferFull = "BodyBufferFull";
 
     /// <summary>No route rule matches the request.</summary>
     public const string NoRoute = "NoRoute";

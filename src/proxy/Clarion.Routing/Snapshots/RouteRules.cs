@@ -26,9 +26,6 @@ public sealed record HttpRule(
     IReadOnlyList<HttpRouteFilter> Filters,
     IReadOnlyList<WeightedBackend> Backends) : IRouteRule
 {
-    /// <summary>The limit for <see cref="BuffersBody"/>, which is ingress-nginx's default body limit.</summary>
-    public const int MaxBufferedBytes = 1024 * 1024;
-
     /// <summary>The policies of the route and the rule, in the format of <see cref="GatewayPort.Policies"/>.</summary>
     public IReadOnlyList<string>? Policies { get; init; }
 
@@ -45,9 +42,7 @@ public sealed record HttpRule(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool UsesNginxHeaders { get; init; }
 
-    /// <summary>
-    /// Whether the proxy reads the first <see cref="MaxBufferedBytes"/> of a body before it forwards the request.
-    /// </summary>
+    /// <summary>The default for <see cref="UpstreamRule.BuffersBody"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool BuffersBody { get; init; }
 

@@ -15,6 +15,7 @@ namespace Clarion.Routing.Snapshots;
 /// </param>
 /// <param name="ReuseConnections">When a connection to an endpoint can serve another request.</param>
 /// <param name="HashBy">The parts of the key for consistent hashing, which are concatenated.</param>
+/// <param name="BuffersBody">Whether the proxy reads the whole request body before it contacts an endpoint.</param>
 public sealed record UpstreamRule(
     TimeSpan? ConnectTimeout,
     TimeSpan? ReadTimeout,
@@ -22,11 +23,12 @@ public sealed record UpstreamRule(
     IReadOnlyList<string>? AllowedUpgrades,
     ReuseMode? ReuseConnections,
     HealthCheckRule? HealthCheck,
-    IReadOnlyList<HashInput>? HashBy)
+    IReadOnlyList<HashInput>? HashBy,
+    bool? BuffersBody)
 {
     /// <summary>Creates a rule that sets nothing.</summary>
     public UpstreamRule()
-        : this(null, null, null, null, null, null, null)
+        : this(null, null, null, null, null, null, null, null)
     {
     }
 
@@ -44,7 +46,8 @@ public sealed record UpstreamRule(
             AllowedUpgrades: policies.Find(policy => policy.Upstream?.AllowedUpgrades),
             ReuseConnections: policies.Find(policy => policy.Upstream?.ReuseConnections),
             HealthCheck: policies.Find(policy => policy.Upstream?.HealthCheck),
-            HashBy: policies.Find(policy => policy.Upstream?.HashBy));
+            HashBy: policies.Find(policy => policy.Upstream?.HashBy),
+            BuffersBody: policies.Find(policy => policy.Upstream?.BuffersBody));
     }
 }
 

@@ -31,6 +31,7 @@ internal static class IngressSettings
         new AnnotatedField("upstream.connectTimeout", policy => policy.Upstream?.ConnectTimeout, ["proxy-connect-"]),
         new AnnotatedField("upstream.readTimeout", policy => policy.Upstream?.ReadTimeout, ["proxy-read-timeout"]),
         new AnnotatedField("upstream.sendTimeout", policy => policy.Upstream?.SendTimeout, ["proxy-send-timeout"]),
+        new AnnotatedField("upstream.bufferRequestBody", policy => policy.Upstream?.BuffersBody, ["proxy-request-"]),
         new AnnotatedField("upstream.hashBy", policy => policy.Upstream?.HashBy, ["upstream-hash-by"]),
     ];
 

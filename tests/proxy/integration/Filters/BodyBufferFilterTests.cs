@@ -14,20 +14,26 @@ public sealed class BodyBufferFilterTests : ProxyTest
     private const string Chunked = "Transfer-Encoding: chunked";
     private const string Chunk = "5\r\nhello\r\n";
 
-    /// <summary>A budget that leaves 1 MiB for bodies.</summary>
     private const long MemoryBytes = 8 * 1024 * 1024;
 
     private static readonly HttpRule Rule = CreateRule() with { BuffersBody = true };
 
     private readonly ManualTime time;
+    private readonly TestDisk disk;
+    private int backendRequests;
+    private long? declaredLength;
 
     public BodyBufferFilterTests()
-        : this(new ManualTime())
+        : this(new ManualTime(), new TestDisk())
     {
     }
 
-    private BodyBufferFilterTests(ManualTime time)
-        : base(time, memoryBytes: MemoryBytes) => this.time = time;
+    private BodyBufferFilterTests(ManualTime time, TestDisk disk)
+        : base(time, memoryBytes: MemoryBytes, disk: disk)
+    {
+        this.time = time;
+        this.disk = disk;
+    }
 
     [Fact]
     public async Task Denied_client_is_rejected_before_its_body_ends()
@@ -50,7 +56,7 @@ public sealed class BodyBufferFilterTests : ProxyTest
     }
 
     [Fact]
-    public async Task Stalled_upload_times_out_and_releases_its_memory()
+    public async Task Stalled_upload_times_out_and_releases_its_file()
     {
         await ServeAsync(Rule);
         using var upload = await StartUploadAsync(CreateChunk(16));
@@ -61,6 +67,7 @@ public sealed class BodyBufferFilterTests : ProxyTest
 
         Assert.Equal("408", await status);
         await WaitForUsageAsync(used => used == 0);
+        Assert.True(disk.LastFile!.IsClosed);
     }
 
     [Theory]
@@ -95,22 +102,81 @@ public sealed class BodyBufferFilterTests : ProxyTest
     }
 
     [Theory]
-    [InlineData(0, Chunked)]
-    [InlineData(5, "Content-Length: 524288")]
-    public async Task Full_buffers_abort_a_stalled_upload_or_stream_the_new_body(int stalledSeconds, string framing)
+    [InlineData("allow list", "403")]
+    [InlineData("size limit", "413")]
+    [InlineData("no backend", "500")]
+    public async Task Refusal_instead_of_100_Continue_closes_the_connection(string cause, string status)
+    {
+        await ServeAsync(cause switch
+        {
+            "allow list" => Rule with { Policies = AllowOnly() },
+            "size limit" => Rule with { Policies = AddPolicy(new ProxyPolicy { MaxBodyBytes = 1 }) },
+            _ => Rule with { Backends = [] },
+        });
+        using var upload = await StartUploadAsync("", "Expect: 100-continue\r\nContent-Length: 5");
+
+        var lines = await ReadHeadersAsync(upload);
+
+        Assert.Equal(status, lines[0].Split(' ')[1]);
+        Assert.Contains("Connection: close", lines);
+    }
+
+    [Fact]
+    public async Task Upload_after_100_Continue_keeps_the_connection()
     {
         await ServeAsync(Rule);
-        using var first = await StartUploadAsync(CreateChunk(640));
-        await WaitForUsageAsync(used => used == 640 * 1024);
-        time.Advance(TimeSpan.FromSeconds(stalledSeconds));
+        using var upload = await StartUploadAsync("", "Expect: 100-continue\r\nContent-Length: 5");
+        Assert.Equal("100", await ReadStatusAsync(upload));
 
-        var response = await SendRawAsync(
-            $"POST / HTTP/1.1\r\nHost: a\r\nConnection: close\r\nx-action: later\r\n{Chunked}\r\n\r\n"
-            + CreateChunk(512) + CreateChunk(0));
+        await SendAsync(upload, "hello");
 
-        // The backend echoes the headers that it has received, with bare line feeds.
-        Assert.Contains($"\n{framing}\n", response, StringComparison.Ordinal);
-        await WaitForUsageAsync(used => used == (stalledSeconds == 0 ? 640 * 1024 : 0));
+        var lines = await ReadHeadersAsync(upload);
+        Assert.Equal("HTTP/1.1 200 OK", lines[0]);
+        Assert.DoesNotContain("Connection: close", lines);
+    }
+
+    [Fact]
+    public async Task Paused_uploads_beyond_the_memory_budget_all_complete_and_occupy_no_backend()
+    {
+        const int Count = 10;
+        await using var backend = await ServeDigestsAsync();
+        var uploads = new List<Socket>();
+        for (var i = 1; i <= Count; i++)
+        {
+            uploads.Add(await StartUploadAsync(CreateChunk(1536)));
+            await WaitForReceivedBytesAsync(i * 1536 * 1024);
+            time.Advance(TimeSpan.FromSeconds(5));
+            Assert.Equal(0, backendRequests);
+        }
+
+        foreach (var upload in uploads)
+        {
+            await SendAsync(upload, CreateChunk(0));
+            Assert.Equal("200", await ReadStatusAsync(upload));
+            upload.Dispose();
+        }
+    }
+
+    [Theory]
+    [InlineData(1, "408")]
+    [InlineData(40, "200")]
+    public async Task Upload_times_out_only_if_it_stays_far_below_the_minimum_rate(int kibibytes, string status)
+    {
+        const int Pauses = 13;
+        await ServeAsync(Rule);
+        // A fast start gives no credit.
+        using var upload = await StartUploadAsync(CreateChunk(100));
+
+        for (var i = 0; i < Pauses; i++)
+        {
+            await WaitForReceivedBytesAsync((100 + (i * kibibytes)) * 1024);
+            time.Advance(TimeSpan.FromSeconds(50));
+            await SendAsync(upload, CreateChunk(kibibytes));
+        }
+
+        if (status == "200")
+            await SendAsync(upload, CreateChunk(0));
+        Assert.Equal(status, await ReadStatusAsync(upload).WaitAsync(TimeSpan.FromSeconds(30), Cancellation));
     }
 
     [Theory]
@@ -120,10 +186,7 @@ public sealed class BodyBufferFilterTests : ProxyTest
     [InlineData(2, true)]
     public async Task Body_of_any_size_arrives_unchanged(int version, bool hasLength)
     {
-        await using var backend = await TestBackend.StartAsync(async context =>
-            await context.Response.Body.WriteAsync(await SHA256.HashDataAsync(context.Request.Body)));
-        await Proxy.ApplySnapshotAsync(new RoutingSnapshot(
-            [CreatePort(Rule)], new Dictionary<string, IReadOnlyList<string>> { ["pod"] = [backend.Endpoint] }));
+        await using var backend = await ServeDigestsAsync();
         Client.DefaultRequestVersion = version == 1 ? HttpVersion.Version11 : HttpVersion.Version20;
         Client.DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact;
 
@@ -133,25 +196,108 @@ public sealed class BodyBufferFilterTests : ProxyTest
             using var body = new ByteArrayContent(bytes) { Headers = { ContentLength = hasLength ? length : null } };
             using var response = await Client.PostAsync($"http://127.0.0.1:{Port}/", body, Cancellation);
             Assert.Equal(SHA256.HashData(bytes), await response.Content.ReadAsByteArrayAsync(Cancellation));
+            Assert.Equal(length, declaredLength ?? 0);
         }
+    }
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1_000_000, false)]
+    [InlineData(100_000_000, true)]
+    public async Task Without_room_a_body_with_a_length_is_streamed_and_a_chunked_body_is_refused(
+        int diskBytes, bool failsWrites)
+    {
+        disk.Bytes = diskBytes;
+        disk.FailsWrites = failsWrites;
+        await using var backend = await ServeDigestsAsync();
+        var bytes = RandomNumberGenerator.GetBytes(3_000_000);
+        using var chunked = new ByteArrayContent(bytes) { Headers = { ContentLength = null } };
+        using var sized = new ByteArrayContent(bytes);
+
+        using var refused = await Client.PostAsync($"http://127.0.0.1:{Port}/", chunked, Cancellation);
+        using var streamed = await Client.PostAsync($"http://127.0.0.1:{Port}/", sized, Cancellation);
+
+        Assert.Equal(HttpStatusCode.InsufficientStorage, refused.StatusCode);
+        Assert.Matches("--min-free-disk-percent", await refused.Content.ReadAsStringAsync(Cancellation));
+        Assert.Equal(SHA256.HashData(bytes), await streamed.Content.ReadAsByteArrayAsync(Cancellation));
+        Assert.Equal(1, backendRequests);
+        Assert.Matches(failsWrites ? "No space left" : "share of the disk", string.Concat(Logs.Warnings));
+        await WaitForUsageAsync(used => used == 0);
+    }
+
+    [Fact]
+    public async Task File_that_has_lost_data_fails_the_request()
+    {
+        await using var backend = await ServeDigestsAsync();
+        using var upload = await StartUploadAsync(CreateChunk(16));
+        await WaitForUsageAsync(_ => disk.LastFile is { } file && RandomAccess.GetLength(file) == 16 * 1024);
+
+        RandomAccess.SetLength(disk.LastFile!, 100);
+        await SendAsync(upload, CreateChunk(0));
+
+        Assert.Equal("500", await ReadStatusAsync(upload));
+    }
+
+    [Theory]
+    [InlineData(false, true, "Content-Length: 5")]
+    [InlineData(true, false, Chunked)]
+    public async Task Policy_overrides_the_default_of_the_rule(bool ruleBuffers, bool policyBuffers, string framing)
+    {
+        var policy = new ProxyPolicy { Upstream = new UpstreamRule { BuffersBody = policyBuffers } };
+        await ServeAsync(policy, Rule with { BuffersBody = ruleBuffers });
+
+        var response = await SendRawAsync(
+            $"POST / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n{Chunked}\r\n\r\n{Chunk}{CreateChunk(0)}");
+
+        // The backend echoes the headers that it has received, with bare line feeds.
+        Assert.Contains($"\n{framing}\n", response, StringComparison.Ordinal);
     }
 
     private static string CreateChunk(int kibibytes) =>
         $"{kibibytes * 1024:x}\r\n{new string('a', kibibytes * 1024)}\r\n";
 
-    private static async Task<string?> ReadStatusAsync(Socket socket)
+    private static async Task<string> ReadStatusAsync(Socket socket) =>
+        (await ReadHeadersAsync(socket))[0].Split(' ')[1];
+
+    /// <summary>Returns the status line and the header lines of the next response.</summary>
+    private static async Task<List<string>> ReadHeadersAsync(Socket socket)
     {
         using var reader = new StreamReader(new NetworkStream(socket));
-        return (await reader.ReadLineAsync(Cancellation))?.Split(' ')[1];
+        var lines = new List<string>();
+        while (await reader.ReadLineAsync(Cancellation) is { Length: > 0 } line)
+            lines.Add(line);
+        return lines;
     }
+
+    private static async Task SendAsync(Socket socket, string text) =>
+        await socket.SendAsync(Encoding.ASCII.GetBytes(text), Cancellation);
 
     private async Task<Socket> StartUploadAsync(string chunks, string headers = Chunked)
     {
         var socket = await LoopbackClient.ConnectAsync("127.0.0.1", Port);
-        var request = $"POST / HTTP/1.1\r\nHost: a.example\r\n{headers}\r\n\r\n{chunks}";
-        await socket.SendAsync(Encoding.ASCII.GetBytes(request), Cancellation);
+        await SendAsync(socket, $"POST / HTTP/1.1\r\nHost: a.example\r\n{headers}\r\n\r\n{chunks}");
         return socket;
     }
+
+    /// <summary>Serves a backend that responds with the SHA-256 digest of each body.</summary>
+    private async Task<TestBackend> ServeDigestsAsync()
+    {
+        var backend = await TestBackend.StartAsync(async context =>
+        {
+            Interlocked.Increment(ref backendRequests);
+            declaredLength = context.Request.ContentLength;
+            await context.Response.Body.WriteAsync(await SHA256.HashDataAsync(context.Request.Body));
+        });
+        await Proxy.ApplySnapshotAsync(new RoutingSnapshot(
+            [CreatePort(Rule)], new Dictionary<string, IReadOnlyList<string>> { ["pod"] = [backend.Endpoint] }));
+        return backend;
+    }
+
+    private Task<long> WaitForReceivedBytesAsync(long bytes) => Eventually.WaitUntilAsync(
+        $"the proxy has received {bytes} bytes", TimeSpan.FromMinutes(1),
+        _ => Task.FromResult(Proxy.Capacity.Connections.All.SelectMany(connection => connection.GetRequests())
+            .Sum(request => ((Exchange)request).BodyBytesRead)),
+        received => received == bytes, Cancellation);
 
     private Task<long> WaitForUsageAsync(Func<long, bool> isExpected) => Eventually.WaitUntilAsync(
         "the buffers have the expected size", TimeSpan.FromMinutes(1),

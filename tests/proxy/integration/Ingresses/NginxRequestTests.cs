@@ -104,7 +104,7 @@ public sealed class NginxRequestTests : AnnotationTest
         Assert.Contains("Content-Length: 0", await GetLinesAsync(Url, Upload([])));
 
     [Fact]
-    public async Task WSGI_application_gets_the_length_of_a_body_of_up_to_1_MiB_and_every_body_is_intact()
+    public async Task WSGI_application_gets_the_length_and_the_content_of_every_chunked_body()
     {
         await using var server = new RealServer(ServerKind.Gunicorn, "");
         await server.WaitUntilListeningAsync(Cancellation);
@@ -120,7 +120,7 @@ public sealed class NginxRequestTests : AnnotationTest
                     "https://shop.example/echo", Upload(body) + (request => request.Version = version));
 
                 Assert.Equal(version, response.Version);
-                Assert.Equal(length <= MiB ? $"{length}" : "none", GetHeader(response, "x-declared-length"));
+                Assert.Equal($"{length}", GetHeader(response, "x-declared-length"));
                 Assert.Equal(body, await response.Content.ReadAsByteArrayAsync(Cancellation));
             }
         }

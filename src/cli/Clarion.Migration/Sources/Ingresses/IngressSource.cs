@@ -200,8 +200,6 @@ internal sealed class IngressSource : IMigrationSource
             report.Lose(NeedsPermission(problem) ? DescribeDecision(problem, plan) : problem, impact);
         }
 
-        if (plan.IsNginx)
-            NginxRequestSettings.CheckIngress(candidate.Ingress, candidate.Settings, report);
         if (failsClosed && !report.Lost.Exists(loss => loss.Impact == LossImpact.StopsWorking))
         {
             var problem = RoutingReason.Invalid.ToDiagnostic(Rejection, "Resolve the other problems of the Ingress.");

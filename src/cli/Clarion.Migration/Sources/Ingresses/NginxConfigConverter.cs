@@ -29,7 +29,7 @@ internal sealed class NginxConfigConverter(
         Add("limits", ConvertBodySize(), LossImpact.Setting);
         Add("clientIP", NginxConnectionKeys.ConvertClientIP(reader, report), LossImpact.AccessControl);
         Add("tls", NginxConnectionKeys.ConvertTls(reader));
-        Add("upstream", NginxConnectionKeys.ConvertTimeouts(reader));
+        Add("upstream", NginxConnectionKeys.ConvertUpstream(reader));
         Add("compression", ConvertCompression());
         Add("headers", ConvertHeaders());
         Add("errorPages", ConvertErrorPages());
@@ -44,7 +44,7 @@ internal sealed class NginxConfigConverter(
                 reader.Lose("client-body-timeout", $"{seconds}s is out of range.", $"The policy uses {supported}s.");
         }
 
-        NginxRequestSettings.CheckKeys(reader);
+        NginxRequestSettings.CheckForwardedHeaders(reader);
         reader.ReportUnreadKeys();
         ReportDefaults();
 

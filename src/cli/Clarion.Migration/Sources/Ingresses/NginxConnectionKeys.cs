@@ -83,7 +83,7 @@ internal static class NginxConnectionKeys
         return tls;
     }
 
-    public static JsonObject ConvertTimeouts(NginxConfigReader reader)
+    public static JsonObject ConvertUpstream(NginxConfigReader reader)
     {
         var upstream = new JsonObject();
         foreach (var operation in (string[])["connect", "read", "send"])
@@ -94,6 +94,8 @@ internal static class NginxConnectionKeys
                 upstream[$"{operation}Timeout"] = FormatDuration(Math.Min(seconds, maxSeconds));
         }
 
+        if (reader.Take("proxy-request-buffering") == "off")
+            upstream["bufferRequestBody"] = false;
         return upstream;
     }
 

@@ -1,37 +1,19 @@
 using System.Globalization;
 using System.Numerics;
 using Clarion.Api.Meta;
-using Clarion.Api.Networking;
-using Clarion.Routing.Snapshots;
 using Clarion.Translation.Ingresses.Nginx;
 
 namespace Clarion.Migration.Sources.Ingresses;
 
-/// <summary>Converts the settings for the headers and bodies of requests, and reports where Clarion differs.</summary>
+/// <summary>Converts the settings for the headers of requests, and reports where Clarion differs.</summary>
 internal static class NginxRequestSettings
 {
     private const string BodySize = "proxy-body-size";
-    private const string Buffering = "proxy-request-buffering";
     private const int DefaultHeaderBytes = 64 * 1024;
     private const int MaxHeaderBytes = 256 * 1024;
 
-    private const string StreamingDetail = "A chunked upload over 1 MiB reaches the backend without Content-Length, "
-        + "so WSGI applications such as Django read an empty body.";
-
-    private const string StreamingFix = "Make such clients send Content-Length. If the backend accepts chunked bodies, "
-        + $"set the annotation {NginxAnnotations.Prefix}{Buffering} to \"off\".";
-
     /// <summary>The parts of Service names that identify a login server if no auth-url in the input does.</summary>
     private static readonly string[] LoginServerNames = ["authelia", "authentik", "oauth2-proxy", "login"];
-
-    /// <summary>Reports the differences for an Ingress of ingress-nginx.</summary>
-    public static void CheckIngress(Ingress ingress, NginxSettings settings, ObjectReport report)
-    {
-        const string Annotation = NginxAnnotations.Prefix + BodySize;
-        var isBuffered = settings is { BuffersBody: not false, Backend.UsesHttp2: false, IsPassthrough: false };
-        if (isBuffered && ExceedsBuffer(ingress.Metadata.Annotations?.GetValueOrDefault(Annotation)))
-            report.Lose($"metadata.annotations[{Annotation}]", StreamingDetail, StreamingFix);
-    }
 
     /// <summary>Adds a note to each Ingress that appears to expose a login server.</summary>
     public static void CheckLoginServers(IReadOnlyList<IngressCandidate> candidates)
@@ -54,22 +36,6 @@ internal static class NginxRequestSettings
                 + "such as X-Original-URL and X-Forwarded-Uri. List them in headers.preserve of a TrafficPolicy for "
                 + "the Ingress.");
         }
-    }
-
-    /// <summary>Reports the differences that result from the keys of the ConfigMap.</summary>
-    public static void CheckKeys(NginxConfigReader reader)
-    {
-        if (reader.Take(Buffering) == "off")
-        {
-            reader.Lose(Buffering, "Clarion delays an upload until it ends or exceeds 1 MiB.",
-                $"Set the annotation {NginxAnnotations.Prefix}{Buffering} to \"off\" on each Ingress that streams.");
-        }
-        else if (ExceedsBuffer(reader.Take(BodySize)))
-        {
-            reader.Lose(BodySize, StreamingDetail, StreamingFix);
-        }
-
-        CheckForwardedHeaders(reader);
     }
 
     /// <summary>Returns the value for <c>limits.headerSize</c>, or null if the default is large enough.</summary>
@@ -97,7 +63,8 @@ internal static class NginxRequestSettings
         return limit > DefaultHeaderBytes ? $"{limit / 1024}Ki" : null;
     }
 
-    private static void CheckForwardedHeaders(NginxConfigReader reader)
+    /// <summary>Reports the keys of the ConfigMap that would give backends other forwarded headers.</summary>
+    public static void CheckForwardedHeaders(NginxConfigReader reader)
     {
         var usesForwardedHeaders = reader.TakeBoolean("use-forwarded-headers") == true;
         if (reader.TakeBoolean("compute-full-forwarded-for") == true && usesForwardedHeaders)
@@ -115,9 +82,6 @@ internal static class NginxRequestSettings
                 "Set clientIP.header and clientIP.trustedProxies in the TrafficPolicy of the class.");
         }
     }
-
-    private static bool ExceedsBuffer(string? limit) =>
-        limit is not null && ParseSize(limit) is 0 or > HttpRule.MaxBufferedBytes;
 
     /// <summary>Returns a size of nginx in bytes, or null if it is invalid.</summary>
     private static long? ParseSize(string text)

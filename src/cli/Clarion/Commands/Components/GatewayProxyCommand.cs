@@ -44,6 +44,15 @@ internal sealed class GatewayProxyCommand : DocumentedCommand
         HelpName = "FILE",
     };
 
+    private readonly Setting<int> minFreeDiskPercent = new(
+        "--min-free-disk-percent", null,
+        "Percentage of the disk that buffered request bodies leave free, from 0 to 100. Set it to the kubelet's "
+        + $"eviction threshold. The files are in TMPDIR or /tmp. Default: {GatewayProxy.DefaultMinFreeDiskPercent}.",
+        GatewayProxy.DefaultMinFreeDiskPercent, OptionParsers.CreateIntegerParser(0, 100))
+    {
+        HelpName = "PERCENT",
+    };
+
     private readonly Option<bool> accessLog = new("--access-log")
     {
         Description = "Write an access log line for each request.",
@@ -74,7 +83,10 @@ internal sealed class GatewayProxyCommand : DocumentedCommand
         : base("gateway-proxy", "Run the Gateway data plane.", "clarion gateway-proxy")
     {
         Option[] options =
-            [controller, credentials, snapshotFile, accessLog, healthProbePort, otlpEndpoint, tracePercent, logLevel];
+        [
+            controller, credentials, snapshotFile, minFreeDiskPercent, accessLog, healthProbePort, otlpEndpoint,
+            tracePercent, logLevel,
+        ];
         foreach (var option in options)
             Add(option);
         NeedsLinux = true;
@@ -97,7 +109,10 @@ internal sealed class GatewayProxyCommand : DocumentedCommand
         using var proxy = new GatewayProxy(
             controllerEndpoint, parsed.GetRequiredValue(credentials),
             parsed.GetRequiredValue(snapshotFile) is { Length: > 0 } file ? file : null, parsed.GetValue(accessLog),
-            TimeProvider.System, logger);
+            TimeProvider.System, logger)
+        {
+            MinFreeDiskPercent = parsed.GetValue(minFreeDiskPercent),
+        };
         var otlp = new OtlpOptions(parsed.GetRequiredValue(otlpEndpoint), Name, Logging.Version)
         {
             TracePercent = parsed.GetValue(tracePercent),

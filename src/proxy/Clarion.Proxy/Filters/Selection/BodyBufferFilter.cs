@@ -1,19 +1,33 @@
-using System.Buffers;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
+using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Filters.Selection;
 
 /// <summary>
-/// Reads the first <see cref="HttpRule.MaxBufferedBytes"/> of a body before the request is forwarded, so that a slow
-/// client does not occupy a worker of the application. A chunked body that fits is sent with <c>Content-Length</c>,
-/// without which many WSGI applications read an empty body.
+/// Reads the whole body before the request is forwarded, so that a slow client does not occupy a worker of the
+/// application. The body is sent with <c>Content-Length</c>, without which PHP and many WSGI applications read nothing.
 /// </summary>
-internal sealed class BodyBufferFilter(Quota quota) : IFilter
+internal sealed class BodyBufferFilter(ProxyCapacity capacity) : IFilter
 {
-    public static BodyBufferFilter? Create(HttpRule rule, Quota quota) =>
-        rule.BuffersBody ? new BodyBufferFilter(quota) : null;
+    /// <summary>The size from which a body goes to a file. It is nginx's <c>client_body_buffer_size</c>.</summary>
+    private const int MinWriteBytes = 16 * 1024;
+
+    private const int MaxWriteBytes = 128 * 1024;
+
+    /// <summary>Writes grow with the body. This saves CPU time, and a stalled upload holds little memory.</summary>
+    private const int WriteSizeDivisor = 128;
+
+    /// <summary>The limit on an upload's <see cref="ClientTransfer.Delay"/>, as a number of body timeouts.</summary>
+    private const int MaxDelayFactor = 10;
+
+    public static BodyBufferFilter? Create(HttpRule rule, EffectivePolicy policy, ProxyCapacity capacity)
+    {
+        var isEnabled = policy.Find(entry => entry.Upstream?.BuffersBody) ?? rule.BuffersBody;
+        return isEnabled ? new BodyBufferFilter(capacity) : null;
+    }
 
     public Task InvokeAsync(Exchange exchange, FilterChain next)
     {
@@ -22,43 +36,55 @@ internal sealed class BodyBufferFilter(Quota quota) : IFilter
         return canBuffer ? BufferAndRunAsync(exchange, next) : next.RunAsync(exchange);
     }
 
-    private async Task BufferAndRunAsync(Exchange exchange, FilterChain next)
+    /// <summary>
+    /// Moves the body to the file. Its last part stays in Kestrel's pipe, so a small body is never copied.
+    /// </summary>
+    /// <returns>Null if the body is complete, and otherwise the reason why the file cannot hold more.</returns>
+    private static async ValueTask<string?> BufferAsync(Exchange exchange, BufferedBody file)
     {
         var body = exchange.Body;
+        while (true)
+        {
+            var data = await body.ReadAsync();
+            var writeBytes = Math.Clamp(body.Length / WriteSizeDivisor, MinWriteBytes, MaxWriteBytes);
+            var isWriteDue = !body.IsComplete && data.Length >= writeBytes;
+            var error = isWriteDue ? await file.TryAppendAsync(data) : null;
+            body.Advance(data, isWriteDue && error is null ? data.Length : 0);
+            if (body.IsComplete || error is not null)
+                return error;
+            if (exchange.Transfer.Delay > MaxDelayFactor * exchange.BodyTimeout)
+                throw new BadHttpRequestException("The upload is too slow.", StatusCodes.Status408RequestTimeout);
+        }
+    }
+
+    private async Task BufferAndRunAsync(Exchange exchange, FilterChain next)
+    {
+        using var file = new BufferedBody(capacity.Bodies, exchange.Owner, exchange.Client.Key);
+        exchange.BufferedBody = file;
+        string? error;
         try
         {
-            while (Buffer(exchange, await body.ReadAsync()))
-                continue;
+            error = await BufferAsync(exchange, file);
         }
         catch (Exception exception) when (exception is IOException or OperationCanceledException)
         {
-            body.Reject(exception);
+            exchange.Body.Reject(exception);
             return;
         }
 
-        if (body is { IsComplete: true, Length: <= HttpRule.MaxBufferedBytes })
-            exchange.Framing = new RequestFraming(HasBody: body.Length > 0, body.Length);
-        await next.RunAsync(exchange);
-    }
+        if (error is null)
+            exchange.Framing = new RequestFraming(HasBody: exchange.Body.Length > 0, exchange.Body.Length);
+        else
+            capacity.ReportUnbufferedBody(exchange.Client.Value, exchange.Owner, error);
 
-    /// <summary>
-    /// Moves whole segments to the buffer. The rest stays in Kestrel's pipe, so a small body is never copied.
-    /// </summary>
-    /// <returns>True if more data is needed. If the quota is full, the rest of the body is streamed.</returns>
-    private bool Buffer(Exchange exchange, ReadOnlySequence<byte> data)
-    {
-        var needsMore = exchange.Body is { IsComplete: false, Length: <= HttpRule.MaxBufferedBytes };
-        var rest = data;
-        while (needsMore && rest.Length >= BufferedBody.SegmentBytes)
+        // The rest of a body with a declared length can be streamed. An application could take a chunked one for empty.
+        if (exchange.Framing.IsChunked)
         {
-            exchange.BufferedBody ??= new BufferedBody(exchange, quota);
-            if (exchange.BufferedBody.TryAddSegment(rest))
-                rest = rest.Slice(BufferedBody.SegmentBytes);
-            else
-                needsMore = false;
+            var failure = new Failure(LocalReplyReason.BodyBufferFull, $"{error} {DiskQuota.Advice}.");
+            exchange.SetFailure(StatusCodes.Status507InsufficientStorage, LocalReplyReason.BodyBufferFull, failure);
+            return;
         }
 
-        exchange.Body.Advance(data, data.Length - rest.Length);
-        return needsMore;
+        await next.RunAsync(exchange);
     }
 }

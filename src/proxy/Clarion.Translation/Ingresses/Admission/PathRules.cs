@@ -24,7 +24,7 @@ internal static class PathRules
             Filters = CreateFilters(ingress.Settings),
             Backends = ingress.OnlyRedirects ? [] : [ingress.CreateBackend(path)],
             UsesNginxHeaders = ingress.IsNginxClass,
-            BuffersBody = ingress.Settings.BuffersBody ?? true,
+            BuffersBody = true,
             FallbackBackend =
                 ingress.Fallback is { Name: { } name } fallback && !path.LeadsToSolver && !ingress.OnlyRedirects
                     ? new WeightedBackend(name, 1, [], fallback.UsesH2c)

@@ -22,6 +22,7 @@ internal static class BackendAnnotations
             ReadTimeout = ReadTimeout(reader, "proxy-read-timeout"),
             SendTimeout = ReadTimeout(reader, "proxy-send-timeout"),
             HashBy = ReadHashInputs(reader),
+            BuffersBody = reader.ReadChoice("proxy-request-buffering", "on", "off") is { } mode ? mode == "on" : null,
         };
         var errorCodes = reader.ReadList(
             "custom-http-errors",
@@ -32,7 +33,6 @@ internal static class BackendAnnotations
         return settings with
         {
             Backend = ReadBackend(reader),
-            BuffersBody = reader.ReadChoice("proxy-request-buffering", "on", "off") is { } mode ? mode == "on" : null,
             Affinity = ReadAffinity(reader),
             ErrorCodes = [.. (errorCodes ?? []).Select(code => int.Parse(code, CultureInfo.InvariantCulture))],
             DefaultBackend = defaultBackend is null ? null : new ObjectKey(reader.Namespace, defaultBackend),

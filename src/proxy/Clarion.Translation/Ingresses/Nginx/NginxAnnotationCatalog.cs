@@ -55,7 +55,7 @@ public static class NginxAnnotationCatalog
         Support("proxy-read-timeout", "Limits the time between two reads from an endpoint, in seconds."),
         Support(
             "proxy-request-buffering",
-            "With on, which is the default, the proxy reads the first 1 MiB of a body before it forwards the request."),
+            "With on, which is the default, the proxy reads the whole body before it forwards the request."),
         Support("proxy-send-timeout", "Limits the time between two writes to an endpoint, in seconds."),
         Support(
             "allowlist-source-range", "Allows only the listed CIDRs and IP addresses.",
@@ -190,7 +190,7 @@ public static class NginxAnnotationCatalog
         .. Skip(
             "client-body-buffer-size proxy-buffer-size proxy-buffering proxy-buffers-number "
                 + "proxy-busy-buffers-size proxy-max-temp-file-size",
-            "The proxy streams bodies and sizes its buffers itself."),
+            "The proxy streams responses and sizes its buffers itself."),
         .. Skip(
             "proxy-http-version connection-proxy-header", "The proxy manages backend connections and upgrades itself."),
         .. Skip("proxy-ssl-server-name", "The proxy always sends proxy-ssl-name as SNI."),

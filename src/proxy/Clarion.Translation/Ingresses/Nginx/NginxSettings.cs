@@ -57,9 +57,6 @@ public sealed record NginxSettings
 
     public NginxBackend Backend { get; init; } = new();
 
-    /// <summary>The value of <c>proxy-request-buffering</c>, or null for the default, which is on.</summary>
-    public bool? BuffersBody { get; init; }
-
     public NginxAffinity? Affinity { get; init; }
 
     /// <summary>The status codes whose responses the default backend replaces.</summary>

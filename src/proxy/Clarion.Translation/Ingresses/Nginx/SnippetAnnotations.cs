@@ -163,7 +163,8 @@ internal sealed class SnippetAnnotations
         switch (words)
         {
             case ["proxy_request_buffering", "on" or "off"]:
-                settings = settings with { BuffersBody = words[1] == "on" };
+                var upstream = (settings.Policy.Upstream ?? new UpstreamRule()) with { BuffersBody = words[1] == "on" };
+                settings = settings with { Policy = settings.Policy with { Upstream = upstream } };
                 return true;
             case ["client_max_body_size", { Length: > 0 } size] when LimitAnnotations.ParseSize(size) is { } bytes:
                 var limited = settings.Policy with { MaxBodyBytes = bytes > 0 ? bytes : null };

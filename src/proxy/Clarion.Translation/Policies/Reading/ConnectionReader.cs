@@ -69,7 +69,8 @@ internal static class ConnectionReader
                 ? context.ReadEnum<ReuseMode>(mode, $"{Field}.reuseConnections")
                 : null,
             HealthCheck: upstream.HealthCheck is { } check ? ReadHealthCheck(check, context) : null,
-            HashBy: upstream.HashBy?.Select(input => ReadHashInput(input, context)).ToList());
+            HashBy: upstream.HashBy?.Select(input => ReadHashInput(input, context)).ToList(),
+            BuffersBody: upstream.BufferRequestBody);
     }
 
     private static void CheckTls(TlsPolicy? tls, PolicyContext context)

@@ -10,8 +10,8 @@ public sealed class MigrateRequestSettingsTests
     [InlineData("use-forwarded-headers: true, compute-full-forwarded-for: true", "and no proxies", true)]
     [InlineData("compute-full-forwarded-for: true", "compute-full-forwarded-for", false)]
     [InlineData("forwarded-for-header: CF-Connecting-IP", "and not CF-Connecting-IP", true)]
-    [InlineData("proxy-request-buffering: 'off'", "delays an upload", true)]
-    [InlineData("proxy-body-size: 2m", "without Content-Length", true)]
+    [InlineData("proxy-request-buffering: 'off'", "proxy-request-buffering", false)]
+    [InlineData("proxy-body-size: 2m", "proxy-body-size", false)]
     [InlineData("large-client-header-buffers: 4 128k", "instead of 512 KiB", true)]
     [InlineData("large-client-header-buffers: 128k", "Invalid value", true)]
     public async Task Key_is_reported_if_Clarion_differs(string config, string phrase, bool isReported)
@@ -34,28 +34,13 @@ public sealed class MigrateRequestSettingsTests
         Assert.Equal(expected, (string?)policy!["spec"]!["limits"]!["headerSize"]);
     }
 
-    [Theory]
-    [InlineData("1025k", "proxy-request-buffering: 'on'", true)]
-    [InlineData("0", "backend-protocol: HTTP", true)]
-    [InlineData("1m", "backend-protocol: HTTP", false)]
-    [InlineData("0", "backend-protocol: GRPC", false)]
-    [InlineData("0", "proxy-request-buffering: 'off'", false)]
-    public async Task Ingress_is_reported_if_nginx_buffers_larger_bodies(string size, string other, bool isReported)
+    [Fact]
+    public async Task Disabled_request_buffering_becomes_a_default_of_the_class()
     {
-        var report = await MigrateAsync($$"""
-            apiVersion: networking.k8s.io/v1
-            kind: Ingress
-            metadata:
-              name: site
-              annotations:
-                nginx.ingress.kubernetes.io/proxy-body-size: "{{size}}"
-                nginx.ingress.kubernetes.io/{{other}}
-            spec:
-              ingressClassName: nginx
-              defaultBackend: {service: {name: web, port: {number: 80} } }
-            """);
+        var report = await MigrateAsync("controller: {config: {proxy-request-buffering: 'off'}}");
 
-        Assert.Equal(isReported, $"{report["lost"]}".Contains("without Content-Length", StringComparison.Ordinal));
+        var policy = report["output"]!.AsArray().Single(item => (string?)item!["kind"] == "TrafficPolicy");
+        Assert.False((bool?)policy!["spec"]!["upstream"]!["bufferRequestBody"]);
     }
 
     private static async Task<JsonNode> MigrateAsync(string input)

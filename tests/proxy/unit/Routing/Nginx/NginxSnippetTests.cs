@@ -65,7 +65,7 @@ public sealed class NginxSnippetTests
             + "proxy_send_timeout 90; client_max_body_size 2G; client_body_timeout 20m; proxy_request_buffering off;");
 
         Assert.Equal(expected.Policy with { BodyTimeout = TimeSpan.FromMinutes(20) }, settings.Policy);
-        Assert.True(settings is { SetsBodySize: true, BuffersBody: false });
+        Assert.True(settings is { SetsBodySize: true, Policy.Upstream.BuffersBody: false });
     }
 
     [Theory]

@@ -1,0 +1,43 @@
+using Microsoft.Win32.SafeHandles;
+
+namespace Clarion.Proxy.Capacity;
+
+/// <summary>The temporary directory, which holds buffered request bodies. All methods can block.</summary>
+/// <param name="minFreePercent">The part of the disk that must stay free, from 0 to 100.</param>
+internal class BodyDisk(int minFreePercent)
+{
+    /// <summary>The kubelet's highest default eviction threshold for a disk (<c>imagefs.available</c>).</summary>
+    public const int DefaultMinFreePercent = 15;
+
+    /// <summary>
+    /// The space that bodies can always use, which is about that of one container's logs. A healthy node is often close
+    /// to its threshold, because the kubelet deletes unused images only then.
+    /// </summary>
+    private const long GuaranteedBytes = 64 * 1024 * 1024;
+
+    /// <summary>Returns how many more bytes can be written.</summary>
+    /// <param name="usedBytes">The size of all buffered bodies.</param>
+    /// <exception cref="IOException">The directory does not exist.</exception>
+    public virtual long GetSpareBytes(long usedBytes)
+    {
+        var drive = new DriveInfo(Path.GetTempPath());
+        var reservedBytes = drive.TotalSize / 100 * minFreePercent;
+        return Math.Max(drive.AvailableFreeSpace - reservedBytes, GuaranteedBytes - usedBytes);
+    }
+
+    /// <summary>Creates a file without a name, so the kernel frees it even if the process is killed.</summary>
+    /// <exception cref="IOException">The disk is full or read-only.</exception>
+    /// <exception cref="UnauthorizedAccessException">The directory is not writable.</exception>
+    public virtual SafeFileHandle CreateFile()
+    {
+        var path = Path.GetTempFileName();
+        try
+        {
+            return File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite);
+        }
+        finally
+        {
+            File.Delete(path);
+        }
+    }
+}
