@@ -10,6 +10,8 @@ namespace Clarion.Translation.Policies;
 /// <param name="Needs">The features that a target must have for the field to apply.</param>
 internal sealed record PolicyField(string Name, TargetFeatures Needs, Func<TrafficPolicySpec, object?> GetValue)
 {
+    public static PolicyField ErrorPages { get; } = new("errorPages", Http, spec => spec.ErrorPages);
+
     public static PolicyField HeaderSize { get; } =
         new("limits.headerSize", Http | Port, spec => spec.Limits?.HeaderSize);
 
@@ -51,7 +53,7 @@ internal sealed record PolicyField(string Name, TargetFeatures Needs, Func<Traff
         new PolicyField("compression", Http, spec => spec.Compression),
         new PolicyField("regexRewrite", Http, spec => spec.RegexRewrite),
         new PolicyField("regexRedirect", Http, spec => spec.RegexRedirect),
-        new PolicyField("errorPages", Http, spec => spec.ErrorPages),
+        ErrorPages,
         new PolicyField("directResponse", Http, spec => spec.DirectResponse),
         new PolicyField("upstream.connectTimeout", Tcp, spec => spec.Upstream?.ConnectTimeout),
         new PolicyField("upstream.readTimeout", Http, spec => spec.Upstream?.ReadTimeout),

@@ -19,6 +19,7 @@ internal sealed class TrafficPolicyState
     private readonly TrafficPolicy policy;
     private readonly IReadOnlyList<PolicyTarget> targets;
     private IReadOnlyList<Diagnostic> referenceErrors = [];
+    private IReadOnlyList<Diagnostic> ignoredReferences = [];
     private Diagnostic? certificateWarning;
 
     /// <param name="age">The position among all policies, where 0 is the oldest.</param>
@@ -42,8 +43,8 @@ internal sealed class TrafficPolicyState
 
     public int Age { get; }
 
-    /// <summary>The fields that the policy sets.</summary>
-    public IReadOnlyList<PolicyField> Fields { get; }
+    /// <summary>The fields that the policy sets, except for those that an unresolved reference disables.</summary>
+    public List<PolicyField> Fields { get; }
 
     /// <inheritdoc cref="PolicyField.GetFallbackProtection"/>
     public Protection FallbackProtection { get; }
@@ -87,9 +88,14 @@ internal sealed class TrafficPolicyState
         var proxyPolicy = PolicyReader.Read(policy.Spec, context);
         var portSettings = ConnectionReader.ReadPortSettings(policy.Spec, context);
         referenceErrors = context.ReferenceErrors;
+        ignoredReferences = context.IgnoredReferences;
         Errors = context.Errors;
         if (Errors.Count > 0)
             return;
+        if (proxyPolicy.ErrorPages is null)
+            Fields.Remove(PolicyField.ErrorPages);
+        if (portSettings.DefaultCertificate is null)
+            Fields.Remove(PolicyField.DefaultCertificate);
         Part = new PolicyPart(Key.ToString(), proxyPolicy, context.Backends);
         PortSettings = portSettings;
         certificateWarning = portSettings.DefaultCertificate?.FindValidityProblem(objects.Now);
@@ -150,6 +156,7 @@ internal sealed class TrafficPolicyState
         return
         [
             .. binding.Errors.Select(error => error with { Effect = effect }),
+            .. ignoredReferences,
             .. FindIgnoredSettings(binding),
             certificateWarning,
         ];
@@ -172,12 +179,14 @@ internal sealed class TrafficPolicyState
             accepted = accepted with { Message = $"{accepted.Message} {effect}" };
         }
 
+        var disabled = ignoredReferences
+            .Select(error => RoutingReason.SettingIgnored.ToDiagnostic(error.Message, error.Fix));
         return
         [
             accepted,
-            StatusConditions.Create("ResolvedRefs", generation, referenceErrors),
+            StatusConditions.Create("ResolvedRefs", generation, [.. referenceErrors, .. ignoredReferences]),
             .. StatusConditions.CreateWarning(
-                StatusConditions.SettingsIgnored, generation, FindIgnoredSettings(binding)),
+                StatusConditions.SettingsIgnored, generation, [.. disabled, .. FindIgnoredSettings(binding)]),
             .. StatusConditions.CreateWarning(
                 StatusConditions.CertificateNotValid, generation, RoutingDiagnostics.ToList(certificateWarning)),
         ];

@@ -41,6 +41,9 @@ public static class RoutingDiagnostics
     internal static Diagnostic AsFailingClosed(this Diagnostic diagnostic) =>
         diagnostic with { Effect = DiagnosticEffect.FailsClosed };
 
+    internal static Diagnostic AsIgnored(this Diagnostic error, string setting) =>
+        error with { Effect = DiagnosticEffect.Ignored, Fix = $"{error.Fix} Until then, {setting} is ignored." };
+
     /// <summary>Returns the list of an object. It has neither nulls nor duplicates.</summary>
     internal static IReadOnlyList<Diagnostic> ForObject(
         string kind, ObjectKey key, IEnumerable<Diagnostic?> diagnostics) =>

@@ -12,6 +12,7 @@ public sealed class IngressPolicyTests : AnnotationTest
 {
     private const string Shop = "http://shop.example/";
     private const string Login = "basicAuth: {secretRef: {name: users}}";
+    private const string MissingPage = "{statusCodes: [401], body: {backendRef: {name: pages, port: 80}}}";
 
     [Fact]
     public async Task Policy_protects_an_Ingress_that_is_created_later_and_reports_it_as_its_ancestor()
@@ -71,6 +72,9 @@ public sealed class IngressPolicyTests : AnnotationTest
 
     [Theory]
     [InlineData("basicAuth: {secretRef: {name: missing}}", "", "PolicyNotEnforceable")]
+    [InlineData($"basicAuth: {{secretRef: {{name: x}}}}, errorPages: [{MissingPage}]", "", "PolicyNotEnforceable")]
+    [InlineData("externalAuth: {backendRef: {name: missing, port: 80}}", "", "PolicyNotEnforceable")]
+    [InlineData("jwt: {issuer: a, jwks: {configMapRef: {name: missing, key: a}}}", "", "PolicyNotEnforceable")]
     [InlineData("sourceRanges: {allow: [127.0.0.0/8]}", "endpoints=1", "BudgetExceeded")]
     public async Task Ingress_with_an_unusable_access_control_keeps_its_path(string spec, string budgets, string cause)
     {
@@ -105,6 +109,55 @@ public sealed class IngressPolicyTests : AnnotationTest
             "https://shop.example/", configureTls: tls => tls.EnabledSslProtocols = SslProtocols.Tls12));
 #pragma warning restore CA5398
         Assert.Equal("IngressClass clarion Accepted", GetStatus("edge", "defaults"));
+    }
+
+    [Theory]
+    [InlineData($"errorPages: [{MissingPage}]", "a/web")]
+    [InlineData("errorPages: [{statusCodes: [404], body: {backendRef: {name: web, namespace: b, port: 80}}}]", "a/web")]
+    [InlineData("errorPages: [{statusCodes: [404], body: {configMapRef: {name: pages, key: a}}}]", "a/web")]
+    [InlineData("tls: {defaultCertificateRef: {name: missing}}", "a/web")]
+    [InlineData("directResponse: {statusCode: 503, body: {backendRef: {name: pages, port: 80}}}", "503")]
+    [InlineData("directResponse: {statusCode: 503, body: {configMapRef: {name: pages, key: a}}}", "503")]
+    public async Task Unresolved_optional_reference_disables_only_its_field(string field, string outcome)
+    {
+        PutSite();
+        PutClassWithPolicy();
+        Cluster.PutPolicy(
+            "edge/defaults", null,
+            $"clientIP: {{trustedProxies: [127.0.0.0/8]}}, sourceRanges: {{deny: [192.0.2.0/24]}}, {field}");
+
+        await AssertOutcomesAsync($"{Shop} -> {outcome}");
+        Assert.Equal("403", await GetOutcomeAsync(Shop, Header("X-Forwarded-For", "192.0.2.1")));
+        var report = Cluster.Translate().TrafficPolicies[new ObjectKey("edge", "defaults")];
+        Assert.Equal(
+            ["Accepted=True", "ResolvedRefs=False", "clarion-lb.dev/SettingsIgnored=True"],
+            report.Status.Ancestors!.Single().Conditions.Select(condition => $"{condition.Type}={condition.Status}"));
+        Assert.Equal(Primitives.DiagnosticEffect.Ignored, Assert.Single(report.Diagnostics).Effect);
+    }
+
+    [Theory]
+    [InlineData("", "Class")]
+    [InlineData(", {statusCodes: [401], body: {inline: Next}}", "Next")]
+    public async Task Next_error_page_applies_until_the_Service_exists(string otherPage, string body)
+    {
+        PutSite();
+        PutClassWithPolicy();
+        Cluster.PutPolicy("edge/defaults", null, "errorPages: [{statusCodes: [401], body: {inline: Class}}]");
+        Cluster.PutPolicy("a/login", "site", $"{Login}, errorPages: [{MissingPage}{otherPage}]");
+        Assert.Equal([body], await GetLinesAsync(Shop));
+
+        await StartServicesAsync("a/pages");
+
+        Assert.Contains("X-Code: 401", await GetLinesAsync(Shop));
+    }
+
+    [Fact]
+    public async Task Missing_default_backend_is_reported_and_does_not_close_a_protected_Ingress()
+    {
+        PutSite("allowlist-source-range=127.0.0.0/8", "default-backend=pages", "custom-http-errors=404");
+
+        await AssertOutcomesAsync($"{Shop} -> a/web");
+        AssertProblem("a/site", "Service a/pages not found");
     }
 
     [Fact]

@@ -207,6 +207,20 @@ public sealed class TlsAnnotationTests : AnnotationTest
     }
 
     [Theory]
+    [InlineData("proxy-ssl-verify=off", "a/secure")]
+    [InlineData("proxy-ssl-verify=on", "500")]
+    [InlineData("proxy-ssl-verify=true", "500")]
+    [InlineData("proxy-ssl-protocols=TLSv1.3", "502")]
+    public async Task Missing_backend_Secret_fails_closed_only_with_verification(string annotation, string outcome)
+    {
+        await StartTlsServiceAsync(Authority.Issue("db"));
+        Put("a/site", "Prefix / secure", "backend-protocol=HTTPS", "proxy-ssl-secret=missing", annotation);
+
+        await AssertOutcomesAsync($"{Shop} -> {outcome}");
+        AssertProblem("a/site", "Secret a/missing not found");
+    }
+
+    [Theory]
     [Covers("proxy-ssl-ciphers")]
     [InlineData("DEFAULT", "200", false)]
     [InlineData("ECDHE-RSA-AES128-GCM-SHA256:ECDHE-ECDSA-AES128-GCM-SHA256", "_WITH_AES_128_GCM_SHA256", false)]

@@ -39,7 +39,7 @@ internal static class TrafficPolicyFindings
             target.Conditions.Any(condition => condition is { Type: "Accepted", Status: "False" });
     }
 
-    /// <summary>Accepted repeats the message of ResolvedRefs and adds the effect, so only it is reported.</summary>
+    /// <summary>ResolvedRefs is skipped, because Accepted or SettingsIgnored repeats it with the effect.</summary>
     private static IEnumerable<Diagnostic> CreateFindings(
         TrafficPolicy policy, IEnumerable<PolicyAncestorStatus> targets) => targets
         .SelectMany(target => GatewayFindings.GetProblemConditions(target.Conditions))

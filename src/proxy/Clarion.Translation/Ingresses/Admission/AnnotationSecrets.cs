@@ -36,11 +36,16 @@ internal sealed class AnnotationSecrets
             BasicAuth = Read("auth-secret", auth.Secret, secret => ReadUsers(auth, secret));
         if (settings.ClientValidation is { } clients)
             ClientValidation = Read("auth-tls-secret", clients.Secret, secret => ReadClientCa(clients, secret));
-        if (settings.Backend.Tls is { } tls)
-            BackendTls = Read("proxy-ssl-secret", tls.Secret, secret => ReadBackendTls(tls, secret, metadata.Key));
+        if (settings.Backend.Tls is not { } tls)
+            return;
+
+        // Without verification, the Secret supplies only a client certificate.
+        var withSecret = Read(
+            "proxy-ssl-secret", tls.Secret, secret => ReadBackendTls(tls, secret, metadata.Key), tls.IsVerified);
+        BackendTls = withSecret ?? CreateBackendTls(tls, caCertificates: null);
     }
 
-    /// <summary>Whether all Secrets are usable. Otherwise the Ingress must fail closed.</summary>
+    /// <summary>Whether all required Secrets are usable. Otherwise the Ingress must fail closed.</summary>
     public bool AreUsable { get; private set; } = true;
 
     public List<Diagnostic> Errors { get; } = [];
@@ -66,7 +71,7 @@ internal sealed class AnnotationSecrets
             : HtpasswdReader.Read(secret.Context, secret.Key, secret.Field));
 
     /// <returns>The result, or null if the Secret is unusable.</returns>
-    private T? Read<T>(string annotation, ObjectKey key, Func<NamedSecret, T> read)
+    private T? Read<T>(string annotation, ObjectKey key, Func<NamedSecret, T> read, bool isRequired = true)
         where T : class
     {
         var context = createContext();
@@ -81,13 +86,13 @@ internal sealed class AnnotationSecrets
         var result = context.Errors.Count == 0 ? read(new NamedSecret(context, key, field, content)) : null;
         if (context.Errors.Count == 0)
             return result;
-        AreUsable = false;
+        AreUsable &= !isRequired;
 
         // A pending Secret is loaded within moments, so it is not worth an Event.
         if (content != ObjectContent.Pending)
         {
-            Errors.AddRange(context.Errors.Select(
-                error => IngressErrors.AddDenial(error).AtAnnotation(NginxAnnotations.Prefix + annotation)));
+            Errors.AddRange(context.Errors.Select(error => error.AtAnnotation(NginxAnnotations.Prefix + annotation))
+                .Select(error => isRequired ? IngressErrors.AddDenial(error) : error.AsIgnored("the Secret")));
         }
 
         return null;
@@ -135,15 +140,17 @@ internal sealed class AnnotationSecrets
             }
         }
 
-        var caCertificates = tls.IsVerified ? ReadCa(secret) : null;
-        return new BackendTlsSettings(tls.Hostname ?? "", caCertificates, IsVerified: tls.IsVerified)
+        return CreateBackendTls(tls, tls.IsVerified ? ReadCa(secret) : null);
+    }
+
+    private BackendTlsSettings CreateBackendTls(NginxBackendTls tls, string? caCertificates) =>
+        new BackendTlsSettings(tls.Hostname ?? "", caCertificates, IsVerified: tls.IsVerified)
         {
             ClientCertificate = BackendCertificate?.Key.Name,
             MinVersion = tls.MinVersion,
             CipherSuites = tls.CipherSuites,
             MaxIntermediates = tls.MaxIntermediates,
         };
-    }
 
     private sealed record NamedSecret(PolicyContext Context, ObjectKey Key, string Field, ObjectContent Content);
 }

@@ -40,7 +40,10 @@ internal static class ConnectionReader
         var clientIP = spec.ClientIP;
         var trustedProxies = context.ReadCidrs(clientIP?.TrustedProxies, "spec.clientIP.trustedProxies");
         context.CheckHeaderName(clientIP?.Header, "spec.clientIP.header");
-        var certificate = spec.Tls?.DefaultCertificateRef;
+        const string CertificateField = "spec.tls.defaultCertificateRef";
+        var certificate = spec.Tls?.DefaultCertificateRef is { } secret
+            ? context.ReadOptional(CertificateField, () => context.ResolveCertificate(secret, CertificateField))
+            : null;
         return new PortSettings(
             (int?)headerBytes,
             spec.Headers?.AllowUnderscores == true,
@@ -48,7 +51,7 @@ internal static class ConnectionReader
             clientIP?.Header,
             context.ReadEnum<ProxyProtocolMode>(clientIP?.ProxyProtocol ?? "Optional", "spec.clientIP.proxyProtocol"),
             clientIP?.ForwardedHost == true,
-            certificate is null ? null : context.ResolveCertificate(certificate, "spec.tls.defaultCertificateRef"));
+            certificate);
     }
 
     public static UpstreamRule ReadUpstream(UpstreamPolicy upstream, PolicyContext context)

@@ -22,6 +22,7 @@ internal sealed class PolicyContext(string kind, ObjectMeta metadata, GatewayObj
 {
     private readonly List<Diagnostic> valueErrors = [];
     private readonly List<Diagnostic> referenceErrors = [];
+    private readonly List<Diagnostic> ignoredReferences = [];
     private readonly List<Backend> backends = [];
 
     public string Kind => kind;
@@ -40,6 +41,22 @@ internal sealed class PolicyContext(string kind, ObjectMeta metadata, GatewayObj
 
     /// <summary>The errors of the references that cannot be resolved.</summary>
     public IReadOnlyList<Diagnostic> ReferenceErrors => referenceErrors;
+
+    /// <summary>The errors of the references in optional fields. They are not in <see cref="Errors"/>.</summary>
+    public IReadOnlyList<Diagnostic> IgnoredReferences => ignoredReferences;
+
+    /// <summary>Reads a field that controls no access, so that an unresolved reference disables nothing else.</summary>
+    /// <returns>The value, or null if one of its references cannot be resolved.</returns>
+    public T? ReadOptional<T>(string field, Func<T?> read)
+        where T : class
+    {
+        var start = referenceErrors.Count;
+        var value = read();
+        var errors = referenceErrors[start..];
+        referenceErrors.RemoveRange(start, errors.Count);
+        ignoredReferences.AddRange(errors.Select(error => error.AsIgnored(field).AtField(field)));
+        return errors.Count == 0 ? value : null;
+    }
 
     /// <param name="predicate">The rest of a sentence about the field, without a period.</param>
     public void Reject(string field, string predicate, string remedy) => valueErrors.Add(

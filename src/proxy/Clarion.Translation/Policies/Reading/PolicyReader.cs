@@ -48,7 +48,7 @@ internal static class PolicyReader
             RequestHeaders = content.ReadHeaders(spec.Headers?.Request, null, "spec.headers.request"),
             RegexRewrite = spec.RegexRewrite is { } rewrite ? content.Read(rewrite) : null,
             Upstream = spec.Upstream is { } upstream ? ConnectionReader.ReadUpstream(upstream, context) : null,
-            ErrorPages = spec.ErrorPages?.Select(content.ReadErrorPage).ToList(),
+            ErrorPages = spec.ErrorPages is { } pages ? content.Read(pages) : null,
             ResponseHeaders = content.ReadHeaders(spec.Headers?.Response, spec.Headers?.Hsts, "spec.headers.response"),
             Compression = spec.Compression is { } compression ? content.Read(compression) : null,
             Overridable = ReadOverridable(spec),

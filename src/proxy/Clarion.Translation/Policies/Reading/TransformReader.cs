@@ -55,15 +55,14 @@ internal sealed class TransformReader(PolicyContext context)
             return new DirectResponseRule(status);
         if (status is 204 or 205 or 304)
             context.Reject(Field, $"is set, but a response with status {status} has no body", "Remove the body.");
-        return new DirectResponseRule(status, ReadBody(response.Body, Field));
+        return new DirectResponseRule(status, context.ReadOptional(Field, () => ReadBody(response.Body, Field)));
     }
 
-    public ErrorPageRule ReadErrorPage(ErrorPagePolicy page, int index)
+    /// <returns>The usable pages, or null if none of the references can be resolved.</returns>
+    public List<ErrorPageRule>? Read(IReadOnlyList<ErrorPagePolicy> pages)
     {
-        var field = $"spec.errorPages[{index}]";
-        return new ErrorPageRule(
-            [.. (page.StatusCodes ?? []).Select(code => context.ReadNumber(code, $"{field}.statusCodes", 400, 599))],
-            ReadBody(page.Body ?? new ResponseBodySource(), $"{field}.body"));
+        var rules = pages.Select(ReadErrorPage).OfType<ErrorPageRule>().ToList();
+        return rules.Count == 0 && pages.Count > 0 ? null : rules;
     }
 
     /// <returns>The changes, or null if there are none.</returns>
@@ -134,6 +133,14 @@ internal sealed class TransformReader(PolicyContext context)
         return new HttpHeader("Strict-Transport-Security", value);
     }
 
+    private ErrorPageRule? ReadErrorPage(ErrorPagePolicy page, int index)
+    {
+        var field = $"spec.errorPages[{index}]";
+        return context.ReadOptional(field, () => new ErrorPageRule(
+            [.. (page.StatusCodes ?? []).Select(code => context.ReadNumber(code, $"{field}.statusCodes", 400, 599))],
+            ReadBody(page.Body ?? new ResponseBodySource(), $"{field}.body")));
+    }
+
     private ResponseContent ReadBody(ResponseBodySource body, string field)
     {
         object?[] sources = [body.Inline, body.ConfigMapRef, body.BackendRef];
@@ -150,8 +157,11 @@ internal sealed class TransformReader(PolicyContext context)
         }
 
         var text = body.ConfigMapRef is { } entry ? context.ReadConfigMap(entry, $"{field}.configMapRef") : body.Inline;
-        if (text?.Length > MaxBodyLength)
-            context.Reject(field, $"has {text.Length} characters", $"Use at most {MaxBodyLength}, or a backendRef.");
+        var remedy = $"Use at most {MaxBodyLength}, or a backendRef.";
+        if (body.Inline?.Length > MaxBodyLength)
+            context.Reject(field, $"has {body.Inline.Length} characters", remedy);
+        else if (text?.Length > MaxBodyLength)
+            context.RejectReference($"The ConfigMap entry in {field} has {text.Length} characters.", remedy);
         var content = new ResponseContent(text ?? "");
         if (body.ContentType is not { } type)
             return content;
