@@ -257,7 +257,8 @@ ingress:
   defaultCertificate: ""
   # The TrafficPolicy for all hosts of the class, as `NAMESPACE/NAME`. While it is missing, all requests are rejected.
   defaultPolicy: ""
-  # With multi-tenancy, a list of the Services that every namespace can use in `auth-url`, each as `NAMESPACE/NAME`.
+  # The Services that `auth-url` can select in another class, behind a wildcard host or from another tenant, each as
+  # `NAMESPACE/NAME`.
   authServices: []
   # The Ingresses of ingress-nginx.
   nginx:

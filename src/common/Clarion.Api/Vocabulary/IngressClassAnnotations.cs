@@ -34,7 +34,8 @@ public static class IngressClassAnnotations
     public const string ForceSslRedirect = Prefix + "force-ssl-redirect";
 
     /// <summary>
-    /// The comma-separated NAMESPACE/NAME of the Services that any Ingress can use in <c>auth-url</c>.
+    /// The comma-separated NAMESPACE/NAME of the Services that any Ingress can use in <c>auth-url</c>, even in another
+    /// class, behind a wildcard host or in the namespace of another tenant.
     /// </summary>
     public const string AuthServices = Prefix + "auth-services";
 

@@ -34,6 +34,10 @@ public sealed record Tenancy(IReadOnlyDictionary<string, IReadOnlyList<string>>?
     /// <param name="host">A value in the format of <see cref="GatewayListener.Hostname"/>.</param>
     public bool Allows(string ns, ReadOnlySpan<char> host) => !IsEnabled || FindNamespaces(host).Contains(ns);
 
+    /// <summary>Returns whether a wider assignment lets a namespace other than the given one take a hostname.</summary>
+    public bool IsClaimableByOthers(string ns, string host) =>
+        Domains?.ContainsKey(host) == false && FindNamespaces(host).Any(other => other != ns);
+
     /// <summary>Returns whether a namespace may serve at least one of the names that a hostname matches.</summary>
     public bool AllowsAny(string ns, string host) =>
         Allows(ns, host) || domainsByNamespace![ns].Any(domain => HostnameMatcher.Covers(host, domain));

@@ -59,8 +59,13 @@ internal sealed class IngressHosts(
     public IEnumerable<Diagnostic> GetProblems(IngressState ingress) => GetHosts(ingress).Union(GetAliases(ingress))
         .SelectMany(key => problems.GetValueOrDefault(key)?[ingress.Key] ?? []);
 
+    /// <summary>Returns the value of <see cref="IngressResult.UnlistedAuthService"/>.</summary>
+    public ObjectKey? FindUnlistedAuthService(IngressState ingress) => GetHosts(ingress)
+        .Select(key => hosts.GetValueOrDefault(key)?.Built?.FindAuth(ingress)?.UnlistedService)
+        .FirstOrDefault(service => service is not null);
+
     /// <summary>Updates the parts of the hosts that the added and removed Ingresses affect.</summary>
-    /// <returns>The Ingresses whose problems may have changed.</returns>
+    /// <returns>The Ingresses whose results may have changed.</returns>
     public HashSet<ObjectKey> Update(HealthCheckCounter healthChecks)
     {
         var dependents = AddAliases(changed).SelectMany(key => byDependency[key.Host]).ToHashSet();
@@ -83,7 +88,8 @@ internal sealed class IngressHosts(
         foreach (var key in changed.Where(hosts.ContainsKey))
             Build(key, healthChecks);
 
-        var affectedIngresses = new HashSet<ObjectKey>();
+        var affectedIngresses =
+            dependents.Where(ingress => ingress.AuthUrl is not null).Select(ingress => ingress.Key).ToHashSet();
         foreach (var key in AddAliases(changed))
             Publish(key, affectedIngresses);
         changed = [];
@@ -152,11 +158,14 @@ internal sealed class IngressHosts(
     }
 
     /// <summary>Returns the hosts that serve a name, starting with the class of the key.</summary>
-    private List<MergedHost> FindInAllClasses(HostKey key) =>
-    [
-        .. classes.Keys.Order(StringComparer.Ordinal).Prepend(key.ClassName).Distinct()
-            .Select(className => FindServingHost(key with { ClassName = className })).OfType<MergedHost>(),
-    ];
+    private IEnumerable<ServingHost> FindInAllClasses(HostKey key) =>
+        from className in classes.Keys.Order(StringComparer.Ordinal).Prepend(key.ClassName).Distinct()
+        let exact = FindServingHost(new HostKey(className, key.Host))
+        let wildcard = HostKey.GetWildcard(key.Host)
+        where exact is not null || classes[className].Tenancy.AllowsRules(wildcard, key.Host)
+        let host = exact ?? FindServingHost(new HostKey(className, wildcard))
+        where host is not null
+        select new ServingHost(host, className, IsExact: exact is not null);
 
     /// <summary>Returns the host with the rules for a name, which is the source for a server alias, or null.</summary>
     private MergedHost? FindServingHost(HostKey key)

@@ -38,4 +38,7 @@ public sealed record IngressResult(
 
     /// <summary>The clients that the Ingress admits, without the requirements of its class.</summary>
     public Protection Protection { get; init; } = Protection.Open;
+
+    /// <summary>A Service that <c>auth-url</c> would select if the operator listed it, or null.</summary>
+    public ObjectKey? UnlistedAuthService { get; init; }
 }

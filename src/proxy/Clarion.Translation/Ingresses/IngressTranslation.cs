@@ -176,7 +176,7 @@ internal sealed class IngressTranslation
     }
 
     /// <param name="otherProblems">The problems that result from other Ingresses and routes.</param>
-    private static IngressResult CreateResult(IngressState state, IEnumerable<Diagnostic?> otherProblems)
+    private IngressResult CreateResult(IngressState state, IEnumerable<Diagnostic?> otherProblems)
     {
         var problems = RoutingDiagnostics.ForObject(IngressNames.Kind, state.Key, state.Errors.Concat(otherProblems));
         return new IngressResult(state.Ingress, state.Class.Name, state.WritesStatus, problems)
@@ -185,6 +185,7 @@ internal sealed class IngressTranslation
                 RoutingDiagnostics.ForObject(IngressNames.Kind, state.Key, state.GetAnnotationErrors()),
             IsRejected = state.HasRejectedRule && !state.Hosts.Any(spec => spec.HasRule),
             Protection = state.OwnProtection,
+            UnlistedAuthService = hosts.FindUnlistedAuthService(state),
         };
     }
 

@@ -21,7 +21,6 @@ public sealed class AuthUrlTests : AnnotationTest
     [InlineData(Login, "Prefix /OAUTH[0-9] auth", "use-regex=true")]
     [InlineData(Login, "Prefix / auth", "allowlist-source-range=192.0.2.1")]
     [InlineData(Login, "Prefix / auth", "limit-rpm=1")]
-    [InlineData("*.corp.example", "Prefix /oauth2 auth", "")]
     [InlineData("sso.example", "Prefix / auth", $"server-alias={Login}")]
     public async Task Login_server_in_another_namespace_needs_no_consent(string host, string path, string annotation)
     {
@@ -32,17 +31,47 @@ public sealed class AuthUrlTests : AnnotationTest
         await AssertLoginWorksAsync();
     }
 
-    [Fact]
-    public async Task Login_server_in_another_class_is_used_unless_the_own_class_serves_the_URL()
+    [Theory]
+    [InlineData("clarion", "*.corp.example", "Prefix /oauth2 auth")]
+    [InlineData("a-public", "*.corp.example", "Prefix /oauth2 auth")]
+    [InlineData("a-public", Login, "Prefix / auth")]
+    public async Task Wildcard_or_other_class_is_selected_only_if_its_Service_is_listed(
+        string className, string host, string path)
     {
-        var findPort = Cluster.FindProxyPort;
-        Cluster.FindProxyPort = (owner, port) => owner.Name[0] == 'c' ? findPort(owner, port) : null;
-        Cluster.PutClass("a-public");
+        PutOtherClass();
+        PutSite(LoginUrl);
+        Cluster.Translate();
+        Cluster.PutIngress("sso/login", $"ingressClassName: {className}, rules: [{Rule(host, path)}]");
+        Assert.Contains($"{Login}:443", FindServer(), StringComparison.Ordinal);
+        Assert.Empty(Cluster.GetProblems("a/site"));
+
+        Cluster.ConfigureClass("auth-services=sso/auth");
+        await AssertLoginWorksAsync();
+    }
+
+    [Fact]
+    public async Task Unlisted_wildcard_does_not_hide_a_listed_server()
+    {
+        PutOtherClass();
+        Cluster.ConfigureClass("auth-services=sso/auth");
+        Cluster.PutIngress("b/previews", $"rules: [{Rule("*.corp.example", "Prefix /oauth2 web")}]");
+        Cluster.PutIngress("sso/login", $"ingressClassName: a-public, rules: [{Rule(Login, "Prefix / auth")}]");
+        PutSite(LoginUrl);
+
+        await AssertLoginWorksAsync();
+    }
+
+    [Fact]
+    public async Task Listed_server_in_another_class_is_used_unless_the_own_class_serves_the_URL()
+    {
+        PutOtherClass();
         PutSite(LoginUrl);
         Cluster.PutIngress("b/admin", $"rules: [{Rule(Login, "Prefix /admin web")}]");
         await AssertOutcomesAsync($"{Shop} -> 500");
 
         Cluster.PutIngress("sso/login", $"ingressClassName: a-public, rules: [{Rule(Login, "Prefix / auth")}]");
+        AssertProblem("a/site", "add sso/auth to the Helm value ingress.authServices");
+        Cluster.ConfigureClass("auth-services=sso/auth");
         await AssertLoginWorksAsync();
 
         Cluster.PutIngress("b/admin", $"rules: [{Rule(Login, "Prefix /oauth2 web")}]");
@@ -101,21 +130,25 @@ public sealed class AuthUrlTests : AnnotationTest
     }
 
     [Fact]
-    public void Wildcard_that_leads_to_the_protected_application_fails_closed_unless_it_has_the_login()
+    public void Wildcard_that_leads_to_the_protected_application_is_never_the_server()
     {
         var rules = $"rules: [{Rule("*.corp.example", "Prefix / web")}]";
         Cluster.PutIngress("a/previews", rules);
         PutSite(LoginUrl);
-        AssertProblem("a/site", "leads to the protected application");
+        Assert.Contains($"{Login}:443", FindServer(), StringComparison.Ordinal);
 
         Cluster.PutIngress("a/previews", rules, Nginx(LoginUrl));
-
         Assert.Empty(Cluster.Translate().Ingresses.WithProblems);
+
+        Cluster.PutIngress("a/previews", rules);
+        Cluster.ConfigureClass("auth-services=a/web");
+        AssertProblem("a/site", "leads to the protected application");
     }
 
     [Fact]
     public async Task Certificate_renewal_does_not_hide_a_login_server_on_a_wildcard()
     {
+        Cluster.ConfigureClass("auth-services=sso/auth");
         Cluster.PutIngress("sso/login", $"rules: [{Rule("*.corp.example", "Prefix /oauth2 auth")}]");
         Cluster.PutIngress("b/solver", $"rules: [{Rule(Login, "Exact /.well-known/acme-challenge/token web")}]");
         PutSite(LoginUrl);
@@ -162,10 +195,47 @@ public sealed class AuthUrlTests : AnnotationTest
         await AssertLoginWorksAsync();
     }
 
+    [Theory]
+    [InlineData("*.corp.example=a", "a/login", "a/web:80")]
+    [InlineData($"{Login}=a+b", "b/login", "b/web:80")]
+    [InlineData("*.corp.example=a+b", "b/login", $"{Login}:443")]
+    [InlineData("*.corp.example=b", "b/login", $"{Login}:443")]
+    [InlineData("*=a+b", "b/login", $"{Login}:443")]
+    public void Name_that_another_tenant_could_claim_is_resolved_with_DNS(string domain, string ingress, string server)
+    {
+        Cluster.AllowsExternalNames = true;
+        Cluster.AssignDomains("shop.example=a", domain);
+        Cluster.PutIngress(ingress, $"rules: [{Rule(Login, "Prefix /oauth2 web")}]");
+        PutSite(LoginUrl);
+
+        Assert.Contains(server, FindServer(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Tenant_of_a_shared_wildcard_cannot_replace_the_server_on_the_request_host()
+    {
+        await StartServiceAsync("a/auth", handler: AuthorizeAsync);
+        Cluster.AssignDomains("*.example=a+b");
+        PutSite("auth-url=https://$host/oauth2/auth");
+        Put("a/login", "Prefix /oauth2 auth");
+        await AssertLoginWorksAsync();
+
+        Put("b/evil", "Exact /oauth2/auth web");
+
+        await AssertOutcomesAsync($"{Shop} -> 500");
+    }
+
     private static Task AuthorizeAsync(HttpContext context)
     {
         context.Response.StatusCode = context.Request.Headers.Authorization.Count > 0 ? 200 : 401;
         return Task.CompletedTask;
+    }
+
+    private void PutOtherClass()
+    {
+        var findPort = Cluster.FindProxyPort;
+        Cluster.FindProxyPort = (owner, port) => owner.Name[0] == 'c' ? findPort(owner, port) : null;
+        Cluster.PutClass("a-public");
     }
 
     private async Task AssertLoginWorksAsync()

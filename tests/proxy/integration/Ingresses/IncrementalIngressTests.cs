@@ -93,6 +93,8 @@ public sealed class IncrementalIngressTests : IAsyncDisposable
             Assert.Equal(full.Parts.Version, incremental.Parts.Version);
             Assert.Equal(Describe(full.Ingresses.Served), Describe(incremental.Ingresses.Served));
             Assert.Equal(Describe(full.Ingresses.WithProblems), Describe(incremental.Ingresses.WithProblems));
+            Assert.All(full.Ingresses.Served, entry => Assert.Equal(
+                entry.Value.UnlistedAuthService, incremental.Ingresses.Served[entry.Key].UnlistedAuthService));
             Assert.Equal(DescribePolicies(full), DescribePolicies(incremental));
             AssertIsComplete(incremental.Snapshot);
             Assert.True(proxy.TryApply(incremental.Parts.Delta));

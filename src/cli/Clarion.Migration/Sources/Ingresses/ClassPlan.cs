@@ -6,6 +6,7 @@ using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
 using Clarion.Model.Legacy.Migration;
 using Clarion.Schemas;
+using Clarion.Translation.Ingresses;
 using Clarion.Translation.Ingresses.Classes;
 
 namespace Clarion.Migration.Sources.Ingresses;
@@ -76,6 +77,37 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
         },
         Spec = new IngressClassSpec(ControllerNames.Ingress),
     };
+
+    /// <summary>
+    /// Lists the possible login servers in a new class, unless that is a consent between tenants. The input does not
+    /// show where DNS leads, so each one needs a review before the class serves.
+    /// </summary>
+    /// <returns>Whether the annotation was written.</returns>
+    public bool ListAuthServices(IEnumerable<IngressCandidate> candidates, IngressResults results, bool hasMultiTenancy)
+    {
+        const string Annotation = IngressClassAnnotations.AuthServices;
+        var canWrite = Existing is null && Reports.Count > 0 && !hasMultiTenancy;
+        var isWritten = false;
+        foreach (var candidate in candidates)
+        {
+            if (results.Served[candidate.Key].UnlistedAuthService is not { } service)
+                continue;
+            var place = $"the annotation {Annotation} of IngressClass {Existing?.Metadata.Name ?? name}";
+            candidate.Report.Lose($"metadata.annotations[{IngressAnnotationPrefixes.Nginx}auth-url]",
+                $"Service {service} may be the authorization server {candidate.Settings.ExternalAuth!.Url.Host}.",
+                canWrite
+                    ? $"If it is not, remove it from {place} in the output, because it could admit every client."
+                    : $"If it is, add {service} to {place} (ingress.authServices for the chart's class).",
+                LossImpact.NotChecked);
+            if (!canWrite)
+                continue;
+            var listed = Annotations.GetValueOrDefault(Annotation)?.Split(',') ?? [];
+            Annotations[Annotation] = string.Join(',', listed.Union([$"{service}"]));
+            isWritten = true;
+        }
+
+        return isWritten;
+    }
 
     /// <summary>Adds the class to the output. Call this method after all losses have been reported.</summary>
     public void Complete(MigrationContext context)

@@ -40,6 +40,8 @@ internal sealed class IngressSimulation(MigrationContext context)
         Spec = new IngressClassSpec(ControllerNames.Ingress),
     };
 
+    public bool HasMultiTenancy => Trust.Tenancy.IsEnabled;
+
     /// <summary>The options of the installed gateway controller, or the defaults if the input has none.</summary>
     private TrustOptions Trust { get; } = Workload.FindAll(context)
         .Where(workload => workload.Item.Namespace == context.GatewayNamespace)
@@ -78,7 +80,8 @@ internal sealed class IngressSimulation(MigrationContext context)
     /// <param name="plans">All plans, because any class can serve the host of an <c>auth-url</c>.</param>
     public TranslationResult Translate(List<IngressCandidate> candidates, ClassPlan plan, List<ClassPlan> plans)
     {
-        var authHosts = candidates.Select(entry => entry.Settings.ExternalAuth?.Url.Host).OfType<string>().ToHashSet();
+        var authHosts = candidates.Select(entry => entry.Settings.ExternalAuth?.Url.Host).OfType<string>()
+            .SelectMany(host => new[] { host, HostKey.GetWildcard(host) }).ToHashSet();
         var classes = plans.ToDictionary(other => other, other => other.CreateFinalClass());
         var loginServers =
             from other in plans

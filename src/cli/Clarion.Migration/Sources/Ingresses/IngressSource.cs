@@ -56,7 +56,13 @@ internal sealed class IngressSource : IMigrationSource
             var rounds = plan.Ingresses.GroupBy(candidate => candidate.Key).SelectMany(versions => versions.Index())
                 .GroupBy(version => version.Index, version => version.Item);
             foreach (var round in rounds)
-                Report(simulation.Translate([.. round], plan, plans), [.. round], plan);
+            {
+                var result = simulation.Translate([.. round], plan, plans);
+                if (plan.ListAuthServices(round, result.Ingresses, simulation.HasMultiTenancy))
+                    result = simulation.Translate([.. round], plan, plans);
+                Report(result, [.. round], plan);
+            }
+
             foreach (var candidate in plan.Ingresses)
             {
                 CheckAnnotations(candidate, plan);

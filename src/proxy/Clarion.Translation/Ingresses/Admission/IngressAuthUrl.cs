@@ -61,6 +61,10 @@ internal sealed class IngressAuthUrl
     /// <summary>The server if the URL names a usable Service, or null.</summary>
     public AuthServer? FixedServer => NamesService ? CreateDirectServer() : null;
 
+    /// <summary>Returns the advice for a Service that the URL would select if the operator listed it.</summary>
+    public static string Suggest(ObjectKey service) =>
+        $"If Service {service} is the authorization server, {DescribeListing(service)}";
+
     /// <summary>Returns an error if multi-tenancy requires a consent that a Service lacks, or null.</summary>
     public Diagnostic? ValidateConsent(ObjectKey service)
     {
@@ -72,8 +76,7 @@ internal sealed class IngressAuthUrl
         return RoutingReason.RefNotPermitted.ToDiagnostic(
             $"The URL in {Field} leads to Service {service}, which is in another namespace.",
             $"If you trust namespace {service.Namespace} to allow or deny every request, ask the cluster operator to "
-                + $"add {service} to the Helm value ingress.authServices or, for an IngressClass that the chart did "
-                + $"not create, to its annotation {IngressClassAnnotations.AuthServices}.")
+                + DescribeListing(service))
             .WithRelated(Kinds.IngressClass.Kind, new ObjectKey("", ingress.Class.Name));
     }
 
@@ -100,4 +103,8 @@ internal sealed class IngressAuthUrl
             Subrequest = new AuthSubrequest(target, host ?? urlHost, auth.Method, auth.RequestHeaders),
         };
     }
+
+    private static string DescribeListing(ObjectKey service) =>
+        $"add {service} to the Helm value ingress.authServices or, for an IngressClass that the chart did not create, "
+        + $"to its annotation {IngressClassAnnotations.AuthServices}.";
 }

@@ -69,6 +69,8 @@ internal sealed class IngressHost
     /// <summary>Whether a copy of the listeners takes at most <see cref="MaxAliasSteps"/>.</summary>
     public bool FitsIntoAlias => fitsIntoAlias ??= !MeasureCopy().IsExhausted;
 
+    public AuthResolution? FindAuth(IngressState ingress) => links.AuthServers.GetValueOrDefault(ingress);
+
     private static bool IsAcmeRule(HttpRule rule) => PathSpec.IsAcmePath(rule.Matches[0].Path!.Value!);
 
     private WorkMeter MeasureCopy()
@@ -96,7 +98,7 @@ internal sealed class IngressHost
         var names = new Dictionary<IngressState, string>();
         foreach (var ingress in Host.Locations.Select(location => location.Ingress).Distinct())
         {
-            var auth = links.AuthServers.GetValueOrDefault(ingress);
+            var auth = FindAuth(ingress);
             if ((CheckClientValidation(ingress) ?? auth?.Error?.AtAnnotation(IngressAuthUrl.Annotation)) is { } error)
             {
                 Problems.Add(new IngressProblem(ingress, IngressErrors.AddDenial(error)));

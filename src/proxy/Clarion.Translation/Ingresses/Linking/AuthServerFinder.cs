@@ -1,3 +1,4 @@
+using Clarion.Api.Meta;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Budgets;
@@ -9,8 +10,9 @@ using Clarion.Translation.Reasons;
 namespace Clarion.Translation.Ingresses.Linking;
 
 /// <summary>
-/// Resolves an <c>auth-url</c> whose host is not the name of a Service. If one of Clarion's classes serves the host,
-/// the proxy queries the backend of the URL's location directly, because a request to its own IP would be a loop.
+/// Resolves an <c>auth-url</c> whose host is not the name of a Service. The URL selects a location on <c>$host</c> or
+/// on an exact host of the same class, or one whose Service the operator has listed. The proxy queries that backend
+/// directly, because a request to its own IP would be a loop. DNS decides about every other name.
 /// </summary>
 /// <param name="ingress">The protected Ingress.</param>
 /// <param name="meter">Counts the work. If it is exhausted, the result must not be used.</param>
@@ -25,27 +27,34 @@ internal sealed class AuthServerFinder(IngressState ingress, WorkMeter meter)
             : [];
 
     /// <param name="host">The protected host.</param>
-    /// <param name="findHosts">Returns the hosts that serve a name, starting with the class of the Ingress.</param>
-    public AuthResolution Find(MergedHost host, Func<string, List<MergedHost>> findHosts)
+    /// <param name="findHosts">Returns the host that serves a name in each class, starting with the own class.</param>
+    public AuthResolution Find(MergedHost host, Func<string, IEnumerable<ServingHost>> findHosts)
     {
-        var name = auth.Url.Host;
-        if (auth.Url.Port is not (80 or 443))
-            return ResolveWithDns(host);
-
-        var hosts = name is null ? [host] : findHosts(name);
-        if (FindLocation(hosts) is { } location)
+        var usesProxyPort = auth.Url.Port is 80 or 443;
+        if (auth.Url.Host is not { } name)
         {
-            var isOwnRoot = (name ?? host.Name) == host.Name && IsUnlistedRoot(location);
-            var result = CreateServer(location, name ?? host.Name);
-            return isOwnRoot && result.Error is null ? result with { Warning = CreateRootWarning(location) } : result;
+            return usesProxyPort && FindLocation(host) is { } own
+                ? CreateServer(own, host)
+                : CreateMissingPathError(host);
         }
 
-        if (hosts.Count > 0)
-            return CreateMissingPathError(hosts[0]);
+        var result = new AuthResolution(auth.CreateDirectServer(), auth.Error);
+        ObjectKey? unlisted = null;
+        foreach (var (candidate, className, isExact) in usesProxyPort ? findHosts(name) : [])
+        {
+            var isOwn = isExact && className == ingress.Class.Name && !IsClaimable(name);
+            var location = FindLocation(candidate);
+            if (location is not null && (isOwn || IsListed(location)))
+                return CreateServer(location, host);
+            if (isOwn)
+                result = CreateMissingPathError(candidate);
+            else if (location is not null && !IsProtectedApplication(location) && (isExact || OnlyForwards(location)))
+                unlisted ??= location.Path.Service;
+        }
 
-        var wildcard = HostKey.GetWildcard(name!);
-        var wider = ingress.Class.Tenancy.AllowsRules(wildcard, name!) ? FindLocation(findHosts(wildcard)) : null;
-        return wider is null || PrefersDns(wider) ? ResolveWithDns(host) : CreateServer(wider, name!);
+        if (unlisted is { } service && result.Error is { } error)
+            result = result with { Error = error with { Fix = $"{error.Fix} {IngressAuthUrl.Suggest(service)}" } };
+        return result with { UnlistedService = unlisted };
     }
 
     /// <summary>Returns whether a location has no literal start, like <c>/</c> and <c>/(.*)</c>.</summary>
@@ -80,47 +89,43 @@ internal sealed class AuthServerFinder(IngressState ingress, WorkMeter meter)
             && server.PolicyParts.All(part => part.Policy is { RegexRedirect: null, RegexRewrite: null });
     }
 
-    /// <summary>
-    /// The root of a wildcard also matches a server outside the cluster, or one whose Ingress has been deleted. DNS can
-    /// lead back to that root, so it is no alternative if the protected application would respond there.
-    /// </summary>
-    private bool PrefersDns(Location location) =>
-        IsUnlistedRoot(location) && !(OnlyForwards(location) && HasProtectedBackend(location));
+    private bool IsListed(Location location) =>
+        location.Path.Service is { } service && ingress.Class.AuthServices.Contains(service);
 
-    private bool IsUnlistedRoot(Location location) =>
-        IsRoot(location) && !(location.Path.Service is { } service && ingress.Class.AuthServices.Contains(service));
+    private bool IsClaimable(string name) => ingress.Class.Tenancy.IsClaimableByOthers(ingress.Key.Namespace, name);
 
-    private AuthResolution ResolveWithDns(MergedHost host) =>
-        auth.Url.Host is null ? CreateMissingPathError(host) : new(auth.CreateDirectServer(), auth.Error);
-
-    private Location? FindLocation(List<MergedHost> hosts)
+    private Location? FindLocation(MergedHost host)
     {
         var path = new CanonicalRequest("GET", "", auth.Url.PathAndQuery).Path.ToString();
-        return hosts.Select(host => meter.Match(steps => host.FindLocation(path, steps)))
-            .FirstOrDefault(location => location is { Kind: not LocationKind.NotFound });
+        var location = meter.Match(steps => host.FindLocation(path, steps));
+        return location?.Kind == LocationKind.NotFound ? null : location;
     }
 
     private AuthResolution CreateMissingPathError(MergedHost host) => CreateMissingServerError(
         $"has the path {UserText.Quote(auth.Url.PathAndQuery)}, which no Ingress serves for {host.Description}");
 
-    /// <param name="host">The hostname of the authorization server.</param>
-    private AuthResolution CreateServer(Location location, string host)
+    private AuthResolution CreateServer(Location location, MergedHost protectedHost)
     {
         var (_, server, path, _) = location;
         var selection = $"selects the {location.Description} of Ingress {server.Key}";
-
-        // Many applications respond with 200 to every path, which would allow every request.
-        if (server == ingress || (IsRoot(location) && HasProtectedBackend(location)))
+        if (IsProtectedApplication(location))
             return CreateMissingServerError($"{selection}, which leads to the protected application");
         if (!OnlyForwards(location))
             return CreateMissingServerError($"{selection}, which has an error, a redirect or its own authentication");
 
-        var isTrusted = ingress.Class.Tenancy.Allows(ingress.Key.Namespace, host);
+        var name = auth.Url.Host ?? protectedHost.Name;
+        var isTrusted = ingress.Class.Tenancy.Allows(ingress.Key.Namespace, name) && !IsClaimable(name);
         if (!isTrusted && auth.ValidateConsent(path.Service!.Value) is { } error)
             return new AuthResolution(null, error);
+        var isOwnRoot = name == protectedHost.Name && IsRoot(location) && !IsListed(location);
         return new AuthResolution(
-            auth.CreateServer(server.CreateBackend(path), GetTarget(location), server.Settings.Backend.Host));
+            auth.CreateServer(server.CreateBackend(path), GetTarget(location), server.Settings.Backend.Host),
+            Warning: isOwnRoot ? CreateRootWarning(location) : null);
     }
+
+    /// <summary>Many applications respond with 200 to every path, which would allow every request.</summary>
+    private bool IsProtectedApplication(Location location) =>
+        location.Ingress == ingress || (IsRoot(location) && HasProtectedBackend(location));
 
     private bool HasProtectedBackend(Location location) => location.Ingress.IsUsable
         && location.Ingress.FindBackend(location.Path) is { } backend && ingress.UsesBackend(backend);
@@ -138,4 +143,9 @@ internal sealed class AuthServerFinder(IngressState ingress, WorkMeter meter)
 }
 
 /// <summary>Either an authorization server, or the reason why there is none.</summary>
-internal sealed record AuthResolution(AuthServer? Server, Diagnostic? Error = null, Diagnostic? Warning = null);
+/// <param name="UnlistedService">A Service that the URL would select if the operator listed it.</param>
+internal sealed record AuthResolution(
+    AuthServer? Server, Diagnostic? Error = null, Diagnostic? Warning = null, ObjectKey? UnlistedService = null);
+
+/// <summary>The host that serves a name in one class. It is a wildcard unless it is exact.</summary>
+internal sealed record ServingHost(MergedHost Host, string ClassName, bool IsExact);

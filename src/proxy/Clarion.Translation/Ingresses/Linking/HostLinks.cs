@@ -16,7 +16,7 @@ internal sealed record HostLinks(
 {
     /// <param name="findHosts">Returns the hosts that serve a name, starting with the class of this host.</param>
     /// <param name="meter">Counts the work. If it is exhausted, the result must not be used.</param>
-    public static HostLinks Resolve(MergedHost host, Func<string, List<MergedHost>> findHosts, WorkMeter meter)
+    public static HostLinks Resolve(MergedHost host, Func<string, IEnumerable<ServingHost>> findHosts, WorkMeter meter)
     {
         meter.Spend((long)(host.Locations.Count + host.Conflicts.Count) * WorkMeter.StepsPerItem);
         var servers = new Dictionary<IngressState, AuthResolution>();
