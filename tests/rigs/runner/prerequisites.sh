@@ -61,6 +61,8 @@ has_docs_tools() { [ -x "$CLARION_TOOLS/mkdocs" ] && [ -x "$CLARION_TOOLS/vale" 
 
 has_linters() { [ -x "$CLARION_TOOLS/shellcheck" ] && [ -x "$CLARION_TOOLS/ruff" ]; }
 
+has_applications() { ls -L "$CLARION_TOOLS"/{etcd,kube-apiserver,kubectl,rclone,weed,jupyter-lab} >/dev/null 2>&1; }
+
 has_metallb() { ls -L "$CLARION_TOOLS"/metallb-{controller,speaker,native.yaml} >/dev/null 2>&1; }
 
 # Prints why a suite cannot run on this machine, whatever is installed. Prints nothing if it can.
@@ -69,7 +71,8 @@ find_obstacle() {
         echo "The fault matrix does not run on an external cluster. Unset CLARION_KUBECONFIG."
     elif [ "$1" = e2e ] && uses_external_cluster; then
         return
-    elif [[ $1 =~ ^(network|browser|e2e|faults|comparison|platforms|kubeadm|release)$ ]] && [ "$EUID" != 0 ]; then
+    elif [[ $1 =~ ^(network|browser|applications|e2e|faults|comparison|platforms|kubeadm|release)$ ]] &&
+        [ "$EUID" != 0 ]; then
         echo "The suite needs root. Run it with sudo."
     elif [ "$1" = scripts ] && [ ! -e .git ]; then
         echo "The scripts suite lists the files with Git. Run it in a clone of the repository."
@@ -92,10 +95,13 @@ find_missing_prerequisite() {
         echo "The Kubernetes binaries are missing. Put micromamba on the PATH and run tests/rigs/runner/install."
     elif [[ $1 =~ ^(kubeadm|release)$ ]] && [ ! -e "$CLARION_TOOLS/kubeadm/kubeadm" ]; then
         echo "kubeadm is missing. Put micromamba on the PATH and run tests/rigs/runner/install tests/system/kubeadm."
-    elif [[ $1 =~ ^(platforms|kubeadm)$ ]] && [ ! -e "$CLARION_TOOLS/gateway-api/standard.yaml" ]; then
+    elif [[ $1 =~ ^(applications|platforms|kubeadm)$ ]] && [ ! -e "$CLARION_TOOLS/gateway-api/standard.yaml" ]; then
         echo "Gateway API's CRDs are missing. Run tests/rigs/runner/install with access to github.com."
     elif [ "$1" = platforms ] && [ ! -e "$CLARION_TOOLS/firewalls" ]; then
         echo "ufw and firewalld are missing. Run apt-get update and tests/rigs/runner/install tests/system/platforms."
+    elif [ "$1" = applications ] && ! has_applications; then
+        echo "Kubernetes, rclone, SeaweedFS or JupyterLab is missing. Put micromamba on the PATH and run" \
+            "tests/rigs/runner/install tests/system/applications."
     elif [ "$1" = comparison ] && ! has_metallb; then
         echo "MetalLB is missing. Run tests/rigs/runner/install with access to quay.io and github.com."
     elif [ "$1" = scripts ] && ! has_linters; then

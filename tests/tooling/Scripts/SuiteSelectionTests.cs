@@ -16,6 +16,7 @@ public sealed partial class SuiteSelectionTests
     [InlineData("--suite e2e --suite unit", $"{Unit} e2e")]
     [InlineData("--suite integration", "common load-balancer proxy cli embedded-api-server")]
     [InlineData("--all --suite kernel", "kernel")]
+    [InlineData("--all --suite applications", "applications")]
     [InlineData("--suite platforms cilium", "platforms")]
     [InlineData("allocatorproperty", "load-balancer-unit")]
     [InlineData("Controller.AllocationTests+OnApiServer", "load-balancer")]
