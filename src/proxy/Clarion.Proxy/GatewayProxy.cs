@@ -4,6 +4,7 @@ using Clarion.Api.Views;
 using Clarion.Distribution;
 using Clarion.Distribution.Client;
 using Clarion.Hosting.Loops;
+using Clarion.Proxy.Backends.Dns;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Distribution;
@@ -39,6 +40,7 @@ public sealed partial class GatewayProxy(
 
     private readonly RequestStatistics statistics = new(time);
     private readonly SnapshotCache cache = new(snapshotFile, logger);
+    private volatile DnsBackends? dnsBackends;
     private volatile RoutingSnapshot? activeSnapshot;
     private volatile string? notReadyReason = "waiting for the first snapshot from a controller";
 
@@ -58,7 +60,7 @@ public sealed partial class GatewayProxy(
 
     /// <summary>The handler that serves the recent failures and traffic to the CLI.</summary>
     public RequestDelegate FailuresHandler =>
-        new FailuresEndpoint(statistics, credentialsDirectory).HandleAsync;
+        new FailuresEndpoint(statistics, credentialsDirectory, () => dnsBackends?.FindUnresolved()).HandleAsync;
 
     public void Dispose() => statistics.Dispose();
 
@@ -66,6 +68,7 @@ public sealed partial class GatewayProxy(
     {
         var limits = ProxyLimits.CreateForProcess() with { Disk = new BodyDisk(MinFreeDiskPercent) };
         await using var server = new ProxyServer(logger, statistics, time, isAccessLogEnabled, limits);
+        dnsBackends = server.DnsBackends;
         // The host name of a pod is the pod's name.
         var client = new SnapshotClient(
             new ControllerConnector(controller, credentialsDirectory, time), Environment.MachineName, time, logger);

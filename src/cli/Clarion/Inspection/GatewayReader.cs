@@ -30,6 +30,17 @@ internal sealed class GatewayReader(ClusterSession session, CancellationToken ca
         return await AddServedAsync(view, query ?? ServedQuery.None) with { Failures = await failures };
     }
 
+    /// <summary>Reads like <see cref="ReadWithFailuresAsync"/>, but without the failures of earlier requests.</summary>
+    public async Task<GatewayView> ReadWithDnsFailuresAsync(ServedQuery query)
+    {
+        var view = await AddServedAsync(await ReadObjectsAsync(), query);
+        if (view.Served.GetAuthBackends(view.Served.Rules).All(entry => entry.Backend.ExternalHost is null))
+            return view;
+        var all = await ProxyFailures.QueryFailingRoutesAsync(session, view, cancellationToken);
+        var failures = ProxyFailures.None with { UnresolvedBackends = all.UnresolvedBackends, Errors = all.Errors };
+        return view with { Failures = failures };
+    }
+
     /// <summary>Returns a copy of a view with the response of the gateway controller, if Clarion needs one.</summary>
     public async Task<GatewayView> AddServedAsync(GatewayView view, ServedQuery query)
     {

@@ -22,10 +22,13 @@ internal sealed record ProxyFailures(
     /// <summary>The proxies' reports about routes that mostly fail, by KIND/NAMESPACE/NAME.</summary>
     public ILookup<string, (string? Node, FailingRouteView Route)> FailingRoutes { get; private init; } = Index([]);
 
+    /// <inheritdoc cref="ProxyFailuresView.UnresolvedBackends"/>
+    public Dictionary<string, string> UnresolvedBackends { get; init; } = [];
+
     /// <summary>The reports of all proxies about the traffic of their sites, if these were requested.</summary>
     public IReadOnlyList<SiteTrafficView> Traffic { get; private init; } = [];
 
-    /// <summary>Queries only <see cref="FailingRoutes"/>. It sends no request if nothing is served.</summary>
+    /// <summary>Queries only what concerns all objects. It sends no request if nothing is served.</summary>
     /// <param name="includesTraffic">Whether to query <see cref="Traffic"/> as well.</param>
     public static Task<ProxyFailures> QueryFailingRoutesAsync(
         ClusterSession session, GatewayView view, CancellationToken cancellationToken, bool includesTraffic = false) =>
@@ -79,6 +82,7 @@ internal sealed record ProxyFailures(
         var droppedHeaders = new List<ProxyFailureView>();
         var traffic = new List<SiteTrafficView>();
         var routes = new List<(string?, FailingRouteView)>();
+        var unresolved = new Dictionary<string, string>();
         var errors = new List<string>();
         foreach (var (pod, result) in pods.Zip(results))
         {
@@ -94,6 +98,8 @@ internal sealed record ProxyFailures(
             droppedHeaders.AddRange(view.DroppedHeaders ?? []);
             traffic.AddRange(view.Traffic ?? []);
             routes.AddRange((view.FailingRoutes ?? []).Select(route => (pod.Node, route)));
+            foreach (var (backend, cause) in view.UnresolvedBackends ?? ImmutableDictionary<string, string>.Empty)
+                unresolved.TryAdd(backend, $"The proxy on {pod.Node} reports: {cause}");
             if (!view.TracksAllRoutes)
                 errors.Add($"The proxy on {pod.Node} does not report the failure rate of every route.");
         }
@@ -105,6 +111,7 @@ internal sealed record ProxyFailures(
             FailingRoutes = Index(routes),
             DroppedHeaders = droppedHeaders,
             Traffic = traffic,
+            UnresolvedBackends = unresolved,
         };
     }
 

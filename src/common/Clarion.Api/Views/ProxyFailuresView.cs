@@ -22,6 +22,9 @@ public sealed record ProxyFailuresView(IReadOnlyList<ProxyFailureView>? Failures
     /// <summary>The routes whose latest requests mostly failed, whichever objects the query selects.</summary>
     public IReadOnlyList<FailingRouteView>? FailingRoutes { get; init; }
 
+    /// <summary>The cause for each backend whose DNS name has no usable address, by the backend's name.</summary>
+    public IReadOnlyDictionary<string, string>? UnresolvedBackends { get; init; }
+
     /// <summary>The requests that lost a header because of its name. The detail is the latest such name.</summary>
     public IReadOnlyList<ProxyFailureView>? DroppedHeaders { get; init; }
 

@@ -10,7 +10,8 @@ namespace Clarion.Proxy.Telemetry;
 /// the API server. It therefore compares the request's token with a hash that it receives with its credentials.
 /// </summary>
 /// <param name="credentialsDirectory">The directory that contains <see cref="ProxyTrust.TokenHashFile"/>.</param>
-internal sealed class FailuresEndpoint(RequestStatistics statistics, string credentialsDirectory)
+internal sealed class FailuresEndpoint(
+    RequestStatistics statistics, string credentialsDirectory, Func<Dictionary<string, string>?> findUnresolvedBackends)
 {
     public async Task HandleAsync(HttpContext context)
     {
@@ -36,6 +37,7 @@ internal sealed class FailuresEndpoint(RequestStatistics statistics, string cred
         {
             DroppedHeaders = statistics.DroppedHeaders.GetRecent(objects).Failures,
             FailingRoutes = statistics.FailingRoutes.Find(),
+            UnresolvedBackends = findUnresolvedBackends(),
             TracksAllRoutes = statistics.FailingRoutes.IsComplete,
             Traffic = context.Request.Query.ContainsKey(ProxyFailuresView.TrafficParameter)
                 ? statistics.Sites.GetHistories()

@@ -79,6 +79,9 @@ public sealed record ServedObject(ObjectId Id, IReadOnlyList<ServedProblem> Prob
 
     /// <summary>Whether the status of an Ingress is left to ingress-nginx.</summary>
     public bool LeavesStatus { get; init; }
+
+    /// <summary>A sentence that names a Service which the <c>auth-url</c> of an Ingress could select.</summary>
+    public string? AuthAdvice { get; init; }
 }
 
 /// <summary>A <see cref="Diagnostic"/> in the form in which it is sent. Its subject is the enclosing object.</summary>

@@ -1,5 +1,6 @@
 using Clarion.Api.Meta;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Ingresses.Admission;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Results;
 
@@ -58,7 +59,13 @@ public static class ServedViewBuilder
         }
 
         foreach (var (key, ingress) in result.Ingresses.Served)
-            yield return Describe(IngressNames.Kind, key) with { LeavesStatus = !ingress.WritesStatus };
+        {
+            yield return Describe(IngressNames.Kind, key) with
+            {
+                LeavesStatus = !ingress.WritesStatus,
+                AuthAdvice = ingress.UnlistedAuthService is { } service ? IngressAuthUrl.Suggest(service) : null,
+            };
+        }
 
         ServedObject Describe(string kind, ObjectKey key) =>
             new(key.ToObjectId(kind), [.. result.GetDiagnostics(kind, key).Select(DescribeProblem)]);

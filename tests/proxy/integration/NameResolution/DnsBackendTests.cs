@@ -56,6 +56,7 @@ public sealed class DnsBackendTests : ProxyTest
         dns.Records["fast.test"] = ("192.0.2.1", 60);
         var other = Proxy.DnsBackends.Update("other", new ExternalEndpoint("fast.test", 80))!;
         await other.Resolution;
+        Assert.Empty(Proxy.DnsBackends.FindUnresolved());
         await ReleaseSoonAsync();
 
         Assert.Equal("192.0.2.1:80", Describe(other));
@@ -139,6 +140,7 @@ public sealed class DnsBackendTests : ProxyTest
 
         Assert.Equal(HttpStatusCode.ServiceUnavailable, response.StatusCode);
         await WaitForCauseAsync(cause);
+        Assert.Contains(Host, Proxy.DnsBackends.FindUnresolved()["external"], StringComparison.Ordinal);
     }
 
     [Fact]

@@ -26,7 +26,8 @@ public sealed class FailuresEndpointTests : IDisposable
         await rig.SetEndpointsAsync();
         rig.Client.DefaultRequestHeaders.Add("build_id", "1");
         await rig.AssertFailureAsync(rig.GetAsync(), 503, "NoEndpoints");
-        var endpoint = new FailuresEndpoint(rig.Statistics, credentials.FullName);
+        var endpoint = new FailuresEndpoint(
+            rig.Statistics, credentials.FullName, () => new Dictionary<string, string> { ["login"] = "Blocked." });
         var port = FreePorts.Take(1)[0];
         using var stopSource = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
         var server = new HealthServer(() => null, () => null, rig.Logs)
@@ -52,6 +53,7 @@ public sealed class FailuresEndpointTests : IDisposable
         var view = JsonSerializer.Deserialize((await QueryAsync(port, token)).Body, ViewJson.Default.ProxyFailuresView);
         Assert.Equal("Backend pod has no ready endpoints.", Assert.Single(view!.Failures!).Detail);
         Assert.Equal("build_id", Assert.Single(view.DroppedHeaders!).Detail);
+        Assert.Equal("Blocked.", view.UnresolvedBackends!["login"]);
         Assert.Null(view.Traffic);
         Assert.Contains("\"traffic\":[", (await QueryAsync(port, token, "www&traffic")).Body, StringComparison.Ordinal);
         await stopSource.CancelAsync();

@@ -44,7 +44,7 @@ internal sealed class SiteCheck
         ClusterSession session, DryRun dryRun, SiteArgument argument, CancellationToken cancellationToken)
     {
         var reader = new GatewayReader(session, cancellationToken) { IncludesUnattachedObjects = true };
-        var view = await reader.AddServedAsync(await reader.ReadObjectsAsync(), argument.Query);
+        var view = await reader.ReadWithDnsFailuresAsync(argument.Query);
         var (site, error) = SiteReport.FindSite(view, argument);
         if (site is null)
             return (null, error);
@@ -57,7 +57,7 @@ internal sealed class SiteCheck
         ClusterSession session, DryRun dryRun, RoutingObjectArgument subject, CancellationToken cancellationToken)
     {
         var reader = new GatewayReader(session, cancellationToken);
-        var view = await reader.AddServedAsync(await reader.ReadObjectsAsync(), ServedQuery.None);
+        var view = await reader.ReadWithDnsFailuresAsync(ServedQuery.None);
         var (match, error) = ExplainCommand.FindObject(session, view, subject);
         if (match is null)
             return (null, error);

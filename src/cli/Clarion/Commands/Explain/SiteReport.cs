@@ -25,6 +25,12 @@ internal static class SiteReport
         Diagnostic[] findings = [.. path.Findings];
         var hasProblem = path.State >= StepState.Degraded || findings.Any(finding => finding.IsError);
         var notes = await TargetPortNotes.ReadAsync(session, dryRun, site, cancellationToken);
+        if (!findings.Any(finding => finding.Effect == DiagnosticEffect.FailsClosed))
+        {
+            var advice = site.Routes.Select(route => view.Served.Find(route.Id)?.AuthAdvice).OfType<string>();
+            notes = [.. notes, .. advice.Distinct().Select(text => $"The auth-url is resolved with DNS. {text}")];
+        }
+
         return ExplainCommand.CreateOutcome(
             PathSections.Create(site.Host == argument.Host ? $"{argument}" : $"{argument} (as {site.Host})", path),
             RouteReport.GetAdvice(dryRun, view, findings, view.Failures),

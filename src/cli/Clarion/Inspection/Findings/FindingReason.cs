@@ -22,6 +22,7 @@ internal enum FindingReason
     UnknownCondition,
     ParentNotFound,
     BackendUnavailable,
+    AuthServerUnresolved,
     GatewayNamespaceMismatch,
     IngressDisabled,
     ServiceClassMismatch,
@@ -115,6 +116,9 @@ internal static class FindingReasons
         FindingReason.BackendUnavailable => (
             "A backend has no ready endpoints, so its share of the requests fails with 503.",
             "Check the Service's selector and pods with kubectl get endpointslices."),
+        FindingReason.AuthServerUnresolved => (
+            "The DNS name of an authorization server has no address or only blocked ones, so the requests fail.",
+            "Correct the name or its DNS record, or name the server's Service instead."),
         FindingReason.GatewayNamespaceMismatch => (
             "Dead endpoint removal does not cover the Gateway proxies and their backends.",
             "Set the Helm value gateway.external=true, and set gateway.namespace to the namespace of the proxies."),

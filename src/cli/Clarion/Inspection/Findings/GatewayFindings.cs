@@ -135,6 +135,7 @@ internal static class GatewayFindings
                    $"Parent Gateway \"{parent.Name}\" not found"),
             .. FindProblems(view, subject, conditions).Where(IsReported),
             .. FindBackendsWithoutEndpoints(view, subject),
+            .. TrafficFindings.CheckAuthServers(view, subject),
             .. TrafficFindings.CheckRequests(view, kind, route.Metadata),
         ];
 

@@ -42,6 +42,7 @@ internal static class IngressFindings
             .. FindProblems(view, subject, ingress.Metadata),
             .. GatewayFindings.FindBackendsWithoutEndpoints(view, subject),
             .. TrafficFindings.CheckProxies(view, subject),
+            .. TrafficFindings.CheckAuthServers(view, subject),
             .. TrafficFindings.CheckRequests(view, IngressNames.Kind, ingress.Metadata),
         ];
     }

@@ -11,6 +11,17 @@ internal static class TrafficFindings
     public static IEnumerable<Diagnostic> CheckProxies(GatewayView view, ObjectId subject) =>
         view.LacksProxies ? [ProxyHealth.NoProxyReady with { Subject = subject }] : [];
 
+    /// <summary>Reports the authorization servers of a route or Ingress for which a proxy has no address.</summary>
+    public static IEnumerable<Diagnostic> CheckAuthServers(GatewayView view, ObjectId subject) =>
+        from server in view.Served.GetAuthBackends(view.Served.RulesByRoute[subject])
+        let cause = view.Failures.UnresolvedBackends.GetValueOrDefault(server.Name)
+        where cause is not null
+        let finding = Finding.Create(
+            DiagnosticSeverity.Error, FindingReason.AuthServerUnresolved, subject,
+            $"The authorization server {server.Backend.ExternalHost} has no usable address. {cause}")
+        let fix = view.Served.Find(subject)?.AuthAdvice is { } advice ? $"{finding.Fix} {advice}" : null
+        select finding with { Fix = fix, Effect = DiagnosticEffect.FailsClosed };
+
     /// <summary>Reports an object if most of its latest requests failed on at least one proxy.</summary>
     public static IEnumerable<Diagnostic> CheckRequests(GatewayView view, string kind, ObjectMeta metadata)
     {
@@ -45,7 +56,7 @@ internal static class TrafficFindings
         {
             Cause = $"Most of the latest {unit} failed ({newest.Cause})",
             Related = origin,
-            Effect = newest.Cause is "InvalidBackend" or "InvalidPolicy"
+            Effect = newest.Cause is "InvalidBackend" or "InvalidPolicy" || CheckAuthServers(view, subject).Any()
                 ? DiagnosticEffect.Rejected
                 : DiagnosticEffect.None,
         };

@@ -91,6 +91,9 @@ internal sealed class SitePath(DryRun dryRun, GatewayView view, Site site)
 
     private bool HasClosedRule => rules.Any(rule => rule.Action == RuleAction.FailClosed);
 
+    private bool HasUnresolvedAuthServer(ServedRule rule) =>
+        (rule.AuthBackends ?? []).Any(view.Failures.UnresolvedBackends.ContainsKey);
+
     private static bool IsUsed(ObjectId service, IEnumerable<(string Name, ServedBackend Backend)> backends) =>
         backends.Any(entry => ServedState.GetServiceId(entry.Name) == service);
 
@@ -103,6 +106,8 @@ internal sealed class SitePath(DryRun dryRun, GatewayView view, Site site)
             return IsUsed(finding.Related, view.Served.GetBackends(rules).Concat(view.Served.GetAuthBackends(rules)));
         if (finding.Code == nameof(RoutingReason.BackendNotFound))
             return rules.Any(rule => rule.Backends.Any(share => share.Name is null)) || HasClosedRule;
+        if (finding.Code == nameof(FindingReason.AuthServerUnresolved))
+            return rules.Any(HasUnresolvedAuthServer);
         if (GetStage(finding) != PathStage.Certificate)
             return true;
         if (certificate?.Covers(site.Host) != true)
@@ -205,7 +210,7 @@ internal sealed class SitePath(DryRun dryRun, GatewayView view, Site site)
 
     private TrafficStep CreateProtectionStep(IEnumerable<Diagnostic> findings)
     {
-        var blockedCount = rules.Count(rule => rule.Action == RuleAction.FailClosed
+        var blockedCount = rules.Count(rule => rule.Action == RuleAction.FailClosed || HasUnresolvedAuthServer(rule)
             || view.Served.GetAuthBackends([rule]).Any(entry => IsEmpty(entry.Backend)));
         var lines = rules.DistinctBy(rule => rule.Protection).Count() == 1
             ? [rules[0].Protection]

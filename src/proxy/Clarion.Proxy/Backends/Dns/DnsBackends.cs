@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.NetworkInformation;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Addresses;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
@@ -12,7 +14,7 @@ namespace Clarion.Proxy.Backends.Dns;
 /// </summary>
 internal sealed class DnsBackends(TimeProvider time, ILogger logger) : IDisposable
 {
-    private readonly Dictionary<string, DnsBackend> backends = [];
+    private readonly ConcurrentDictionary<string, DnsBackend> backends = [];
     private volatile HashSet<(IpAddress Address, int Port)> gatewayEndpoints = [];
     private volatile HashSet<(IpAddress Address, int Port)> apiServerEndpoints = [];
     private volatile HashSet<IpAddress> gatewayAddresses = [];
@@ -34,7 +36,7 @@ internal sealed class DnsBackends(TimeProvider time, ILogger logger) : IDisposab
     {
         if (backends.TryGetValue(name, out var existing) && existing.Target == target)
             return existing.Pool;
-        if (backends.Remove(name, out var replaced))
+        if (backends.TryRemove(name, out var replaced))
             replaced.Dispose();
         if (target is null)
             return null;
@@ -61,6 +63,19 @@ internal sealed class DnsBackends(TimeProvider time, ILogger logger) : IDisposab
         gatewayAddresses = [.. endpoints.Select(endpoint => endpoint.Address)];
         foreach (var backend in backends.Values)
             backend.UpdatePool();
+    }
+
+    /// <summary>Returns the cause for each backend without a usable address. Any thread can call this method.</summary>
+    public Dictionary<string, string> FindUnresolved()
+    {
+        var causes = new Dictionary<string, string>();
+        foreach (var (name, backend) in backends)
+        {
+            if (backend.FirstResult.IsCompleted && backend.Failure is { } failure)
+                causes[name] = FailureLog.ToPrintable(failure.Detail);
+        }
+
+        return causes;
     }
 
     /// <summary>Resolves a name. Any thread can call this method.</summary>

@@ -240,7 +240,8 @@ internal sealed class RecordedApiServer : IAsyncDisposable
             ? nameof(BgpView)
             : nameof(Layer2View);
         if (context.Request.Query[ProxyFailuresView.ObjectParameter]
-                .Any(name => name is "HTTPRoute/shop/www" or "Ingress/shop/www (Ingress)")
+                .Any(name => name is "HTTPRoute/shop/www" or "Ingress/shop/www (Ingress)"
+                    or "Ingress/shop/sso (Ingress)")
             || (context.Request.Path.Value.EndsWith(ProxyFailuresView.Path, StringComparison.Ordinal)
                 && context.Request.Query.Count == 0))
             kind = nameof(ProxyFailuresView);

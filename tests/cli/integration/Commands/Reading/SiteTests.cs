@@ -165,6 +165,66 @@ public sealed class SiteTests
     public void Argument_is_parsed(string text, string? expected) =>
         Assert.Equal(expected, SiteArgument.Parse(text)?.ToString());
 
+    [Theory]
+    [InlineData("check sso.example --no-connect")]
+    [InlineData("check ingress/shop/sso --no-connect")]
+    [InlineData("check --no-connect")]
+    [InlineData("explain sso.example")]
+    [InlineData("explain ingress/shop/sso")]
+    public async Task Auth_url_that_a_proxy_cannot_resolve_fails_without_any_request(string command)
+    {
+        await using var api = await StartWithLoginByDnsAsync();
+        Assert.NotEqual(ExitCode.ProblemFound, (await RecordedCli.RunAsync(api, command)).ExitCode);
+        api.Set(
+            "ProxyFailuresView/n1/unresolvedBackends", "{'dns:id.wild.example:443/tls': 'The address is blocked.'}");
+
+        var run = await RecordedCli.RunAsync(api, $"{command} -o json");
+
+        Assert.Equal(ExitCode.ProblemFound, run.ExitCode);
+        Assert.Contains("The address is blocked.", run.Output);
+        Assert.Contains("add shop/id to the Helm value ingress.authServices", run.Output);
+    }
+
+    [Fact]
+    public async Task Explain_names_an_unlisted_login_server_while_its_name_resolves()
+    {
+        await using var api = await StartWithLoginByDnsAsync();
+
+        var run = await RecordedCli.RunAsync(api, "explain sso.example -o json");
+
+        Assert.Contains("add shop/id to the Helm value ingress.authServices", run.Output);
+    }
+
+    [Fact]
+    public async Task Missing_error_page_is_reported_for_a_site_that_is_up()
+    {
+        await using var api = await StartAsync();
+        api.Add("""
+            kind: TrafficPolicy
+            metadata: {name: pages, namespace: shop}
+            spec:
+              targetRefs: [{group: networking.k8s.io, kind: Ingress, name: narrow}]
+              sourceRanges: {deny: [192.0.2.0/24]}
+              errorPages: [{statusCodes: [404], body: {backendRef: {name: pages, port: 80}}}]
+            """);
+
+        Assert.Equal("Up", (await ListSitesAsync(api))["narrow.example"]);
+        var run = await RecordedCli.RunAsync(api, "explain narrow.example -o json");
+        Assert.Contains("Service shop/pages not found", run.Output);
+    }
+
+    private static async Task<RecordedApiServer> StartWithLoginByDnsAsync()
+    {
+        var api = (await RecordedApiServer.StartAsync("ingresses")).RemoveCrds("gateway.networking.k8s.io")
+            .Remove("Ingress").Remove("TrafficPolicy").Add("""
+                {kind: Service, metadata: {name: id, namespace: shop}, spec: {type: ExternalName, externalName: id.lan}}
+                """);
+        AddIngress(api, "wild", "shop", "*.wild.example", "Prefix /auth id");
+        AddIngress(api, "sso", "shop", "sso.example", "Prefix / web");
+        return api.Set(
+            "Ingress/sso/metadata/annotations", $"{{{IngressCluster.Nginx("auth-url=https://id.wild.example/auth")}}}");
+    }
+
     private static async Task<Dictionary<string, string>> ListSitesAsync(RecordedApiServer api) =>
         JsonNode.Parse((await RecordedCli.RunAsync(api, "status -o json")).Output)!["sites"]!.AsArray()
             .ToDictionary(site => (string)site!["host"]!, site => (string)site!["state"]!);
