@@ -55,7 +55,8 @@ jobs:
           sudo apt-get remove --yes containerd.io
           # The release tests run git as root in a checkout that belongs to the runner's user.
           sudo git config --system --add safe.directory '*'
-          sudo env "PATH=$PATH" .ci/run --${{ matrix.level }}
+          # The runner's Miniconda installs OpenSSL 3.5, which Ubuntu lacks.
+          sudo env "PATH=$PATH:$CONDA/condabin" .ci/run --${{ matrix.level }}
       - name: Make the diagnostics readable
         if: failure()
         run: sudo chown -R "$USER" artifacts/test

@@ -34,6 +34,12 @@ internal sealed class EndpointPool : IEndpointSelector
     /// </summary>
     public bool HasCommonFailures { get; set; }
 
+    /// <summary>
+    /// The time at which the backend left the snapshot and its addresses stopped being updated, in
+    /// <see cref="TimeProvider"/> timestamp ticks, or null.
+    /// </summary>
+    public long? RemovedAt { get; set; }
+
     /// <summary>Returns the reason why the pool is empty.</summary>
     public Failure DescribeEmpty(string backend) => Dns?.Failure ?? Failure.CreateNoEndpoints(backend);
 

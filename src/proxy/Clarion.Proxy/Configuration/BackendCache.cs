@@ -38,12 +38,16 @@ internal sealed class BackendCache(TimeProvider time, DnsBackends? dnsBackends =
     /// <returns>The pool, or null if the backend was removed.</returns>
     private EndpointPool? UpdatePool(string backend, IReadOnlyList<string>? addresses)
     {
-        if (dnsBackends?.Update(backend, ExternalEndpoint.Find(addresses ?? [])) is { } resolvedPool)
-            return resolvedPool;
-        if (addresses is null)
-            return null;
-        var pool = pools.Find(backend) is { Dns: null } existing ? existing : new EndpointPool();
-        pool.SetAddresses(addresses, time);
+        var previous = pools.Find(backend);
+        var pool = dnsBackends?.Update(backend, ExternalEndpoint.Find(addresses ?? []));
+        if (pool is null && addresses is not null)
+        {
+            pool = previous is { Dns: null } ? previous : new EndpointPool();
+            pool.SetAddresses(addresses, time);
+        }
+
+        if (pool != previous)
+            previous?.RemovedAt = time.GetTimestamp();
         return pool;
     }
 }

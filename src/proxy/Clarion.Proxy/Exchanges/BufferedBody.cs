@@ -58,7 +58,7 @@ internal sealed class BufferedBody(DiskQuota quota, string owner, IPAddress clie
     {
         try
         {
-            if (!quota.TryAcquire(owner, client, data.Length))
+            if (!quota.TryAcquire(owner, client, data.Length, writtenBytes))
                 return $"The client or the route has used its share of the disk after {writtenBytes} bytes.";
             acquiredBytes += data.Length;
             file ??= quota.Disk.CreateFile();

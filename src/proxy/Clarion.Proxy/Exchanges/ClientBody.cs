@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using Clarion.Hosting.Loops;
+using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Telemetry;
 using Microsoft.AspNetCore.Http;
 
@@ -13,6 +14,9 @@ namespace Clarion.Proxy.Exchanges;
 /// </summary>
 internal sealed class ClientBody(Exchange exchange)
 {
+    /// <summary>The limit on a buffered upload's <see cref="ClientTransfer.Delay"/>, in body timeouts.</summary>
+    private const int MaxDelayFactor = 10;
+
     /// <summary>The longest pause in an upload, which equals nginx's default <c>client_body_timeout</c>.</summary>
     public static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(60);
 
@@ -123,16 +127,20 @@ internal sealed class ClientBody(Exchange exchange)
             exchange.Transfer.OnTransferred(length - Length);
         Length = length;
         IsComplete = result.IsCompleted;
-        if (CheckLength() is not { } error)
+        if (CheckLimits() is not { } error)
             return result.Buffer;
         reader.AdvanceTo(result.Buffer.End);
         throw error;
     }
 
-    private BadHttpRequestException? CheckLength()
+    private BadHttpRequestException? CheckLimits()
     {
         if (Length > exchange.MaxBodyLength)
             return new BadHttpRequestException("The request body is too large.", StatusCodes.Status413PayloadTooLarge);
+        // The minimum rate still applies after a full disk has turned the upload into a stream.
+        var hasMinimumRate = exchange.BufferedBody is not null && !IsComplete;
+        if (hasMinimumRate && exchange.Transfer.Delay > MaxDelayFactor * exchange.BodyTimeout)
+            return new BadHttpRequestException("The request body is too slow.", StatusCodes.Status408RequestTimeout);
         var declaredLength = exchange.Framing.Length;
         return Length > declaredLength || (IsComplete && Length < declaredLength)
             ? new BadHttpRequestException($"The request body does not have the declared {declaredLength} bytes.")

@@ -220,8 +220,9 @@ internal sealed class RetryingForwarder : IDisposable
             // A client that chooses the endpoint could make it look worse than the others.
             var isChosenByClient = attempt.Login is not null || attempt.Endpoint == exchange.SessionEndpoint
                 || attempt.Settings?.HashBy is not null;
-            // A client can provoke an abort by stalling its body or by requesting an upgrade.
-            if (!isChosenByClient && !exchange.IsUploading && exchange.Upgrade is null)
+            // A client can provoke an abort with a stalled or large body, or by requesting an upgrade.
+            var isBodyUnsent = exchange.IsUploading || exchange.BufferedBody is { HasUnreadData: true };
+            if (!isChosenByClient && !isBodyUnsent && exchange.Upgrade is null)
                 attempt.Endpoint.RecordFailure();
         }
         else if (exchange.HasEndpointResponse || result == AttemptResult.RetriableStatus)

@@ -225,6 +225,50 @@ public sealed class BodyBufferFilterTests : ProxyTest
         await WaitForUsageAsync(used => used == 0);
     }
 
+    [Theory]
+    [InlineData(50, "200")]
+    [InlineData(70, "503")]
+    public async Task Upload_uses_the_addresses_of_a_removed_backend_for_only_a_minute(int seconds, string status)
+    {
+        await ServeAsync(new ProxyPolicy { BodyTimeout = TimeSpan.FromMinutes(5) }, Rule);
+        using var upload = await StartUploadAsync(Chunk);
+        await WaitForReceivedBytesAsync(5);
+
+        await Proxy.ApplySnapshotAsync(
+            new RoutingSnapshot([CreatePort()], new Dictionary<string, IReadOnlyList<string>>()));
+        time.Advance(TimeSpan.FromSeconds(seconds));
+        await SendAsync(upload, CreateChunk(0));
+
+        Assert.Equal(status, await ReadStatusAsync(upload));
+    }
+
+    [Fact]
+    public async Task Upload_goes_to_the_endpoints_that_are_ready_when_it_ends()
+    {
+        await ServeAsync(Rule);
+        using var upload = await StartUploadAsync(Chunk);
+        await WaitForReceivedBytesAsync(5);
+
+        await using var replacement = await ServeDigestsAsync();
+        await SendAsync(upload, CreateChunk(0));
+
+        Assert.Equal("200", await ReadStatusAsync(upload));
+        Assert.Equal(1, backendRequests);
+    }
+
+    [Fact]
+    public async Task Buffering_ends_after_the_timeout_of_the_rule()
+    {
+        await ServeAsync(Rule with { Timeout = TimeSpan.FromSeconds(10) });
+        using var upload = await StartUploadAsync(Chunk);
+        await WaitForReceivedBytesAsync(5);
+
+        time.Advance(TimeSpan.FromSeconds(11));
+        await SendAsync(upload, Chunk);
+
+        Assert.Equal("408", await ReadStatusAsync(upload));
+    }
+
     [Fact]
     public async Task File_that_has_lost_data_fails_the_request()
     {

@@ -17,6 +17,14 @@ public sealed class DiskQuotaTests
     }
 
     [Fact]
+    public void Large_upload_leaves_room_for_small_bodies_of_the_same_client()
+    {
+        Fill(_ => ("a/site", 0));
+
+        Assert.InRange(Fill(_ => ("a/site", 0), bodyBytes: 0), 7_950, 8_000);
+    }
+
+    [Fact]
     public void Disk_below_its_threshold_offers_only_the_guaranteed_space() =>
         Assert.Equal(60 << 20, new BodyDisk(minFreePercent: 100).GetSpareBytes(usedBytes: 4 << 20));
 
@@ -31,12 +39,12 @@ public sealed class DiskQuotaTests
     }
 
     /// <summary>Acquires single bytes until the quota refuses one, and returns the total usage.</summary>
-    private long Fill(Func<int, (string Owner, int Client)> getUser)
+    private long Fill(Func<int, (string Owner, int Client)> getUser, long bodyBytes = 10 << 20)
     {
         for (var i = 1; ; i++)
         {
             var (owner, client) = getUser(i);
-            if (!quota.TryAcquire(owner, new IPAddress(client), 1))
+            if (!quota.TryAcquire(owner, new IPAddress(client), 1, bodyBytes))
                 return quota.Used;
         }
     }

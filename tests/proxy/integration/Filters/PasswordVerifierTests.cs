@@ -58,10 +58,11 @@ public sealed class PasswordVerifierTests : IDisposable
     }
 
     [Fact]
-    public void Parallel_requests_of_a_browser_share_one_verification()
+    public async Task Parallel_requests_of_a_browser_share_one_verification()
     {
         var requests = Enumerable.Range(0, 100).Select(_ => VerifyAsync(Site, 1, "password")).ToList();
         scheduler.Dequeue(out _).Invoke();
+        await Task.WhenAll(requests).WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
         Assert.All(requests, request => Assert.Equal(PasswordOutcome.Valid, GetOutcome(request)));
         Assert.Equal(0, state.PendingPasswords.Used);
     }
@@ -99,6 +100,7 @@ public sealed class PasswordVerifierTests : IDisposable
     public void Guesses_for_many_names_are_limited_and_do_not_affect_a_logged_in_user()
     {
         Verify(1, "password", "ann");
+        Verify(2, "password", "bob");
 
         var guesses = Enumerable.Range(0, 1_000).Select(i => Verify(1, "guess", $"user{i}")).ToList();
 
@@ -106,6 +108,8 @@ public sealed class PasswordVerifierTests : IDisposable
             2 * PasswordVerifier.MaxTotalFailuresPerMinute,
             guesses.Count(guess => guess.Outcome == PasswordOutcome.Invalid));
         Assert.Equal(PasswordOutcome.Valid, Verify(1, "password", "ann").Outcome);
+        Assert.Equal(PasswordOutcome.TooManyFailures, Verify(1, "password", "bob").Outcome);
+        Assert.InRange(state.LimitKeys.Used, 1, 200);
         // Guesses against the cache must still count after the client has reached its total.
         for (var i = 0; i < 2 * PasswordVerifier.MaxFailuresPerMinute; i++)
             Verify(1, $"guess {i}", "ann");

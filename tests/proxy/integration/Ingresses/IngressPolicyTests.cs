@@ -118,6 +118,7 @@ public sealed class IngressPolicyTests : AnnotationTest
     [InlineData("tls: {defaultCertificateRef: {name: missing}}", "a/web")]
     [InlineData("directResponse: {statusCode: 503, body: {backendRef: {name: pages, port: 80}}}", "503")]
     [InlineData("directResponse: {statusCode: 503, body: {configMapRef: {name: pages, key: a}}}", "503")]
+    [InlineData("directResponse: {statusCode: 200, body: {configMapRef: {name: pages, key: a}}}", "503")]
     public async Task Unresolved_optional_reference_disables_only_its_field(string field, string outcome)
     {
         PutSite();

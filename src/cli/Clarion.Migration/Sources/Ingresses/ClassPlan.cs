@@ -79,19 +79,21 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
     };
 
     /// <summary>
-    /// Lists the possible login servers in a new class, unless that is a consent between tenants. The input does not
+    /// Lists the likely login servers in a new class, unless that is a consent between tenants. The input does not
     /// show where DNS leads, so each one needs a review before the class serves.
     /// </summary>
     /// <returns>Whether the annotation was written.</returns>
     public bool ListAuthServices(IEnumerable<IngressCandidate> candidates, IngressResults results, bool hasMultiTenancy)
     {
         const string Annotation = IngressClassAnnotations.AuthServices;
-        var canWrite = Existing is null && Reports.Count > 0 && !hasMultiTenancy;
+        var canChangeClass = Existing is null && Reports.Count > 0 && !hasMultiTenancy;
         var isWritten = false;
         foreach (var candidate in candidates)
         {
             if (results.Served[candidate.Key].UnlistedAuthService is not { } service)
                 continue;
+            // An ordinary application that responds with 200 to every path would make the site public.
+            var canWrite = canChangeClass && NginxRequestSettings.IsLoginServerName(service.Name);
             var place = $"the annotation {Annotation} of IngressClass {Existing?.Metadata.Name ?? name}";
             candidate.Report.Lose($"metadata.annotations[{IngressAnnotationPrefixes.Nginx}auth-url]",
                 $"Service {service} may be the authorization server {candidate.Settings.ExternalAuth!.Url.Host}.",

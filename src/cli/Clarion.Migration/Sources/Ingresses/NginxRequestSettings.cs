@@ -12,8 +12,11 @@ internal static class NginxRequestSettings
     private const int DefaultHeaderBytes = 64 * 1024;
     private const int MaxHeaderBytes = 256 * 1024;
 
-    /// <summary>The parts of Service names that identify a login server if no auth-url in the input does.</summary>
-    private static readonly string[] LoginServerNames = ["authelia", "authentik", "oauth2-proxy", "login"];
+    private static readonly string[] LoginServerWords =
+        ["auth", "authelia", "authentik", "login", "oauth2", "outpost", "sso", "tinyauth", "vouch"];
+
+    /// <summary>Returns whether the name of a Service is typical of a login server.</summary>
+    public static bool IsLoginServerName(string name) => name.Split('-').Intersect(LoginServerWords).Any();
 
     /// <summary>Adds a note to each Ingress that appears to expose a login server.</summary>
     public static void CheckLoginServers(IReadOnlyList<IngressCandidate> candidates)
@@ -27,8 +30,7 @@ internal static class NginxRequestSettings
             from rule in candidate.Ingress.Spec.Rules
             from path in rule.Http?.Paths ?? []
             let service = new ObjectKey(candidate.Key.Namespace, path.Backend?.Service?.Name ?? "")
-            where hosts.Contains(rule.Host ?? "") || services.Contains(service)
-                || LoginServerNames.Any(name => service.Name.Contains(name, StringComparison.Ordinal))
+            where hosts.Contains(rule.Host ?? "") || services.Contains(service) || IsLoginServerName(service.Name)
             select candidate.Report;
         foreach (var report in loginServers.Distinct())
         {

@@ -20,9 +20,6 @@ internal sealed class BodyBufferFilter(ProxyCapacity capacity) : IFilter
     /// <summary>Writes grow with the body. This saves CPU time, and a stalled upload holds little memory.</summary>
     private const int WriteSizeDivisor = 128;
 
-    /// <summary>The limit on an upload's <see cref="ClientTransfer.Delay"/>, as a number of body timeouts.</summary>
-    private const int MaxDelayFactor = 10;
-
     public static BodyBufferFilter? Create(HttpRule rule, EffectivePolicy policy, ProxyCapacity capacity)
     {
         var isEnabled = policy.Find(entry => entry.Upstream?.BuffersBody) ?? rule.BuffersBody;
@@ -52,8 +49,8 @@ internal sealed class BodyBufferFilter(ProxyCapacity capacity) : IFilter
             body.Advance(data, isWriteDue && error is null ? data.Length : 0);
             if (body.IsComplete || error is not null)
                 return error;
-            if (exchange.Transfer.Delay > MaxDelayFactor * exchange.BodyTimeout)
-                throw new BadHttpRequestException("The upload is too slow.", StatusCodes.Status408RequestTimeout);
+            if (exchange.Rule!.Timeout is { Ticks: > 0 } timeout && exchange.Elapsed > timeout)
+                throw new BadHttpRequestException("The rule's timeout expired.", StatusCodes.Status408RequestTimeout);
         }
     }
 

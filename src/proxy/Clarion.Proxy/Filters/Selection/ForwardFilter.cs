@@ -13,6 +13,14 @@ namespace Clarion.Proxy.Filters.Selection;
 /// <param name="getSnapshot">Returns the active snapshot.</param>
 internal sealed class ForwardFilter(RetryingForwarder forwarder, Func<ServedSnapshot> getSnapshot) : IFilter
 {
+    /// <summary>
+    /// How long a buffered upload can still use the addresses of a removed backend. They can later belong to any pod.
+    /// </summary>
+    private static readonly TimeSpan RemovedBackendLifetime = TimeSpan.FromMinutes(1);
+
+    private static readonly Failure RemovedBackend =
+        new(FailureCause.NoEndpoints, "The backend was removed from all routes while the request was arriving.");
+
     public Task InvokeAsync(Exchange exchange, FilterChain next) =>
         getSnapshot() == exchange.Snapshot ? SendAsync(exchange) : ReviewAndSendAsync(exchange);
 
@@ -22,7 +30,10 @@ internal sealed class ForwardFilter(RetryingForwarder forwarder, Func<ServedSnap
     /// </summary>
     private async Task ReviewAndSendAsync(Exchange exchange)
     {
-        if (await Task.Run(() => new AccessReview(getSnapshot()).IsAllowed(exchange)))
+        if (exchange.Snapshot.GetEndpoints(exchange.Backend!).RemovedAt is { } removedAt
+            && exchange.Time.GetElapsedTime(removedAt) > RemovedBackendLifetime)
+            exchange.SetFailure(StatusCodes.Status503ServiceUnavailable, LocalReplyReason.NoReadyPod, RemovedBackend);
+        else if (await Task.Run(() => new AccessReview(getSnapshot()).IsAllowed(exchange)))
             await SendAsync(exchange);
         else
             exchange.SetLocalReply(StatusCodes.Status403Forbidden, LocalReplyReason.AccessRevoked);

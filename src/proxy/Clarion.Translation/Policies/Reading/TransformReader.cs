@@ -55,7 +55,9 @@ internal sealed class TransformReader(PolicyContext context)
             return new DirectResponseRule(status);
         if (status is 204 or 205 or 304)
             context.Reject(Field, $"is set, but a response with status {status} has no body", "Remove the body.");
-        return new DirectResponseRule(status, context.ReadOptional(Field, () => ReadBody(response.Body, Field)));
+        var body = context.ReadOptional(Field, () => ReadBody(response.Body, Field));
+        // Clients would take an empty body with a successful status for the real content.
+        return new DirectResponseRule(body is null && status < 300 ? 503 : status, body);
     }
 
     /// <returns>The usable pages, or null if none of the references can be resolved.</returns>

@@ -40,19 +40,20 @@ public sealed class MigrateClassSafetyTests
     [InlineData("public", "'*.corp.example'", "--ingress", "edge/login")]
     [InlineData("public", "id.corp.example", "--ingress", "edge/login")]
     [InlineData("public", "id.corp.example", $"{MultiTenancy}, --allow-external-names", null)]
-    public async Task Possible_login_server_is_listed_without_multi_tenancy_and_needs_a_review(
-        string className, string host, string arguments, string? listed)
+    [InlineData("nginx", "'*.corp.example'", "--ingress", null, "pages")]
+    public async Task Likely_login_server_is_listed_without_multi_tenancy_and_needs_a_review(
+        string className, string host, string arguments, string? listed, string service = "login")
     {
         var login = CreateIngress(className).Replace("shop.example", host, StringComparison.Ordinal)
             .Replace("name: shop", "name: login", StringComparison.Ordinal)
-            .Replace("name: web", "name: login", StringComparison.Ordinal);
+            .Replace("name: web", $"name: {service}", StringComparison.Ordinal);
         var site = CreateIngress("nginx", $"{Nginx}auth-url: 'https://id.corp.example/auth'");
 
         var run = await MigrateAsync(Values, site, login, CreateGatewayController("clarion-gateway", arguments));
 
         Assert.Equal(listed, FindAnnotation(GetClasses(run.Output)[0], "auth-services"));
         Assert.Null(FindAnnotation(GetClasses(run.Output)[0], "serve-classes"));
-        Assert.Contains("Service edge/login", GetLosses(run.Output, "notChecked"));
+        Assert.Contains($"Service edge/{service}", GetLosses(run.Output, "notChecked"));
     }
 
     [Theory]

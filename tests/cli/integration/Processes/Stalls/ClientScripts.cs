@@ -39,6 +39,7 @@ internal sealed record ClientScript(Func<string, int, byte[]> CreatePayload)
 internal static class ClientScripts
 {
     private const int BufferBytes = 1024 * 1024;
+    private const int FileBytes = 30_000;
     private const string Chunked = "Transfer-Encoding: chunked";
 
     /// <summary>The number of connections with a large body. Together they exceed the memory limit.</summary>
@@ -76,6 +77,10 @@ internal static class ClientScripts
 
     public static ClientScript LargeUpload =>
         Post($"Content-Length: {BufferBytes}", AlmostFullBuffer) with { Connections = LargeUploads };
+
+    public static ClientScript UploadInFile => Post($"Content-Length: {BufferBytes}", new string('a', FileBytes));
+
+    public static ClientScript ChunkInFile => Post(Chunked, $"7fffffff\r\n{new string('a', FileBytes)}");
 
     public static ClientScript StartedChunk => Post(Chunked, "7fffffff\r\na");
 

@@ -24,10 +24,10 @@ internal static class StallStates
         // The request body
         new("client/h1-length-streamed", Streamed, StartedUpload, Reads),
         new("client/h1-length-buffered", Buffered, StartedUpload),
-        new("client/h1-length-full-buffer", Buffered, LargeUpload),
+        new("client/h1-length-in-file", Buffered, UploadInFile),
         new("client/h1-chunked-streamed", Streamed, StartedChunk, Reads),
         new("client/h1-chunked-buffered", Buffered, StartedChunk),
-        new("client/h1-chunked-full-buffer", Buffered, LargeChunk),
+        new("client/h1-chunked-in-file", Buffered, ChunkInFile),
         new("client/h1-chunked-retried", Retried, LargeChunk, Reads),
         new("client/h1-trailers", Buffered, PartialRequestTrailers),
         new("client/h2-body-streamed", Streamed, Http2Uploads, Reads),

@@ -37,7 +37,7 @@ internal sealed class BasicAuthFilter(
         {
             PasswordOutcome.TooManyFailures => RetryAfter.RejectAsync(
                 exchange, StatusCodes.Status429TooManyRequests, LocalReplyReason.TooManyFailedLogins,
-                result.RetryAfter),
+                TimeSpan.FromMinutes(1) / PasswordVerifier.MaxFailuresPerMinute),
             PasswordOutcome.QueueFull => RetryAfter.RejectAsync(
                 exchange, StatusCodes.Status503ServiceUnavailable, LocalReplyReason.PasswordQueueFull),
             _ => ChallengeAsync(exchange, rule),

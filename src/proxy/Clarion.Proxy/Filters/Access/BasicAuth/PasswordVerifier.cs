@@ -52,6 +52,9 @@ internal sealed partial class PasswordVerifier : IPolicyState
     private readonly TokenBuckets failuresPerUser;
     private readonly DigestCache verifiedPasswords;
 
+    /// <summary>The pairs of a user and a client with a login. Failures for other names do not affect them.</summary>
+    private readonly DigestCache logins;
+
     /// <summary>Whether an unsupported hash has been logged since the last sweep.</summary>
     private bool hasLoggedHash;
 
@@ -64,6 +67,7 @@ internal sealed partial class PasswordVerifier : IPolicyState
         failures = CreateBuckets(MaxTotalFailuresPerMinute);
         failuresPerUser = CreateBuckets(MaxFailuresPerMinute);
         verifiedPasswords = new DigestCache(CacheIdleTimeout, ns, state.CachedCredentials, state.Time);
+        logins = new DigestCache(CacheIdleTimeout, ns, state.CachedCredentials, state.Time);
 
         TokenBuckets CreateBuckets(int perMinute) =>
             new TokenBuckets(perMinute, Minute, burst: 2 * perMinute, ns, state.LimitKeys, state.Time);
@@ -79,13 +83,15 @@ internal sealed partial class PasswordVerifier : IPolicyState
         var userAtClient = client with { Key = KeyedDigest.Compute(credentials.User) ^ client.Key };
         lock (gate)
         {
+            if (!failures.HasToken(client) && !logins.TryRenew(userAtClient.Key))
+                return ValueTask.FromResult(new PasswordResult(PasswordOutcome.TooManyFailures));
             var hasToken = failuresPerUser.HasToken(userAtClient);
             if (hasToken && verifiedPasswords.TryRenew(digest))
-                return ValueTask.FromResult(new PasswordResult(PasswordOutcome.Valid));
+                return ValueTask.FromResult(Accept(userAtClient));
             if (hasToken && pending.TryGetValue(login, out var shared))
-                return new ValueTask<PasswordResult>(shared.Result);
-            if (!failuresPerUser.TryTake(userAtClient, out var retryAfter) || !failures.TryTake(client, out retryAfter))
-                return ValueTask.FromResult(new PasswordResult(PasswordOutcome.TooManyFailures, retryAfter));
+                return JoinAsync(shared.Result);
+            if (!failuresPerUser.TryTake(userAtClient, out _) || !failures.TryTake(client, out _))
+                return ValueTask.FromResult(new PasswordResult(PasswordOutcome.TooManyFailures));
             if (!TryReserveQueueSlot(client))
                 return ValueTask.FromResult(Reject(PasswordOutcome.QueueFull, client, userAtClient));
             // The continuations must not run on the threads that hash passwords.
@@ -114,6 +120,7 @@ internal sealed partial class PasswordVerifier : IPolicyState
         failures.Sweep();
         failuresPerUser.Sweep();
         verifiedPasswords.Sweep();
+        logins.Sweep();
         Volatile.Write(ref hasLoggedHash, false);
     }
 
@@ -122,6 +129,7 @@ internal sealed partial class PasswordVerifier : IPolicyState
         failures.Dispose();
         failuresPerUser.Dispose();
         verifiedPasswords.Dispose();
+        logins.Dispose();
     }
 
     /// <summary>
@@ -144,6 +152,10 @@ internal sealed partial class PasswordVerifier : IPolicyState
         "Policy {Policy} rejects user {User}, because the password hash is not APR1, SHA, or bcrypt with a cost of at "
         + "most {MaxCost}. Create the hash again with htpasswd -B")]
     private static partial void LogUnsupportedHash(ILogger logger, string policy, string user, int maxCost);
+
+    /// <summary>A request that repeats a guess takes no token, so nothing would limit how many are delayed.</summary>
+    private static async ValueTask<PasswordResult> JoinAsync(Task<PasswordResult> verification) =>
+        new PasswordResult((await verification).Outcome);
 
     private bool TryReserveQueueSlot(LimitedClient client) => pending.Count < MaxPending
         && pending.Values.Count(other => other.Network == client.Network) < MaxPendingPerNetwork
@@ -171,8 +183,14 @@ internal sealed partial class PasswordVerifier : IPolicyState
             failures.Refund(client);
             failuresPerUser.Refund(userAtClient);
             verifiedPasswords.Add(digest);
-            return new PasswordResult(PasswordOutcome.Valid);
+            return Accept(userAtClient);
         }
+    }
+
+    private PasswordResult Accept(LimitedClient userAtClient)
+    {
+        logins.Add(userAtClient.Key);
+        return new PasswordResult(PasswordOutcome.Valid);
     }
 
     private PasswordResult Reject(PasswordOutcome outcome, LimitedClient client, LimitedClient userAtClient)
@@ -183,10 +201,8 @@ internal sealed partial class PasswordVerifier : IPolicyState
 }
 
 /// <summary>The result of <see cref="PasswordVerifier.VerifyAsync"/>.</summary>
-/// <param name="RetryAfter">The time until a client with too many failures can try again.</param>
 /// <param name="Delay">The time to wait before the rejection is sent. It is at most one minute.</param>
-internal readonly record struct PasswordResult(
-    PasswordOutcome Outcome, TimeSpan RetryAfter = default, TimeSpan Delay = default);
+internal readonly record struct PasswordResult(PasswordOutcome Outcome, TimeSpan Delay = default);
 
 internal enum PasswordOutcome
 {
