@@ -3058,6 +3058,9 @@ spec:
                       maxLength: 64
                     description: "The allowed protocols of the Upgrade header, such as websocket. An empty list allows no upgrades."
                     maxItems: 16
+                  bufferRequestBody:
+                    type: boolean
+                    description: "Whether the proxy reads the whole request body before it contacts an HTTP/1.1 backend. Defaults to true for an Ingress, and to false for a route."
                   connectTimeout:
                     type: string
                     description: "The timeout for connecting to an endpoint, from 10ms to 5m."

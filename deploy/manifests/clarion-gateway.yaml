@@ -341,6 +341,8 @@ spec:
               readOnly: true
             - name: snapshot
               mountPath: /run/clarion
+            - name: request-bodies
+              mountPath: /tmp
       volumes:
         # The gateway controller fills this Secret. Because the keys are listed, the kubelet retries the mount until
         # they exist. Otherwise it would mount the empty Secret and refresh it only a minute later.
@@ -358,6 +360,9 @@ spec:
         - name: snapshot
           emptyDir:
             medium: Memory
+        # The proxy limits its files itself. The kubelet would enforce a sizeLimit by evicting the pod.
+        - name: request-bodies
+          emptyDir: {}
 ---
 apiVersion: apps/v1
 kind: Deployment

@@ -8,8 +8,8 @@ namespace Clarion.Proxy.Capacity;
 /// </summary>
 /// <remarks>
 /// A body must leave free the average of what its client, its route, its namespace and all bodies hold. One client can
-/// therefore fill half of the space at one route, a route 57%, a namespace 67%, and all bodies together 80%. The start of
-/// a body must leave less, so that large uploads do not exclude small requests from the same tunnel.
+/// therefore fill half of the space at one route, a route 57%, a namespace 67%, and all bodies together 80%. The start
+/// of a body must leave less, so that large uploads do not exclude small requests from the same tunnel.
 /// </remarks>
 internal sealed class DiskQuota(BodyDisk disk)
 {

@@ -105,7 +105,7 @@ public sealed class BodyBufferFilterTests : ProxyTest
     [InlineData("allow list", "403")]
     [InlineData("size limit", "413")]
     [InlineData("no backend", "500")]
-    public async Task Refusal_instead_of_100_Continue_closes_the_connection(string cause, string status)
+    public async Task Rejection_instead_of_100_Continue_closes_the_connection(string cause, string status)
     {
         await ServeAsync(cause switch
         {
