@@ -59,7 +59,8 @@ public sealed class NginxSnippetTests
     public void Timeouts_and_body_settings_equal_the_annotations()
     {
         var expected = ReadValid(
-            "proxy-connect-timeout=2 | proxy-read-timeout=3600 | proxy-send-timeout=90 | proxy-body-size=2g");
+            "proxy-connect-timeout=2 | proxy-read-timeout=3600 | proxy-send-timeout=90 | proxy-body-size=2g"
+            + " | proxy-request-buffering=off");
 
         var settings = ReadValid("server-snippet=proxy_connect_timeout 2000ms; proxy_read_timeout 1h; "
             + "proxy_send_timeout 90; client_max_body_size 2G; client_body_timeout 20m; proxy_request_buffering off;");
