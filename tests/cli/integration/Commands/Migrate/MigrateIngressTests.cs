@@ -24,11 +24,11 @@ public sealed class MigrateIngressTests
     }
 
     [Theory]
-    [InlineData("sso", "http://sso.default.svc.cluster.local/check", true)]
-    [InlineData("sso", "https://id.example/check", true)]
+    [InlineData("gate", "http://gate.default.svc.cluster.local/check", true)]
+    [InlineData("gate", "https://id.example/check", true)]
     [InlineData("my-authelia", "https://other.example/check", true)]
-    [InlineData("sso", "http://sso.other.svc.cluster.local/check", false)]
-    [InlineData("sso", "https://shop.example/check", false)]
+    [InlineData("gate", "http://gate.other.svc.cluster.local/check", false)]
+    [InlineData("gate", "https://shop.example/check", false)]
     public async Task Ingress_of_a_login_server_gets_a_note_on_its_headers(string service, string url, bool expected)
     {
         var login = CreateIngress("").Replace("name: web", $"name: {service}", StringComparison.Ordinal)
@@ -124,7 +124,7 @@ public sealed class MigrateIngressTests
     [InlineData("ssl-ciphers: 'ECDHE-RSA-AES128-GCM-SHA256:DHE-RSA-AES128-SHA'",
         "tls: {cipherSuites: [TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256]}", "setting")]
     [InlineData("proxy-body-size: 8m, proxy-read-timeout: 600",
-        "limits: {bodySize: 8Mi}, upstream: {readTimeout: 600s}, ingressOverrides: {bodySize: true}", "setting")]
+        "limits: {bodySize: 8Mi}, upstream: {readTimeout: 600s}, ingressOverrides: {bodySize: true}", "")]
     [InlineData("whitelist-source-range: 10.0.0.0/8, block-cidrs: 10.0.0.1",
         "sourceRanges: {allow: [10.0.0.0/8], deny: [10.0.0.1/32]}, ingressOverrides: {allowList: true}", "")]
     [InlineData("global-auth-url: 'http://auth.login.svc/check', global-auth-signin: 'https://login.example/'",
@@ -327,6 +327,7 @@ public sealed class MigrateIngressTests
     public async Task Login_server_in_another_class_is_checked(string annotations, bool failsClosed)
     {
         var login = CreateIngress(annotations, "nginx-external", "b\n  namespace: login")
+            .Replace("name: web", "name: login", StringComparison.Ordinal)
             .Replace("shop.example", "login.example", StringComparison.Ordinal);
 
         var (_, reports) = await MigrateAsync(CreateIngress("N/auth-url: 'http://login.example/check'"), login);
