@@ -59,7 +59,7 @@ internal sealed class BufferedBody(DiskQuota quota, string owner, IPAddress clie
         try
         {
             if (!quota.TryAcquire(owner, client, data.Length, writtenBytes))
-                return $"The client or the route has used its share of the disk after {writtenBytes} bytes.";
+                return $"The body's share of the disk ended at {writtenBytes} bytes. All uploads hold {quota.Used}.";
             acquiredBytes += data.Length;
             file ??= quota.Disk.CreateFile();
             RandomAccess.Write(file, [.. data], writtenBytes);

@@ -82,6 +82,7 @@ internal sealed class SitePath(DryRun dryRun, GatewayView view, Site site)
             PathStage.Certificate,
         nameof(FindingReason.BackendUnavailable) when IsUsed(finding.Related, view.Served.GetAuthBackends(rules)) =>
             PathStage.Protection,
+        nameof(RoutingReason.BackendNotFound) when finding.Effect == DiagnosticEffect.Ignored => PathStage.Rule,
         nameof(FindingReason.BackendUnavailable) or nameof(FindingReason.RequestsFailing)
             or nameof(RoutingReason.BackendNotFound) => PathStage.Pods,
         _ when finding.Effect == DiagnosticEffect.FailsClosed => PathStage.Protection,
@@ -104,7 +105,7 @@ internal sealed class SitePath(DryRun dryRun, GatewayView view, Site site)
             or nameof(FindingReason.RequestsFailing);
         if (isAboutBackend && !finding.Related.IsEmpty)
             return IsUsed(finding.Related, view.Served.GetBackends(rules).Concat(view.Served.GetAuthBackends(rules)));
-        if (finding.Code == nameof(RoutingReason.BackendNotFound))
+        if (finding is { Code: nameof(RoutingReason.BackendNotFound), Effect: not DiagnosticEffect.Ignored })
             return rules.Any(rule => rule.Backends.Any(share => share.Name is null)) || HasClosedRule;
         if (finding.Code == nameof(FindingReason.AuthServerUnresolved))
             return rules.Any(HasUnresolvedAuthServer);

@@ -51,7 +51,7 @@ internal sealed class ResolvedBackends(Ingress ingress, GatewayObjects reference
         var port = references.FindService(key) is { } service ? ServicePorts.Get(service).FirstTcpPort : null;
         var (backend, error) = ResolveService(key, new IngressServicePort(Number: port?.Port), field);
         if (error is not null)
-            Errors.Add(error.AtAnnotation(annotation));
+            Errors.Add(error.AtAnnotation(annotation).AsIgnored("the annotation"));
         return backend;
     }
 

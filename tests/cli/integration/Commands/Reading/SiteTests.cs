@@ -213,6 +213,17 @@ public sealed class SiteTests
         Assert.Contains("Service shop/pages not found", run.Output);
     }
 
+    [Fact]
+    public async Task Missing_default_backend_is_reported_for_a_site_that_is_up()
+    {
+        await using var api = await StartAsync();
+        api.Set("Ingress/narrow/metadata/annotations", $"{{{IngressCluster.Nginx("default-backend=pages")}}}");
+
+        Assert.Equal("Up", (await ListSitesAsync(api))["narrow.example"]);
+        var run = await RecordedCli.RunAsync(api, "explain narrow.example -o json");
+        Assert.Contains("Service shop/pages not found", run.Output);
+    }
+
     private static async Task<RecordedApiServer> StartWithLoginByDnsAsync()
     {
         var api = (await RecordedApiServer.StartAsync("ingresses")).RemoveCrds("gateway.networking.k8s.io")
