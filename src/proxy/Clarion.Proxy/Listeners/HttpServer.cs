@@ -4,6 +4,7 @@ using System.Security.Authentication;
 using Clarion.Distribution;
 using Clarion.Hosting.Http;
 using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Capacity.Cpu;
 using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Configuration;
 using Clarion.Proxy.Exchanges;
@@ -52,6 +53,11 @@ internal sealed class HttpServer : IDisposable
     /// <summary>How long Kestrel may take to finish a connection after its socket has closed.</summary>
     private static readonly TimeSpan AbandonDelay = TimeSpan.FromSeconds(2);
 
+    /// <summary>The silence that ends <see cref="LingerAsync"/>. It is nginx's <c>lingering_timeout</c>.</summary>
+    private static readonly TimeSpan LingerTimeout = TimeSpan.FromSeconds(5);
+
+    private static readonly TimeSpan LingerPollInterval = TimeSpan.FromMilliseconds(250);
+
     /// <summary>The ALPN name of HTTP/1.0. A client that offers only unknown names fails the handshake.</summary>
     private static readonly SslApplicationProtocol Http10 = new("http/1.0");
 
@@ -64,6 +70,7 @@ internal sealed class HttpServer : IDisposable
     private readonly Action<string> onError;
     private readonly IHost host;
     private readonly IServer kestrel;
+    private volatile bool isStopping;
 
     /// <param name="maxHeaderBytes">
     /// The size limit for the request line and, separately, for the headers, in bytes.
@@ -134,7 +141,11 @@ internal sealed class HttpServer : IDisposable
 
     /// <summary>Stops the server and waits for the requests in flight.</summary>
     /// <param name="cancellationToken">Aborts the remaining requests when canceled.</param>
-    public Task StopAsync(CancellationToken cancellationToken) => kestrel.StopAsync(cancellationToken);
+    public Task StopAsync(CancellationToken cancellationToken)
+    {
+        isStopping = true;
+        return kestrel.StopAsync(cancellationToken);
+    }
 
     public void Dispose() => host.Dispose();
 
@@ -205,8 +216,10 @@ internal sealed class HttpServer : IDisposable
         endpoint.Use(next => connection =>
         {
             var negotiated = connection.Features.Get<ITlsApplicationProtocolFeature>()?.ApplicationProtocol ?? default;
-            ScheduledPipeReader.Attach(connection).IsHttp2 = protocols == HttpProtocols.Http2
+            var input = ScheduledPipeReader.Attach(connection);
+            input.IsHttp2 = protocols == HttpProtocols.Http2
                 || negotiated.Span.SequenceEqual(SslApplicationProtocol.Http2.Protocol.Span);
+            connection.Features.Set(input);
             return next(connection);
         });
     }
@@ -219,6 +232,8 @@ internal sealed class HttpServer : IDisposable
         try
         {
             await WaitForEndAsync(next(connection), client, connection.ConnectionClosed);
+            if (isStopping && connection.Features.Get<ScheduledPipeReader>() is { IsHttp2: true })
+                await LingerAsync(client);
         }
         finally
         {
@@ -229,6 +244,16 @@ internal sealed class HttpServer : IDisposable
             connection.Features.Get<SocketConnectionContextFactory>()!.Dispose();
         }
     };
+
+    /// <summary>
+    /// Keeps a finished connection open until it is silent or the shutdown aborts it. An HTTP/2 client sends window
+    /// updates while it reads. A closed socket would respond with a reset, and discard the end of the last response.
+    /// </summary>
+    private static async Task LingerAsync(ClientConnection client)
+    {
+        while (client.Socket.Connected && client.GetIdleTime() < LingerTimeout)
+            await Task.Delay(LingerPollInterval, RealTime.Clock);
+    }
 
     /// <summary>
     /// Waits until Kestrel has finished a connection, or until the socket is closed and no request is in flight.
