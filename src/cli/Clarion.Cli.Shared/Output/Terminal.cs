@@ -58,7 +58,8 @@ internal sealed record Terminal(TextReader Input, TextWriter Output, TextWriter 
     {
         var stream = new FileStream(
             new SafeFileHandle(StandardOutputDescriptor, ownsHandle: false), FileAccess.Write, 0);
-        return stream.CanSeek ? Console.Out : new StreamWriter(stream, Console.OutputEncoding) { AutoFlush = true };
+        // The console's encoding can start with a byte order mark, which would corrupt the first line.
+        return stream.CanSeek ? Console.Out : new StreamWriter(stream) { AutoFlush = true };
     }
 
     /// <summary>Avoids the console's code page, which would corrupt redirected JSON and YAML on Windows.</summary>
