@@ -183,7 +183,7 @@ public sealed class GatewayGuideTests(ClusterFixture fixture) : InstalledCluster
             .Where(pod => pod.Component == "gateway-proxy").ToList();
         foreach (var pod in proxies)
         {
-            Assert.Equal("credentials snapshot", await RunShell(
+            Assert.Equal("credentials snapshot request-bodies", await RunShell(
                 $"kubectl get pod -n clarion-gateway {pod.Name} -o jsonpath={{.spec.volumes[*].name}}"));
             await LabCluster.KillContainerAsync(pod.ContainerId, Cancellation);
         }
