@@ -82,8 +82,10 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
     /// Lists the likely login servers in a new class, unless that is a consent between tenants. The input does not
     /// show where DNS leads, so each one needs a review before the class serves.
     /// </summary>
+    /// <param name="plans">The plans for all classes.</param>
     /// <returns>Whether the annotation was written.</returns>
-    public bool ListAuthServices(IEnumerable<IngressCandidate> candidates, IngressResults results, bool hasMultiTenancy)
+    public bool ListAuthServices(
+        IEnumerable<IngressCandidate> candidates, IngressResults results, List<ClassPlan> plans, bool hasMultiTenancy)
     {
         const string Annotation = IngressClassAnnotations.AuthServices;
         var canChangeClass = Existing is null && Reports.Count > 0 && !hasMultiTenancy;
@@ -92,11 +94,13 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
         {
             if (results.Served[candidate.Key].UnlistedAuthService is not { } service)
                 continue;
-            // An ordinary application that responds with 200 to every path would make the site public.
-            var canWrite = canChangeClass && NginxRequestSettings.IsLoginServerName(service.Name);
+            // A wildcard also matches servers outside the cluster, and its application could admit every client.
+            var host = candidate.Settings.ExternalAuth!.Url.Host;
+            var hasExactHost = plans.SelectMany(plan => plan.Ingresses).Any(other => other.Serves(host, service));
+            var canWrite = canChangeClass && (hasExactHost || NginxRequestSettings.IsLoginServerName(service.Name));
             var place = $"the annotation {Annotation} of IngressClass {Existing?.Metadata.Name ?? name}";
             candidate.Report.Lose($"metadata.annotations[{IngressAnnotationPrefixes.Nginx}auth-url]",
-                $"Service {service} may be the authorization server {candidate.Settings.ExternalAuth!.Url.Host}.",
+                $"Service {service} may be the authorization server {host}.",
                 canWrite
                     ? $"If it is not, remove it from {place} in the output, because it could admit every client."
                     : $"If it is, add {service} to {place} (ingress.authServices for the chart's class).",

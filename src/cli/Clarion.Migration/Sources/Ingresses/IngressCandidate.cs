@@ -22,4 +22,9 @@ internal sealed record IngressCandidate(ObjectReport Report, Ingress Ingress, Ng
             .OfType<ObjectKey>()
             .Union(Ingress.Spec.Tls.Select(entry => new ObjectKey(Key.Namespace, entry.SecretName ?? "")))
             .Where(secret => secret.Name.Length > 0);
+
+    /// <summary>Returns whether a rule with exactly this host has a path that leads to a Service.</summary>
+    public bool Serves(string? host, ObjectKey service) => Key.Namespace == service.Namespace
+        && Ingress.Spec.Rules.Where(rule => rule.Host == host).SelectMany(rule => rule.Http?.Paths ?? [])
+            .Any(path => path.Backend?.Service?.Name == service.Name);
 }

@@ -58,7 +58,7 @@ internal sealed class IngressSource : IMigrationSource
             foreach (var round in rounds)
             {
                 var result = simulation.Translate([.. round], plan, plans);
-                if (plan.ListAuthServices(round, result.Ingresses, simulation.HasMultiTenancy))
+                if (plan.ListAuthServices(round, result.Ingresses, plans, simulation.HasMultiTenancy))
                     result = simulation.Translate([.. round], plan, plans);
                 Report(result, [.. round], plan);
             }

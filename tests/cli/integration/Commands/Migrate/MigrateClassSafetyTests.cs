@@ -40,6 +40,7 @@ public sealed class MigrateClassSafetyTests
     [InlineData("public", "'*.corp.example'", "--ingress", "edge/login")]
     [InlineData("public", "id.corp.example", "--ingress", "edge/login")]
     [InlineData("public", "id.corp.example", $"{MultiTenancy}, --allow-external-names", null)]
+    [InlineData("public", "id.corp.example", "--ingress", "edge/portal", "portal")]
     [InlineData("nginx", "'*.corp.example'", "--ingress", null, "pages")]
     public async Task Likely_login_server_is_listed_without_multi_tenancy_and_needs_a_review(
         string className, string host, string arguments, string? listed, string service = "login")

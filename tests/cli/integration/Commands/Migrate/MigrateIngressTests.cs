@@ -327,7 +327,6 @@ public sealed class MigrateIngressTests
     public async Task Login_server_in_another_class_is_checked(string annotations, bool failsClosed)
     {
         var login = CreateIngress(annotations, "nginx-external", "b\n  namespace: login")
-            .Replace("name: web", "name: login", StringComparison.Ordinal)
             .Replace("shop.example", "login.example", StringComparison.Ordinal);
 
         var (_, reports) = await MigrateAsync(CreateIngress("N/auth-url: 'http://login.example/check'"), login);
