@@ -50,6 +50,32 @@ public sealed class AuthUrlTests : AnnotationTest
     }
 
     [Fact]
+    public void Proxies_resolve_the_name_only_while_no_Ingress_serves_it()
+    {
+        PutSite(LoginUrl);
+        Assert.Contains($"dns:{Login}:443/tls", Cluster.Translate().Snapshot.Endpoints.Keys);
+
+        Cluster.PutIngress("sso/login", $"rules: [{Rule(Login, "Prefix / auth")}]");
+        Assert.DoesNotContain($"dns:{Login}:443/tls", Cluster.Translate().Snapshot.Endpoints.Keys);
+
+        Delete(Cluster.Informers.Ingress.Ingresses, "sso/login");
+        Assert.Contains($"dns:{Login}:443/tls", Cluster.Translate().Snapshot.Endpoints.Keys);
+    }
+
+    [Theory]
+    [InlineData("which has no usable Service sso/missing", "Prefix / missing")]
+    [InlineData("which has its own authentication", "Prefix / auth", "auth-url=https://other.example/")]
+    [InlineData("which redirects", "Prefix / auth", "permanent-redirect=https://new.example")]
+    [InlineData("which rejects all requests", "Prefix / auth", "server-snippet=deny all;")]
+    public void Unusable_login_server_is_reported_with_its_cause(string cause, string path, params string[] annotations)
+    {
+        Cluster.PutIngress("sso/login", $"rules: [{Rule(Login, path)}]", Nginx(annotations));
+        PutSite(LoginUrl);
+
+        AssertProblem("a/site", cause);
+    }
+
+    [Fact]
     public async Task Unlisted_wildcard_does_not_hide_a_listed_server()
     {
         PutOtherClass();

@@ -155,6 +155,7 @@ public sealed class DnsBackendTests : ProxyTest
         using var blocked = await GetAsync("/");
         Assert.Equal(HttpStatusCode.ServiceUnavailable, blocked.StatusCode);
         await WaitForCauseAsync("ForbiddenAddress");
+        Assert.Matches("requests would loop", Proxy.DnsBackends.FindUnresolved()["external"]);
     }
 
     [Fact]

@@ -1,6 +1,5 @@
 using System.Net;
 using Clarion.Proxy.Telemetry;
-using Clarion.Routing.Addresses;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 
@@ -83,7 +82,7 @@ internal sealed partial class DnsBackend : IDisposable
             var endpoints = current.Addresses
                 .Select(address => address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address)
                 .Select(address => new IPEndPoint(address, Target.Port)).ToList();
-            var allowed = endpoints.Where(endpoint => !owner.IsForbidden(endpoint))
+            var allowed = endpoints.Where(endpoint => owner.DescribeBlock(endpoint) is null)
                 .Select(endpoint => endpoint.ToString()).Distinct().Order(StringComparer.Ordinal).Take(MaxAddresses)
                 .ToList();
             Failure = allowed.Count > 0 ? null : current.Failure ?? DescribeForbidden(endpoints[0]);
@@ -92,12 +91,8 @@ internal sealed partial class DnsBackend : IDisposable
         }
     }
 
-    private Failure DescribeForbidden(IPEndPoint endpoint) => new Failure(
-        FailureCause.ForbiddenAddress,
-        owner.IsApiServer(endpoint.Address, endpoint.Port)
-            ? $"{Target.Host} resolves to the API server at {endpoint}. {Destinations.ControlPlaneRemedy}"
-            : $"{Target.Host} resolves to {endpoint.Address}, which is a loopback, link-local, multicast or metadata "
-                + "address, or belongs to a Gateway or to this proxy.");
+    private Failure DescribeForbidden(IPEndPoint endpoint) =>
+        new(FailureCause.ForbiddenAddress, $"{Target.Host} leads to {owner.DescribeBlock(endpoint)}");
 
     private async Task RunAsync(CancellationToken stopToken)
     {

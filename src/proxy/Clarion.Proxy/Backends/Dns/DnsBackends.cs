@@ -108,12 +108,19 @@ internal sealed class DnsBackends(TimeProvider time, ILogger logger) : IDisposab
     }
 
     /// <summary>
-    /// Returns whether an address is forbidden for a backend, or would cause a loop. Private addresses are allowed,
-    /// because the translation has checked that the backend may be given by name.
+    /// Returns the end of a sentence with the reason why a backend must not use an endpoint, or null if it may. Private
+    /// addresses are allowed, because the translation has checked that the backend may be given by name.
     /// </summary>
-    public bool IsForbidden(IPEndPoint endpoint) => Classify(endpoint.Address) == DestinationKind.Forbidden
-        || gatewayEndpoints.Contains((Destinations.Unwrap(endpoint.Address), endpoint.Port))
-        || IsApiServer(endpoint.Address, endpoint.Port);
+    public string? DescribeBlock(IPEndPoint endpoint)
+    {
+        if (IsApiServer(endpoint.Address, endpoint.Port))
+            return $"the API server at {endpoint}. {Destinations.ControlPlaneRemedy}";
+        if (gatewayEndpoints.Contains((Destinations.Unwrap(endpoint.Address), endpoint.Port)))
+            return $"{endpoint}, which belongs to a Gateway or IngressClass of Clarion, so requests would loop.";
+        return Classify(endpoint.Address) == DestinationKind.Forbidden
+            ? $"{endpoint.Address}, which is a loopback, link-local, multicast or metadata address, or the proxy's own."
+            : null;
+    }
 
     /// <summary>Returns whether an endpoint is blocked as the API server. Any thread can call this method.</summary>
     public bool IsApiServer(IPAddress address, int port) =>

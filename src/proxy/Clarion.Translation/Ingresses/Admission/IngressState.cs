@@ -184,7 +184,7 @@ internal sealed class IngressState
     public IEnumerable<PolicyPart> PolicyParts =>
         IsUsable && !IsCanary ? TrafficPolicies.ForObject.Select(binding => binding.Part!) : [];
 
-    /// <summary>The backends that must be in the snapshot. Those of a canary depend on its main Ingress.</summary>
+    /// <summary>The backends that the snapshot needs. The hosts add those of canaries and DNS logins.</summary>
     public IReadOnlyList<Backend> Backends { get; private set; } = [];
 
     /// <summary>The usable certificates, by Secret. Empty unless the Ingress is served.</summary>
@@ -242,7 +242,7 @@ internal sealed class IngressState
         if (!IsCanary && Settings.ExternalAuth is { } auth)
             AuthUrl = new IngressAuthUrl(auth, this, resolved, objects, backends);
         IngressCharges.Add(meter, this, references);
-        meter.Add(FindBackends().SelectMany(backends.GetCharges));
+        meter.Add(FindBackends(AuthUrl?.Backend).SelectMany(backends.GetCharges));
     }
 
     /// <summary>Charges the rules that the Ingress has in <see cref="IngressMode.Guard"/>.</summary>
@@ -282,7 +282,8 @@ internal sealed class IngressState
         Parts = [.. Policies?.Parts ?? []];
         if (IsUsable && annotationSecrets?.BackendCertificate is { } certificate)
             Parts = [.. Parts, certificate];
-        Backends = IsUsable && !IsCanary ? FindBackends() : [];
+        var authService = AuthUrl is { NamesService: true } ? AuthUrl.Backend : null;
+        Backends = IsUsable && !IsCanary ? FindBackends(authService) : [];
         if (!IsCanary)
             SetProtection(Policies?.AccessControls ?? ProxyPolicy.DenyAll);
     }
@@ -330,8 +331,8 @@ internal sealed class IngressState
     private AnnotationProblem? FindProblem(string name) =>
         Settings.Problems.FirstOrDefault(problem => problem.Annotation == NginxAnnotations.Prefix + name);
 
-    private List<Backend> FindBackends() =>
-        [.. resolved!.All.Select(ApplyTls).Append(Fallback).Append(AuthUrl?.Backend).OfType<Backend>()];
+    private List<Backend> FindBackends(Backend? authServer) =>
+        [.. resolved!.All.Select(ApplyTls).Append(Fallback).Append(authServer).OfType<Backend>()];
 
     private void ResolveAnnotations(GatewayObjects objects)
     {

@@ -27,7 +27,8 @@ internal sealed class IngressHost
         this.ingressClass = ingressClass;
         this.links = links;
         Host = host;
-        Backends = [.. links.Canaries?.Backends ?? []];
+        var authBackends = links.AuthServers.Values.Select(auth => auth.DnsBackend).OfType<Backend>();
+        Backends = [.. links.Canaries?.Backends ?? [], .. authBackends];
         Problems = [.. LocationProblems.Find(host), .. links.Problems];
         var stream = HostPassthrough.CreateRule(host, Problems);
         Certificates = new HostCertificates(ingressClass, host, wildcard, needsCertificate: stream is null);
@@ -61,7 +62,7 @@ internal sealed class IngressHost
     /// <summary>The policies that only this host and its aliases use.</summary>
     public List<SnapshotPart> Policies { get; } = [];
 
-    /// <inheritdoc cref="CanaryLinks.Backends"/>
+    /// <summary>The backends of canaries and authorization servers that the snapshot needs for this host.</summary>
     public List<Backend> Backends { get; }
 
     public List<IngressProblem> Problems { get; }

@@ -1,6 +1,7 @@
 using Clarion.Api.Meta;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Backends;
 using Clarion.Translation.Budgets;
 using Clarion.Translation.Ingresses.Admission;
 using Clarion.Translation.Ingresses.Ordering;
@@ -38,7 +39,7 @@ internal sealed class AuthServerFinder(IngressState ingress, WorkMeter meter)
                 : CreateMissingPathError(host);
         }
 
-        var result = new AuthResolution(auth.CreateDirectServer(), auth.Error);
+        var result = new AuthResolution(auth.CreateDirectServer(), auth.Error) { DnsBackend = auth.Backend };
         ObjectKey? unlisted = null;
         foreach (var (candidate, className, isExact) in usesProxyPort ? findHosts(name) : [])
         {
@@ -48,7 +49,8 @@ internal sealed class AuthServerFinder(IngressState ingress, WorkMeter meter)
                 return CreateServer(location, host);
             if (isOwn)
                 result = CreateMissingPathError(candidate);
-            else if (location is not null && !IsProtectedApplication(location) && (isExact || OnlyForwards(location)))
+            else if (location is not null && !IsProtectedApplication(location)
+                && (isExact || FindObstacle(location) is null))
                 unlisted ??= location.Path.Service;
         }
 
@@ -77,16 +79,27 @@ internal sealed class AuthServerFinder(IngressState ingress, WorkMeter meter)
         "Add a separate path for the URL, or name the Service of the authorization server in the URL.")
         .NeedsOtherIngress().AtAnnotation(IngressAuthUrl.Annotation);
 
-    /// <summary>The authorization request bypasses the location's filters, so none may decide the result.</summary>
-    private static bool OnlyForwards(Location location)
+    /// <summary>
+    /// Returns a predicate with the reason why a location cannot be the server, or null if it only forwards requests.
+    /// The authorization request bypasses the location's filters, so none may decide the result.
+    /// </summary>
+    private static string? FindObstacle(Location location)
     {
+        const string Rejects = "rejects all requests";
         var (kind, server, path, _) = location;
-        var hasLogin = server.OwnProtection is { RequiresIdentity: true } or { IsClosed: true };
-        if (kind != LocationKind.Backend || hasLogin || server.Settings.RedirectsAll)
-            return false;
-        return server.FindBackend(path)?.Name is not null
-            && server.Policies!.FindRewrite(path) is not { DeniesAll: true }
-            && server.PolicyParts.All(part => part.Policy is { RegexRedirect: null, RegexRewrite: null });
+        if (!server.IsUsable || server.OwnProtection.IsClosed)
+            return Rejects;
+        if (server.OwnProtection.RequiresIdentity)
+            return "has its own authentication";
+        if (kind != LocationKind.Backend || server.Settings.RedirectsAll)
+            return "redirects";
+        if (server.FindBackend(path)?.Name is null)
+            return $"has no usable Service {path.Service}".TrimEnd();
+        if (server.Policies!.FindRewrite(path) is { DeniesAll: true })
+            return Rejects;
+        return server.PolicyParts.All(part => part.Policy is { RegexRedirect: null, RegexRewrite: null })
+            ? null
+            : "has a TrafficPolicy that redirects or rewrites";
     }
 
     private bool IsListed(Location location) =>
@@ -110,8 +123,8 @@ internal sealed class AuthServerFinder(IngressState ingress, WorkMeter meter)
         var selection = $"selects the {location.Description} of Ingress {server.Key}";
         if (IsProtectedApplication(location))
             return CreateMissingServerError($"{selection}, which leads to the protected application");
-        if (!OnlyForwards(location))
-            return CreateMissingServerError($"{selection}, which has an error, a redirect or its own authentication");
+        if (FindObstacle(location) is { } obstacle)
+            return CreateMissingServerError($"{selection}, which {obstacle}");
 
         var name = auth.Url.Host ?? protectedHost.Name;
         var isTrusted = ingress.Class.Tenancy.Allows(ingress.Key.Namespace, name) && !IsClaimable(name);
@@ -145,7 +158,11 @@ internal sealed class AuthServerFinder(IngressState ingress, WorkMeter meter)
 /// <summary>Either an authorization server, or the reason why there is none.</summary>
 /// <param name="UnlistedService">A Service that the URL would select if the operator listed it.</param>
 internal sealed record AuthResolution(
-    AuthServer? Server, Diagnostic? Error = null, Diagnostic? Warning = null, ObjectKey? UnlistedService = null);
+    AuthServer? Server, Diagnostic? Error = null, Diagnostic? Warning = null, ObjectKey? UnlistedService = null)
+{
+    /// <summary>The backend of the server if the proxies must resolve its name, or null.</summary>
+    public Backend? DnsBackend { get; init; }
+}
 
 /// <summary>The host that serves a name in one class. It is a wildcard unless it is exact.</summary>
 internal sealed record ServingHost(MergedHost Host, string ClassName, bool IsExact);
