@@ -14,6 +14,9 @@ internal sealed class EndpointPool : IEndpointSelector
 
     public static readonly EndpointPool Empty = new();
 
+    /// <summary>How long a request that is still arriving can use the addresses of a removed backend.</summary>
+    private static readonly TimeSpan RemovedLifetime = TimeSpan.FromMinutes(1);
+
     private readonly Lock ringGate = new();
     private volatile BackendEndpoint[] readyEndpoints = [];
     private volatile Dictionary<string, BackendEndpoint> endpointsByAddress = [];
@@ -39,6 +42,10 @@ internal sealed class EndpointPool : IEndpointSelector
     /// <see cref="TimeProvider"/> timestamp ticks, or null.
     /// </summary>
     public long? RemovedAt { get; set; }
+
+    /// <summary>Returns whether the backend was removed so long ago that its addresses can belong to any pod.</summary>
+    public bool IsExpired(TimeProvider time) =>
+        RemovedAt is { } removedAt && time.GetElapsedTime(removedAt) > RemovedLifetime;
 
     /// <summary>Returns the reason why the pool is empty.</summary>
     public Failure DescribeEmpty(string backend) => Dns?.Failure ?? Failure.CreateNoEndpoints(backend);

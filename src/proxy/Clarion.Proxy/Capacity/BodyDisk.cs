@@ -25,7 +25,7 @@ internal class BodyDisk(int minFreePercent)
         return Math.Max(drive.AvailableFreeSpace - reservedBytes, GuaranteedBytes - usedBytes);
     }
 
-    /// <summary>Creates a file without a name, so the kernel frees it even if the process is killed.</summary>
+    /// <summary>Creates a file and unlinks it, so the kernel frees its data even if the process is killed.</summary>
     /// <exception cref="IOException">The disk is full or read-only.</exception>
     /// <exception cref="UnauthorizedAccessException">The directory is not writable.</exception>
     public virtual SafeFileHandle CreateFile()

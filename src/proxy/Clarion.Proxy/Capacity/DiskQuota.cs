@@ -7,17 +7,13 @@ namespace Clarion.Proxy.Capacity;
 /// other pods write to the same disk. It is thread-safe.
 /// </summary>
 /// <remarks>
-/// A body must leave free the average of what its client, its route, its namespace and all bodies hold. One client can
-/// therefore fill half of the space at one route, a route 57%, a namespace 67%, and all bodies together 80%. The start
-/// of a body must leave less, so that large uploads do not exclude small requests from the same tunnel.
+/// A body must leave free as much as its client holds, half of what its route holds, a third of what its namespace
+/// holds, and a quarter of what all bodies hold. They can therefore fill 50%, 67%, 75% and 80% of the space.
 /// </remarks>
 internal sealed class DiskQuota(BodyDisk disk)
 {
     /// <summary>The fix for a body that does not fit.</summary>
     public const string Advice = "Free disk space on the proxy's node, or lower the proxy's --min-free-disk-percent";
-
-    private const int SmallBodyBytes = 1024 * 1024;
-    private const int SmallBodyDivisor = 4;
 
     private static readonly object AllBodies = new();
 
@@ -41,15 +37,14 @@ internal sealed class DiskQuota(BodyDisk disk)
     /// <summary>Acquires space for a write. It can block, and throws the exceptions of the disk.</summary>
     /// <param name="owner">The NAMESPACE/NAME of the route.</param>
     /// <param name="client">The client's key. See <see cref="ClientAddress.Key"/>.</param>
-    /// <param name="bodyBytes">The space that the body already holds.</param>
-    public bool TryAcquire(string owner, IPAddress client, long bytes, long bodyBytes)
+    public bool TryAcquire(string owner, IPAddress client, long bytes)
     {
         var spareBytes = disk.GetSpareBytes(Used);
         var shares = GetShares(owner, client);
-        var divisor = bodyBytes < SmallBodyBytes ? SmallBodyDivisor : 1;
         lock (gate)
         {
-            if (bytes + (shares.Average(share => heldBytes.GetValueOrDefault(share)) / divisor) > spareBytes)
+            var headroom = shares.Max(share => heldBytes.GetValueOrDefault(share.Key) / share.Divisor);
+            if (bytes + headroom > spareBytes)
                 return false;
             Add(shares, bytes);
             return true;
@@ -63,16 +58,16 @@ internal sealed class DiskQuota(BodyDisk disk)
             Add(GetShares(owner, client), -bytes);
     }
 
-    private static object[] GetShares(string owner, IPAddress client) =>
-        [client, owner, Quota.GetNamespace(owner).ToString(), AllBodies];
+    private static (object Key, int Divisor)[] GetShares(string owner, IPAddress client) =>
+        [(client, 1), (owner, 2), (Quota.GetNamespace(owner).ToString(), 3), (AllBodies, 4)];
 
-    private void Add(object[] shares, long bytes)
+    private void Add((object Key, int Divisor)[] shares, long bytes)
     {
-        foreach (var share in shares)
+        foreach (var (key, _) in shares)
         {
-            heldBytes[share] = heldBytes.GetValueOrDefault(share) + bytes;
-            if (heldBytes[share] == 0)
-                heldBytes.Remove(share);
+            heldBytes[key] = heldBytes.GetValueOrDefault(key) + bytes;
+            if (heldBytes[key] == 0)
+                heldBytes.Remove(key);
         }
     }
 }

@@ -90,8 +90,7 @@ internal sealed partial class ProxyCapacity : IDisposable
     private static partial void LogShedding(
         ILogger logger, string reason, IPAddress client, string owner, string limit);
 
-    [LoggerMessage(1536, LogLevel.Warning,
-        "A request body from client {Client} for {Owner} was not buffered. {Cause} " + DiskQuota.Advice)]
+    [LoggerMessage(1536, LogLevel.Warning, "A request body from client {Client} for {Owner} was not buffered: {Cause}")]
     private static partial void LogUnbufferedBody(ILogger logger, IPAddress client, string owner, string cause);
 
     private Quota CreateQuota(long bytes, string sheddingReason, Evictor? evictor = null) =>

@@ -56,7 +56,8 @@ internal sealed record ProxyLimits(int MaxConnections, long MemoryBytes, long Re
 
     /// <summary>
     /// Gives a third of the file descriptors to client connections, and a third to requests, which can each need an
-    /// upstream connection. The rest is for UDP sessions, mirrored requests, listeners and idle upstream connections.
+    /// upstream connection or a file for the body. A request has both only while it sends that file. The rest is for
+    /// this overlap, UDP sessions, mirrored requests, listeners and idle upstream connections.
     /// </summary>
     public static ProxyLimits Create(long memoryBytes, int fileDescriptors) => new(
         Math.Min(MaxDefaultConnections, fileDescriptors / 3),

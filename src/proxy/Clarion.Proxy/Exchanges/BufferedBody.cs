@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Net;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Capacity.Cpu;
+using Clarion.Proxy.Telemetry;
 using Microsoft.Win32.SafeHandles;
 
 namespace Clarion.Proxy.Exchanges;
@@ -26,8 +27,8 @@ internal sealed class BufferedBody(DiskQuota quota, string owner, IPAddress clie
     public bool HasUnreadData => readBytes < writtenBytes;
 
     /// <summary>Appends all of the data or none of it.</summary>
-    /// <returns>Null on success, and otherwise a sentence with the cause.</returns>
-    public Task<string?> TryAppendAsync(ReadOnlySequence<byte> data) => RunAsync(() => TryAppend(data));
+    /// <returns>The failure, or null on success.</returns>
+    public Task<Failure?> AppendAsync(ReadOnlySequence<byte> data) => RunAsync(() => Append(data));
 
     /// <summary>Reads the next part and returns its length. The last read deletes the file.</summary>
     /// <exception cref="InvalidDataException">The disk has lost the data.</exception>
@@ -54,12 +55,18 @@ internal sealed class BufferedBody(DiskQuota quota, string owner, IPAddress clie
         }
     }
 
-    private string? TryAppend(ReadOnlySequence<byte> data)
+    private Failure? Append(ReadOnlySequence<byte> data)
     {
         try
         {
-            if (!quota.TryAcquire(owner, client, data.Length, writtenBytes))
-                return $"The body's share of the disk ended at {writtenBytes} bytes. All uploads hold {quota.Used}.";
+            if (!quota.TryAcquire(owner, client, data.Length))
+            {
+                return new Failure(
+                    LocalReplyReason.BodyBufferFull,
+                    $"The body's share of the disk ended at {writtenBytes} bytes, while all bodies held {quota.Used} "
+                        + $"bytes. {DiskQuota.Advice}.");
+            }
+
             acquiredBytes += data.Length;
             file ??= quota.Disk.CreateFile();
             RandomAccess.Write(file, [.. data], writtenBytes);
@@ -68,7 +75,10 @@ internal sealed class BufferedBody(DiskQuota quota, string owner, IPAddress clie
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            return $"Cannot write a temporary file: {exception.Message.TrimEnd('.')}.";
+            return new Failure(
+                LocalReplyReason.BodyBufferFull,
+                $"Cannot write a temporary file: {exception.Message.TrimEnd('.')}. Check that {Path.GetTempPath()} is "
+                    + "writable and has free space.");
         }
     }
 

@@ -103,7 +103,7 @@ internal sealed class Attempt(Exchange exchange)
             exchange.IsAborted || ClientDisconnected.IsCancellationRequested || body?.IsAbandoned == true;
         if (exchange.IsResponseCommitted || isClientGone)
         {
-            Failure = isClientGone || body?.Fault is not null ? null : failure;
+            Failure = isClientGone || body?.Fault is not null ? body?.FileFailure : failure;
             // Abort, so that the client cannot mistake a truncated response for a complete one.
             exchange.Abort(isClientGone ? null : body?.Fault?.Reason);
             return AttemptResult.Completed;

@@ -45,6 +45,12 @@ internal sealed class RequestMirrors(ProxyCapacity capacity, FailureLog failures
         var exchange = attempt.Exchange;
         var replay = attempt.Replay;
         var pool = exchange.Snapshot.GetEndpoints(mirror.Name);
+        if (pool.IsExpired(time))
+        {
+            Report(exchange.Rule!, mirror, null, Failure.BackendRemoved);
+            return;
+        }
+
         var endpoint = pool.Resolution.IsCompleted ? pool.Choose() : unresolved;
         var isLoop = LoopDetection.IsLoop(pool, exchange);
         if (endpoint is null || isLoop)

@@ -80,6 +80,7 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
         // A working endpoint can end the connection because of a slow or large body, or an unexpected upgrade.
         FailureCause.ConnectionClosed or FailureCause.ConnectionReset or FailureCause.InvalidResponse =>
             exchange.Framing.HasBody || exchange.Upgrade is not null,
+        FailureCause.BackendRemoved => true,
         _ => false,
     };
 

@@ -21,6 +21,9 @@ internal sealed record Failure(string Cause, string Detail)
     public static readonly Failure InvalidBackend = new(
         FailureCause.InvalidBackend, "The rule has no valid backend. See the route's status conditions.");
 
+    public static readonly Failure BackendRemoved = new(
+        FailureCause.BackendRemoved, "The backend was removed from all routes while the request was arriving.");
+
     public static readonly Failure RetriableStatus = new(
         FailureCause.UpstreamStatus, "The endpoint responded with a status that the rule retries.");
 

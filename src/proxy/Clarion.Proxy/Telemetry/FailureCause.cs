@@ -9,6 +9,9 @@ internal static class FailureCause
     /// <summary>The backend has no ready endpoint.</summary>
     public const string NoEndpoints = "NoEndpoints";
 
+    /// <summary>The request took so long to arrive that its backend has left the configuration.</summary>
+    public const string BackendRemoved = "BackendRemoved";
+
     /// <summary>The rule has no valid backend.</summary>
     public const string InvalidBackend = "InvalidBackend";
 

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Clocks;
 using Clarion.Testing.Waiting;
@@ -221,7 +222,9 @@ public sealed class BodyBufferFilterTests : ProxyTest
         Assert.Matches("--min-free-disk-percent", await refused.Content.ReadAsStringAsync(Cancellation));
         Assert.Equal(SHA256.HashData(bytes), await streamed.Content.ReadAsByteArrayAsync(Cancellation));
         Assert.Equal(1, backendRequests);
-        Assert.Matches(failsWrites ? "No space left" : "share of the disk", string.Concat(Logs.Warnings));
+        Assert.Matches(
+            failsWrites ? "No space left.* is writable" : "share of the disk.* --min-free-disk-percent",
+            string.Concat(Logs.Warnings));
         await WaitForUsageAsync(used => used == 0);
     }
 
@@ -234,12 +237,48 @@ public sealed class BodyBufferFilterTests : ProxyTest
         using var upload = await StartUploadAsync(Chunk);
         await WaitForReceivedBytesAsync(5);
 
-        await Proxy.ApplySnapshotAsync(
-            new RoutingSnapshot([CreatePort()], new Dictionary<string, IReadOnlyList<string>>()));
+        await ServeOnlyAsync("other");
         time.Advance(TimeSpan.FromSeconds(seconds));
         await SendAsync(upload, CreateChunk(0));
 
         Assert.Equal(status, await ReadStatusAsync(upload));
+    }
+
+    [Fact]
+    public async Task Uploads_for_a_removed_backend_do_not_mark_the_route_as_failing()
+    {
+        await ServeAsync(new ProxyPolicy { BodyTimeout = TimeSpan.FromMinutes(5) }, Rule);
+        var uploads = await Task.WhenAll(
+            Enumerable.Range(0, FailingRoutes.MinFailures).Select(_ => StartUploadAsync(Chunk)));
+        await WaitForReceivedBytesAsync(5 * uploads.Length);
+
+        await ServeOnlyAsync("other");
+        time.Advance(TimeSpan.FromSeconds(70));
+        foreach (var upload in uploads)
+        {
+            await SendAsync(upload, CreateChunk(0));
+            Assert.Equal("503", await ReadStatusAsync(upload));
+            upload.Dispose();
+        }
+
+        await WaitForFailuresAsync("BackendRemoved", uploads.Length);
+        Assert.Empty(Statistics.FailingRoutes.Find());
+    }
+
+    [Fact]
+    public async Task Upload_is_not_mirrored_to_the_old_addresses_of_a_removed_backend()
+    {
+        var rule = Rule with { Mirrors = [new Mirror("partial", 1, 1)] };
+        await ServeAsync(new ProxyPolicy { BodyTimeout = TimeSpan.FromMinutes(5) }, rule);
+        using var upload = await StartUploadAsync(Chunk);
+        await WaitForReceivedBytesAsync(5);
+
+        await ServeOnlyAsync("pod");
+        time.Advance(TimeSpan.FromSeconds(70));
+        await SendAsync(upload, CreateChunk(0));
+
+        Assert.Equal("200", await ReadStatusAsync(upload));
+        await WaitForFailuresAsync("BackendRemoved", 1);
     }
 
     [Fact]
@@ -264,9 +303,9 @@ public sealed class BodyBufferFilterTests : ProxyTest
         await WaitForReceivedBytesAsync(5);
 
         time.Advance(TimeSpan.FromSeconds(11));
-        await SendAsync(upload, Chunk);
 
-        Assert.Equal("408", await ReadStatusAsync(upload));
+        Assert.Equal("504", await ReadStatusAsync(upload).WaitAsync(TimeSpan.FromSeconds(30), Cancellation));
+        await WaitForFailuresAsync("RouteTimeout", 1);
     }
 
     [Fact]
@@ -336,6 +375,16 @@ public sealed class BodyBufferFilterTests : ProxyTest
             [CreatePort(Rule)], new Dictionary<string, IReadOnlyList<string>> { ["pod"] = [backend.Endpoint] }));
         return backend;
     }
+
+    /// <summary>Applies a snapshot that has no rule and only one backend.</summary>
+    private Task ServeOnlyAsync(string backend) => Proxy.ApplySnapshotAsync(new RoutingSnapshot(
+        [CreatePort()], new Dictionary<string, IReadOnlyList<string>> { [backend] = [Backend.Endpoint] }));
+
+    private Task<long> WaitForFailuresAsync(string cause, int count) => Eventually.WaitUntilAsync(
+        $"the route reports {cause}", TimeSpan.FromSeconds(30),
+        _ => Task.FromResult(Statistics.Failures.GetRecent(["HTTPRoute/a/www"]).Failures!
+            .Where(failure => failure.Cause == cause).Sum(failure => (long)failure.Count)),
+        actual => actual == count, Cancellation);
 
     private Task<long> WaitForReceivedBytesAsync(long bytes) => Eventually.WaitUntilAsync(
         $"the proxy has received {bytes} bytes", TimeSpan.FromMinutes(1),

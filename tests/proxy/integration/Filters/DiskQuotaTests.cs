@@ -11,18 +11,14 @@ public sealed class DiskQuotaTests
     public void Client_route_and_namespace_each_leave_room_for_the_others()
     {
         Assert.InRange(Fill(_ => ("a/site", 0)), 4_950, 5_000);
-        Assert.InRange(Fill(i => ("a/site", i)), 5_650, 5_750);
-        Assert.InRange(Fill(i => ($"a/site{i}", i)), 6_600, 6_700);
+        Assert.InRange(Fill(i => ("a/site", i)), 6_600, 6_700);
+        Assert.InRange(Fill(i => ($"a/site{i}", i)), 7_450, 7_501);
         Assert.InRange(Fill(i => ($"a{i}/site", i)), 7_950, 8_000);
     }
 
     [Fact]
-    public void Large_upload_leaves_room_for_small_bodies_of_the_same_client()
-    {
-        Fill(_ => ("a/site", 0));
-
-        Assert.InRange(Fill(_ => ("a/site", 0), bodyBytes: 0), 7_950, 8_000);
-    }
+    public void Client_gets_no_more_by_using_many_sites() =>
+        Assert.InRange(Fill(i => ($"a{i}/site", 0)), 4_950, 5_000);
 
     [Fact]
     public void Disk_below_its_threshold_offers_only_the_guaranteed_space() =>
@@ -39,12 +35,12 @@ public sealed class DiskQuotaTests
     }
 
     /// <summary>Acquires single bytes until the quota refuses one, and returns the total usage.</summary>
-    private long Fill(Func<int, (string Owner, int Client)> getUser, long bodyBytes = 10 << 20)
+    private long Fill(Func<int, (string Owner, int Client)> getUser)
     {
         for (var i = 1; ; i++)
         {
             var (owner, client) = getUser(i);
-            if (!quota.TryAcquire(owner, new IPAddress(client), 1, bodyBytes))
+            if (!quota.TryAcquire(owner, new IPAddress(client), 1))
                 return quota.Used;
         }
     }

@@ -37,31 +37,45 @@ internal sealed class BodyBufferFilter(ProxyCapacity capacity) : IFilter
     /// Moves the body to the file. Its last part stays in Kestrel's pipe, so a small body is never copied.
     /// </summary>
     /// <returns>Null if the body is complete, and otherwise the reason why the file cannot hold more.</returns>
-    private static async ValueTask<string?> BufferAsync(Exchange exchange, BufferedBody file)
+    private static async ValueTask<Failure?> BufferAsync(
+        ClientBody body, BufferedBody file, CancellationToken cancellationToken)
     {
-        var body = exchange.Body;
         while (true)
         {
-            var data = await body.ReadAsync();
+            var data = await body.ReadAsync(cancellationToken);
             var writeBytes = Math.Clamp(body.Length / WriteSizeDivisor, MinWriteBytes, MaxWriteBytes);
             var isWriteDue = !body.IsComplete && data.Length >= writeBytes;
-            var error = isWriteDue ? await file.TryAppendAsync(data) : null;
-            body.Advance(data, isWriteDue && error is null ? data.Length : 0);
-            if (body.IsComplete || error is not null)
-                return error;
-            if (exchange.Rule!.Timeout is { Ticks: > 0 } timeout && exchange.Elapsed > timeout)
-                throw new BadHttpRequestException("The rule's timeout expired.", StatusCodes.Status408RequestTimeout);
+            var failure = isWriteDue ? await file.AppendAsync(data) : null;
+            body.Advance(data, isWriteDue && failure is null ? data.Length : 0);
+            if (body.IsComplete || failure is not null)
+                return failure;
+            cancellationToken.ThrowIfCancellationRequested();
         }
+    }
+
+    /// <summary>Returns a source that is canceled by the rule's timeout, or null if the rule has none.</summary>
+    private static CancellationTokenSource? CreateDeadlineSource(Exchange exchange)
+    {
+        if (exchange.Rule!.Timeout is not { Ticks: > 0 } timeout)
+            return null;
+        var remainingTicks = Math.Max(0, (timeout - exchange.Elapsed).Ticks);
+        return new CancellationTokenSource(TimeSpan.FromTicks(remainingTicks), exchange.Time);
     }
 
     private async Task BufferAndRunAsync(Exchange exchange, FilterChain next)
     {
         using var file = new BufferedBody(capacity.Bodies, exchange.Owner, exchange.Client.Key);
+        using var deadline = CreateDeadlineSource(exchange);
         exchange.BufferedBody = file;
-        string? error;
+        Failure? failure;
         try
         {
-            error = await BufferAsync(exchange, file);
+            failure = await BufferAsync(exchange.Body, file, deadline?.Token ?? CancellationToken.None);
+        }
+        catch (OperationCanceledException) when (deadline is { IsCancellationRequested: true })
+        {
+            exchange.SetFailure(StatusCodes.Status504GatewayTimeout, LocalReplyReason.TimedOut, Failure.RouteTimeout);
+            return;
         }
         catch (Exception exception) when (exception is IOException or OperationCanceledException)
         {
@@ -69,19 +83,15 @@ internal sealed class BodyBufferFilter(ProxyCapacity capacity) : IFilter
             return;
         }
 
-        if (error is null)
+        if (failure is null)
             exchange.Framing = new RequestFraming(HasBody: exchange.Body.Length > 0, exchange.Body.Length);
         else
-            capacity.ReportUnbufferedBody(exchange.Client.Value, exchange.Owner, error);
+            capacity.ReportUnbufferedBody(exchange.Client.Value, exchange.Owner, failure.Detail);
 
         // The rest of a body with a declared length can be streamed. An application could take a chunked one for empty.
-        if (exchange.Framing.IsChunked)
-        {
-            var failure = new Failure(LocalReplyReason.BodyBufferFull, $"{error} {DiskQuota.Advice}.");
+        if (failure is not null && exchange.Framing.IsChunked)
             exchange.SetFailure(StatusCodes.Status507InsufficientStorage, LocalReplyReason.BodyBufferFull, failure);
-            return;
-        }
-
-        await next.RunAsync(exchange);
+        else
+            await next.RunAsync(exchange);
     }
 }

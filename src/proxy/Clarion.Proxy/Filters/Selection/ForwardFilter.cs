@@ -13,14 +13,6 @@ namespace Clarion.Proxy.Filters.Selection;
 /// <param name="getSnapshot">Returns the active snapshot.</param>
 internal sealed class ForwardFilter(RetryingForwarder forwarder, Func<ServedSnapshot> getSnapshot) : IFilter
 {
-    /// <summary>
-    /// How long a buffered upload can still use the addresses of a removed backend. They can later belong to any pod.
-    /// </summary>
-    private static readonly TimeSpan RemovedBackendLifetime = TimeSpan.FromMinutes(1);
-
-    private static readonly Failure RemovedBackend =
-        new(FailureCause.NoEndpoints, "The backend was removed from all routes while the request was arriving.");
-
     public Task InvokeAsync(Exchange exchange, FilterChain next) =>
         getSnapshot() == exchange.Snapshot ? SendAsync(exchange) : ReviewAndSendAsync(exchange);
 
@@ -30,9 +22,9 @@ internal sealed class ForwardFilter(RetryingForwarder forwarder, Func<ServedSnap
     /// </summary>
     private async Task ReviewAndSendAsync(Exchange exchange)
     {
-        if (exchange.Snapshot.GetEndpoints(exchange.Backend!).RemovedAt is { } removedAt
-            && exchange.Time.GetElapsedTime(removedAt) > RemovedBackendLifetime)
-            exchange.SetFailure(StatusCodes.Status503ServiceUnavailable, LocalReplyReason.NoReadyPod, RemovedBackend);
+        const int Unavailable = StatusCodes.Status503ServiceUnavailable;
+        if (exchange.Snapshot.GetEndpoints(exchange.Backend!).IsExpired(exchange.Time))
+            exchange.SetFailure(Unavailable, LocalReplyReason.NoReadyPod, Failure.BackendRemoved);
         else if (await Task.Run(() => new AccessReview(getSnapshot()).IsAllowed(exchange)))
             await SendAsync(exchange);
         else

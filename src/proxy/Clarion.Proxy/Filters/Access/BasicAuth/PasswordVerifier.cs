@@ -15,9 +15,10 @@ namespace Clarion.Proxy.Filters.Access.BasicAuth;
 /// <item>Any other attempt counts as a failure until it succeeds, both for its user name and for all names.</item>
 /// <item>The password is hashed on a dedicated thread, where namespaces and networks take turns.</item>
 /// </list>
-/// A client can be a tunnel with many users, so a right password is never delayed. Instead, a failure is reported only
-/// when its token buckets are half full again. A client empties a bucket only if it does not wait for those responses.
-/// Its attempts are then rejected unseen, because the cache would otherwise test any number of guesses.
+/// One address can be a tunnel with many users, so the verifier slows guesses down before it blocks them. Each failure
+/// takes a token from two buckets. Once a bucket is half empty, the response to a failure waits for its refill, so an
+/// attacker who waits for each response never empties it, and other users still log in. If a bucket does become empty,
+/// attempts are rejected without a cache lookup, because the cache would test any number of guesses for free.
 /// </remarks>
 internal sealed partial class PasswordVerifier : IPolicyState
 {
