@@ -157,7 +157,7 @@ internal sealed class IngressHosts(
             && namedHosts.All(host => host.ClientValidator is null && host.FindStricterIngress(ingress) is null);
     }
 
-    /// <summary>Returns the hosts that serve a name, starting with the class of the key.</summary>
+    /// <summary>Returns the hosts that serve a name. Exact hosts come first, and then the class of the key.</summary>
     private IEnumerable<ServingHost> FindInAllClasses(HostKey key) =>
         from className in classes.Keys.Order(StringComparer.Ordinal).Prepend(key.ClassName).Distinct()
         let exact = FindServingHost(new HostKey(className, key.Host))
@@ -165,6 +165,7 @@ internal sealed class IngressHosts(
         where exact is not null || classes[className].Tenancy.AllowsRules(wildcard, key.Host)
         let host = exact ?? FindServingHost(new HostKey(className, wildcard))
         where host is not null
+        orderby exact is null
         select new ServingHost(host, className, IsExact: exact is not null);
 
     /// <summary>Returns the host with the rules for a name, which is the source for a server alias, or null.</summary>

@@ -88,6 +88,19 @@ public sealed class AuthUrlTests : AnnotationTest
     }
 
     [Fact]
+    public void Exact_host_in_another_class_is_suggested_before_a_wildcard()
+    {
+        PutOtherClass();
+        Cluster.PutIngress("b/previews", $"rules: [{Rule("*.corp.example", "Prefix /oauth2 web")}]");
+        Cluster.PutIngress("sso/login", $"ingressClassName: a-public, rules: [{Rule(Login, "Prefix / auth")}]");
+        PutSite(LoginUrl);
+
+        var result = Cluster.Translate().Ingresses.Served[new Api.Meta.ObjectKey("a", "site")];
+
+        Assert.Equal("sso/auth", $"{result.UnlistedAuthService}");
+    }
+
+    [Fact]
     public async Task Listed_server_in_another_class_is_used_unless_the_own_class_serves_the_URL()
     {
         PutOtherClass();

@@ -94,7 +94,7 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
         {
             if (results.Served[candidate.Key].UnlistedAuthService is not { } service)
                 continue;
-            // A wildcard also matches servers outside the cluster, and its application could admit every client.
+            // A wildcard alone is weak evidence, and an ordinary application could admit every client.
             var host = candidate.Settings.ExternalAuth!.Url.Host;
             var hasExactHost = plans.SelectMany(plan => plan.Ingresses).Any(other => other.Serves(host, service));
             var canWrite = canChangeClass && (hasExactHost || NginxRequestSettings.IsLoginServerName(service.Name));

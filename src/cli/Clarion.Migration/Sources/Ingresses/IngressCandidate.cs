@@ -23,8 +23,12 @@ internal sealed record IngressCandidate(ObjectReport Report, Ingress Ingress, Ng
             .Union(Ingress.Spec.Tls.Select(entry => new ObjectKey(Key.Namespace, entry.SecretName ?? "")))
             .Where(secret => secret.Name.Length > 0);
 
-    /// <summary>Returns whether a rule with exactly this host has a path that leads to a Service.</summary>
-    public bool Serves(string? host, ObjectKey service) => Key.Namespace == service.Namespace
-        && Ingress.Spec.Rules.Where(rule => rule.Host == host).SelectMany(rule => rule.Http?.Paths ?? [])
+    /// <summary>The hosts of the rules, and their aliases.</summary>
+    public IEnumerable<string> Hosts =>
+        Ingress.Spec.Rules.Select(rule => rule.Host ?? "").Concat(Settings.ServerAliases);
+
+    /// <summary>Returns whether the Ingress has exactly this host, and a path that leads to the Service.</summary>
+    public bool Serves(string? host, ObjectKey service) => Key.Namespace == service.Namespace && Hosts.Contains(host)
+        && Ingress.Spec.Rules.SelectMany(rule => rule.Http?.Paths ?? [])
             .Any(path => path.Backend?.Service?.Name == service.Name);
 }

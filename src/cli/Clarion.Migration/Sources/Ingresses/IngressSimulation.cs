@@ -86,7 +86,7 @@ internal sealed class IngressSimulation(MigrationContext context)
         var loginServers =
             from other in plans
             from entry in other.Ingresses
-            where entry.Ingress.Spec.Rules.Any(rule => authHosts.Contains(rule.Host ?? ""))
+            where authHosts.Overlaps(entry.Hosts)
             select SetClass(entry.Ingress, classes[other]);
         var ingresses = candidates.Select(entry => SetClass(entry.Ingress, classes[plan]))
             .UnionBy(loginServers, ingress => ingress.Metadata.Key);

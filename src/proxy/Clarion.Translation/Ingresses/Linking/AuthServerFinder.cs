@@ -28,7 +28,7 @@ internal sealed class AuthServerFinder(IngressState ingress, WorkMeter meter)
             : [];
 
     /// <param name="host">The protected host.</param>
-    /// <param name="findHosts">Returns the host that serves a name in each class, starting with the own class.</param>
+    /// <param name="findHosts">Returns the host that serves a name in each class, in the order of precedence.</param>
     public AuthResolution Find(MergedHost host, Func<string, IEnumerable<ServingHost>> findHosts)
     {
         var usesProxyPort = auth.Url.Port is 80 or 443;
@@ -49,8 +49,7 @@ internal sealed class AuthServerFinder(IngressState ingress, WorkMeter meter)
                 return CreateServer(location, host);
             if (isOwn)
                 result = CreateMissingPathError(candidate);
-            else if (location is not null && !IsProtectedApplication(location)
-                && (isExact || FindObstacle(location) is null))
+            else if (location is not null && IsWorthSuggesting(location, isExact))
                 unlisted ??= location.Path.Service;
         }
 
@@ -101,6 +100,10 @@ internal sealed class AuthServerFinder(IngressState ingress, WorkMeter meter)
             ? null
             : "has a TrafficPolicy that redirects or rewrites";
     }
+
+    /// <summary>An unusable location on an exact host is probably a broken login server, so it is named too.</summary>
+    private bool IsWorthSuggesting(Location location, bool isExact) =>
+        !IsProtectedApplication(location) && (isExact || FindObstacle(location) is null);
 
     private bool IsListed(Location location) =>
         location.Path.Service is { } service && ingress.Class.AuthServices.Contains(service);

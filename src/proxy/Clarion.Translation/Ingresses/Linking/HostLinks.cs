@@ -14,7 +14,7 @@ namespace Clarion.Translation.Ingresses.Linking;
 internal sealed record HostLinks(
     Dictionary<IngressState, AuthResolution> AuthServers, CanaryLinks? Canaries, List<IngressProblem> Problems)
 {
-    /// <param name="findHosts">Returns the hosts that serve a name, starting with the class of this host.</param>
+    /// <param name="findHosts">Returns the hosts that serve a name, in the order of their precedence.</param>
     /// <param name="meter">Counts the work. If it is exhausted, the result must not be used.</param>
     public static HostLinks Resolve(MergedHost host, Func<string, IEnumerable<ServingHost>> findHosts, WorkMeter meter)
     {

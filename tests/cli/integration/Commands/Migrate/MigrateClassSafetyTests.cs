@@ -57,6 +57,20 @@ public sealed class MigrateClassSafetyTests
         Assert.Contains($"Service edge/{service}", GetLosses(run.Output, "notChecked"));
     }
 
+    [Fact]
+    public async Task Login_server_on_an_alias_in_another_class_is_listed()
+    {
+        var login = CreateIngress("public", $"{Nginx}server-alias: id.corp.example")
+            .Replace("shop.example", "id.internal", StringComparison.Ordinal)
+            .Replace("name: shop", "name: login", StringComparison.Ordinal)
+            .Replace("name: web", "name: portal", StringComparison.Ordinal);
+        var site = CreateIngress("nginx", $"{Nginx}auth-url: 'https://id.corp.example/auth'");
+
+        var run = await MigrateAsync(Values, site, login);
+
+        Assert.Equal("edge/portal", FindAnnotation(GetClasses(run.Output)[0], "auth-services"));
+    }
+
     [Theory]
     [InlineData("clarion")]
     [InlineData("invented")]
