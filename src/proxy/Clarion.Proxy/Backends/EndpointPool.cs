@@ -17,7 +17,7 @@ internal sealed class EndpointPool : IEndpointSelector
     /// <summary>How long a request that is still arriving can use the addresses of a removed backend.</summary>
     private static readonly TimeSpan RemovedLifetime = TimeSpan.FromMinutes(1);
 
-    private readonly Lock ringGate = new();
+    private readonly Lock gate = new();
     private volatile BackendEndpoint[] readyEndpoints = [];
     private volatile Dictionary<string, BackendEndpoint> endpointsByAddress = [];
     private volatile CachedRing? ring;
@@ -47,6 +47,18 @@ internal sealed class EndpointPool : IEndpointSelector
     public bool IsExpired(TimeProvider time) =>
         RemovedAt is { } removedAt && time.GetElapsedTime(removedAt) > RemovedLifetime;
 
+    /// <summary>Takes the addresses of the pool's successor if the backend was removed and added again.</summary>
+    /// <param name="current">The backend's pool in the active snapshot, or <see cref="Empty"/>.</param>
+    /// <returns>False if the pool must not be used anymore.</returns>
+    public bool TryCatchUp(EndpointPool current, TimeProvider time)
+    {
+        if (RemovedAt is null || current == Empty)
+            return !IsExpired(time);
+        lock (gate)
+            SetAddresses(current.Endpoints.Select(endpoint => endpoint.Address), time);
+        return true;
+    }
+
     /// <summary>Returns the reason why the pool is empty.</summary>
     public Failure DescribeEmpty(string backend) => Dns?.Failure ?? Failure.CreateNoEndpoints(backend);
 
@@ -55,7 +67,7 @@ internal sealed class EndpointPool : IEndpointSelector
     {
         if (ring is { } cached && cached.Endpoints == readyEndpoints)
             return cached.Ring;
-        lock (ringGate)
+        lock (gate)
         {
             var endpoints = readyEndpoints;
             if (ring?.Endpoints != endpoints)

@@ -10,8 +10,8 @@ internal class BodyDisk(int minFreePercent)
     public const int DefaultMinFreePercent = 15;
 
     /// <summary>
-    /// The space that bodies can always use, which is about that of one container's logs. A healthy node is often close
-    /// to its threshold, because the kubelet deletes unused images only then.
+    /// The least space that the bodies share, which is about that of one container's logs. A healthy node is often
+    /// close to its threshold, because the kubelet deletes unused images only then.
     /// </summary>
     private const long GuaranteedBytes = 64 * 1024 * 1024;
 

@@ -296,6 +296,22 @@ public sealed class BodyBufferFilterTests : ProxyTest
     }
 
     [Fact]
+    public async Task Upload_reaches_a_backend_that_was_removed_and_added_again()
+    {
+        await ServeAsync(new ProxyPolicy { BodyTimeout = TimeSpan.FromMinutes(5) }, Rule);
+        using var upload = await StartUploadAsync(Chunk);
+        await WaitForReceivedBytesAsync(5);
+
+        await ServeOnlyAsync("other");
+        await using var replacement = await ServeDigestsAsync();
+        time.Advance(TimeSpan.FromSeconds(70));
+        await SendAsync(upload, CreateChunk(0));
+
+        Assert.Equal("200", await ReadStatusAsync(upload));
+        Assert.Equal(1, backendRequests);
+    }
+
+    [Fact]
     public async Task Buffering_ends_after_the_timeout_of_the_rule()
     {
         await ServeAsync(Rule with { Timeout = TimeSpan.FromSeconds(10) });

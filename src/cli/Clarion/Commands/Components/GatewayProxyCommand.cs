@@ -47,7 +47,7 @@ internal sealed class GatewayProxyCommand : DocumentedCommand
     private readonly Setting<int> minFreeDiskPercent = new(
         "--min-free-disk-percent", null,
         "Percentage of the disk that buffered request bodies leave free, from 0 to 100. Set it to the kubelet's "
-        + "eviction threshold. The files are in TMPDIR or /tmp, and can always use 64 MiB. "
+        + "eviction threshold. The files are in TMPDIR or /tmp, and share at least 64 MiB. "
         + $"Default: {GatewayProxy.DefaultMinFreeDiskPercent}.",
         GatewayProxy.DefaultMinFreeDiskPercent, OptionParsers.CreateIntegerParser(0, 100))
     {
