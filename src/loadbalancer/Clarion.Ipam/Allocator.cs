@@ -59,8 +59,8 @@ public sealed class Allocator
     public const int MaxConflicts = 3;
 
     /// <summary>
-    /// How long a released address is held for the same namespace and name, and how long a Service waits for a missing
-    /// pool. It covers the time between a deletion and the next sync of a GitOps tool.
+    /// How long a released address is held for the same namespace and name, and how long a Service waits for its pool
+    /// after a reinstallation. It covers the time between a deletion and the next sync of a GitOps tool.
     /// </summary>
     public static readonly TimeSpan HoldTime = TimeSpan.FromMinutes(5);
 

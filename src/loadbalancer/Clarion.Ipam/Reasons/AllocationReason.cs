@@ -80,8 +80,8 @@ public static class AllocationReasons
     private static (string Sentence, string Remedy) GetRemainingText(AllocationReason reason) => reason switch
     {
         AllocationReason.PoolMissing => (
-            "The pool of the Service's previous IP is missing or invalid. The Service waits up to five minutes for "
-            + "that pool before it gets another IP.",
+            "The pool of the Service's previous IP is missing or invalid. After a reinstallation, the Service waits "
+            + "up to five minutes for that pool before it gets another IP.",
             "Create a pool that contains the previous IP, or request another pool with the metallb.io/address-pool "
             + "annotation to get a new IP without waiting."),
         AllocationReason.PoolOnStandby => (

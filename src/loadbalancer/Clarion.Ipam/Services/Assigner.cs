@@ -82,7 +82,7 @@ internal sealed class Assigner(
         }
 
         service.Pool = pool;
-        missingPools.OnPoolFound(service, isNewAssignment: false);
+        MissingPoolTracker.OnPoolFound(service);
         return state;
     }
 
@@ -165,7 +165,7 @@ internal sealed class Assigner(
     private void Assign(ServiceState service, AddressSelection selection)
     {
         assignments.Assign(service, selection);
-        missingPools.OnPoolFound(service, isNewAssignment: true);
+        MissingPoolTracker.OnPoolFound(service);
     }
 
     private void SatisfyRequest(ServiceState service, AssignmentState state)

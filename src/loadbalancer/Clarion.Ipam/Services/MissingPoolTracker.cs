@@ -8,53 +8,34 @@ namespace Clarion.Ipam.Services;
 /// pool may be about to return, because it is being renamed or Clarion is being reinstalled.
 /// </summary>
 /// <remarks>
-/// A Service waits for <see cref="Allocator.HoldTime"/>. It waits only for the orphan grace period if a pool with new
-/// addresses has been created as a replacement, or if the Service was restored into a cluster that has other pools.
-/// Each added pool restarts the wait, because pools may be restored one at a time.
+/// After a reinstallation, this allocator has never seen the pool, and the Service waits for
+/// <see cref="Allocator.HoldTime"/>. It waits only for the orphan grace period if this allocator saw the pool's
+/// deletion, or if the Service was restored into a cluster that has other pools. Each added pool restarts the wait,
+/// because pools may be restored one at a time.
 /// </remarks>
 internal sealed class MissingPoolTracker(PoolTable pools, EventClock clock, TimeSpan orphanGracePeriod)
 {
-    /// <summary>Limits the memory for deleted pools. A forgotten pool counts as new if it returns.</summary>
-    private const int MaxDeletedPools = 1_000;
-
-    private readonly Queue<AddressPool> deletedPools = [];
     private ImmutableArray<AddressPool> activePools = [];
     private Instant lastPoolAddedAt;
-    private Instant lastNewPoolAt;
-    private int newPoolCount;
 
     /// <summary>Gets whether any configuration so far had a pool, whether valid or not.</summary>
     public bool HasSeenPool { get; private set; }
 
-    /// <summary>Records the pools that were added and deleted. Call this after the pool table is updated.</summary>
+    /// <summary>Records the pools that were added. Call this after the pool table is updated.</summary>
     public void OnPoolsChanged()
     {
         var current = pools.Configuration.Pools;
         HasSeenPool |= !current.IsEmpty || !pools.Configuration.FrozenPools.IsEmpty;
-        foreach (var pool in activePools.Where(pool => pools.Find(pool.Name) is null))
-            deletedPools.Enqueue(pool);
-        while (deletedPools.Count > MaxDeletedPools)
-            deletedPools.Dequeue();
-        foreach (var pool in current.ExceptBy(activePools.Select(pool => pool.Name), pool => pool.Name))
-        {
+        if (current.ExceptBy(activePools.Select(pool => pool.Name), pool => pool.Name).Any())
             lastPoolAddedAt = clock.Now;
-            if (deletedPools.Any(deleted => deleted.Contains(pool.Ranges[0].First)))
-                continue;
-            lastNewPoolAt = clock.Now;
-            newPoolCount++;
-        }
-
         activePools = current;
     }
 
     /// <summary>Records that the Service has addresses from an active pool.</summary>
-    /// <param name="isNewAssignment">Whether the Service has only just received the addresses.</param>
-    public void OnPoolFound(ServiceState service, bool isNewAssignment)
+    public static void OnPoolFound(ServiceState service)
     {
         service.PoolMissingSince = null;
-        service.IsCreatedAfterPools = false;
-        if (isNewAssignment || service.NewPoolCountAtAssignment is null)
-            service.NewPoolCountAtAssignment = newPoolCount;
+        service.WasSeenInPool = true;
     }
 
     /// <summary>Returns the end of the Service's wait for its previous pool, or null if it is not waiting.</summary>
@@ -67,9 +48,7 @@ internal sealed class MissingPoolTracker(PoolTable pools, EventClock clock, Time
         }
 
         var missingSince = service.PoolMissingSince ??= clock.Now;
-        var isReplaced = newPoolCount > service.NewPoolCountAtAssignment
-            && missingSince < lastNewPoolAt + Allocator.HoldTime;
-        var isShort = isReplaced || service.IsCreatedAfterPools || orphanGracePeriod > Allocator.HoldTime;
+        var isShort = service.WasSeenInPool || service.IsCreatedAfterPools || orphanGracePeriod > Allocator.HoldTime;
         var start = missingSince > lastPoolAddedAt ? missingSince : lastPoolAddedAt;
         var end = start + (isShort ? orphanGracePeriod : Allocator.HoldTime);
         return clock.Now < end ? end : null;
@@ -87,7 +66,7 @@ internal sealed class MissingPoolTracker(PoolTable pools, EventClock clock, Time
     {
         var graceDeadline = service.GraceDeadline ??= clock.Now + orphanGracePeriod;
         var waitEnd = UpdateWait(service);
-        return service.NewPoolCountAtAssignment is null && waitEnd > graceDeadline ? waitEnd.Value : graceDeadline;
+        return !service.WasSeenInPool && waitEnd > graceDeadline ? waitEnd.Value : graceDeadline;
     }
 
     /// <summary>Returns the pool of the Service's current addresses or, if it has none, of its record.</summary>

@@ -74,11 +74,8 @@ internal sealed class ServiceState(ServiceRequest request, PoolTable pools) : IC
     /// <summary>Gets or sets the time at which the Service's previous pool was found missing, or null.</summary>
     public Instant? PoolMissingSince { get; set; }
 
-    /// <summary>
-    /// Gets or sets the number of new pools that had been created when the Service got its addresses. It is null if
-    /// this allocator has never seen the Service's addresses in a pool. See <see cref="MissingPoolTracker"/>.
-    /// </summary>
-    public int? NewPoolCountAtAssignment { get; set; }
+    /// <summary>Gets or sets whether this allocator has ever seen the Service's addresses in a pool.</summary>
+    public bool WasSeenInPool { get; set; }
 
     /// <summary>Gets or sets whether the Service was created without a status while pools already existed.</summary>
     public bool IsCreatedAfterPools { get; set; }

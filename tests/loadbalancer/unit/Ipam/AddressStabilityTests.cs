@@ -44,13 +44,13 @@ public sealed class AddressStabilityTests
     }
 
     [Fact]
-    public void Service_moves_to_an_existing_pool_five_minutes_after_its_pool_is_deleted()
+    public void Service_keeps_its_address_for_the_grace_period_and_then_moves_when_its_pool_is_deleted()
     {
         var cluster = Cluster.Create(Pool, OtherPool);
         cluster.Put("a");
         cluster.SetPools(OtherPool);
-        cluster.Advance(Allocator.HoldTime - OneSecond);
-        Assert.Equal("PoolMissing", cluster["a"]);
+        cluster.Advance(Cluster.GracePeriod - OneSecond);
+        Assert.Equal("10.0.0.1", cluster["a"]);
         cluster.Advance(OneSecond);
         Assert.Equal("10.0.1.1", cluster["a"]);
 
@@ -74,8 +74,10 @@ public sealed class AddressStabilityTests
     {
         var cluster = Cluster.Create(Pool, OtherPool);
         cluster.Put("a");
+        cluster.Reinstall(new Random(1));
         cluster.SetPools(OtherPool);
         cluster.Advance(Cluster.GracePeriod);
+        Assert.Equal(AllocationReason.PoolMissing, cluster.GetReason("a"));
         Assert.Equal("10.0.1.1", cluster.Put("a", request => request with { RequestedPool = OtherPool.Name }));
     }
 

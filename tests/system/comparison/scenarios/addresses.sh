@@ -184,7 +184,6 @@ only_free_ip_is_held() {
     expect_no_notices_after_acknowledging PoolExhausted
 }
 
-# An intended difference: Clarion waits five minutes for a deleted pool, unless the Service requests another pool.
 # Scenario: concurrent
 pool_is_replaced() {
     create_service
