@@ -2,7 +2,7 @@
 # docs/reference/helm-values.md is generated from the comments directly above the keys.
 
 # Free IPs for Services, as CIDRs or ranges, such as `[192.168.1.240-192.168.1.250]`. The controller maintains an
-# IPAddressPool and an L2Advertisement named `clarion` for them. If the list is empty, create your own pools.
+# IPAddressPool and an L2Advertisement named `clarion` for them. Removing the value leaves both in place.
 addresses: []
 
 # The container image, which all components share.

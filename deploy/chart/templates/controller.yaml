@@ -81,7 +81,7 @@ rules:
   - apiGroups: [metallb.io]
     resources: [ipaddresspools, l2advertisements, bgpadvertisements, bgppeers, communities, bfdprofiles]
     verbs: [get, list, watch]
-  # Maintain the objects for the Helm value "addresses", and delete them when the value is removed.
+  # Maintain the objects for the Helm value "addresses", and mark the pool when the value is removed.
   {{- if .Values.addresses }}
   - apiGroups: [metallb.io]
     resources: [ipaddresspools, l2advertisements]
@@ -90,7 +90,7 @@ rules:
   - apiGroups: [metallb.io]
     resources: [ipaddresspools, l2advertisements]
     resourceNames: [clarion]
-    verbs: [{{ if .Values.addresses }}patch, {{ end }}delete]
+    verbs: [patch]
   - apiGroups: [metallb.io]
     resources: [ipaddresspools/status]
     verbs: [patch]

@@ -60,6 +60,14 @@ public static class Annotations
     public const string PreventShrinking = ClarionPrefix + "prevent-shrinking";
 
     /// <summary>
+    /// Set by the controller on the pool <c>clarion</c> while the Helm value <c>addresses</c> is missing. It causes a
+    /// warning until you take the pool over.
+    /// </summary>
+    /// <value><c>"true"</c>.</value>
+    /// <remarks>Applies to: IPAddressPool.</remarks>
+    public const string Unmaintained = ClarionPrefix + "unmaintained";
+
+    /// <summary>
     /// Keeps established connections to the Service working when nodes join or leave. The speakers must run with
     /// <c>--stable-flows</c>. The <c>clarion-lb.dev/StableFlows</c> condition of the Service reports whether the
     /// feature is active.

@@ -23,6 +23,12 @@ public static class Labels
     /// <summary>The Pod label that names the component that the pod runs.</summary>
     public const string Component = "component";
 
+    /// <summary>The label that names the tool that manages an object.</summary>
+    public const string ManagedBy = "app.kubernetes.io/managed-by";
+
+    /// <summary>The value of <see cref="ManagedBy"/> on the objects for the Helm value <c>addresses</c>.</summary>
+    public const string ManagedByController = "clarion-controller";
+
     /// <summary>The ConfigurationState label that names the component: controller or speaker.</summary>
     public const string ComponentType = "metallb.io/component-type";
 

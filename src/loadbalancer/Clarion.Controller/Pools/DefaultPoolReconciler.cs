@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Clarion.Api;
 using Clarion.Api.Meta;
 using Clarion.Api.MetalLb;
+using Clarion.Api.Vocabulary;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Informers;
 using Clarion.Model.Admission;
@@ -11,9 +12,10 @@ using Microsoft.Extensions.Logging;
 namespace Clarion.Controller.Pools;
 
 /// <summary>
-/// Maintains an IPAddressPool and an L2Advertisement for <see cref="ControllerOptions.Addresses"/>, and deletes both
-/// when the option is removed. Helm cannot create them, because their CRDs are part of the same release. A label marks
-/// the two objects, and an object without that label is never changed.
+/// Maintains an IPAddressPool and an L2Advertisement for <see cref="ControllerOptions.Addresses"/>. Helm cannot create
+/// them, because their CRDs are part of the same release. A label marks the two objects, and an object without that
+/// label is never changed. If the option is removed, which may be an accident, both stay, and the pool gets
+/// <see cref="Annotations.Unmaintained"/>.
 /// </summary>
 /// <remarks>
 /// Only the leader writes, but every controller validates its option. A new pod with invalid ranges therefore never
@@ -24,8 +26,6 @@ internal sealed class DefaultPoolReconciler(
     TimeProvider time, ILogger logger)
 {
     private const string Name = "clarion";
-    private const string OwnerLabel = "app.kubernetes.io/managed-by";
-    private const string Owner = "clarion-controller";
 
     /// <summary>The time between passes, which also limits the rate of retries.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
@@ -36,7 +36,7 @@ internal sealed class DefaultPoolReconciler(
     {
         Name = Name,
         Namespace = options.Namespace,
-        Labels = new Dictionary<string, string> { [OwnerLabel] = Owner },
+        Labels = new Dictionary<string, string> { [Labels.ManagedBy] = Labels.ManagedByController },
         Annotations = new Dictionary<string, string>
         {
             ["kubernetes.io/description"] = "Clarion maintains this object. Edit the Helm value \"addresses\".",
@@ -66,7 +66,8 @@ internal sealed class DefaultPoolReconciler(
         }
     }
 
-    private static bool IsOwned(IObject stored) => stored.Metadata.Labels?.GetValueOrDefault(OwnerLabel) == Owner;
+    private static bool IsOwned(IObject stored) =>
+        stored.Metadata.Labels?.GetValueOrDefault(Labels.ManagedBy) == Labels.ManagedByController;
 
     private T? Find<T>(Informer<T> informer)
         where T : class, IObject => informer.Store.TryGet(metadata.Key, out var stored) ? stored : null;
@@ -81,16 +82,18 @@ internal sealed class DefaultPoolReconciler(
     /// <summary>Applies the rules of the admission webhook, which may be unavailable, to the pending write.</summary>
     private string? Validate()
     {
+        if (!isWanted)
+            return null;
         var pool = Find(informers.Configuration.Pools);
         var advertisement = Find(informers.Configuration.L2Advertisements);
         if (pool is not null && !IsOwned(pool))
             return DescribeNameConflict(Kinds.IPAddressPool.Kind);
-        if (isWanted && advertisement is not null && !IsOwned(advertisement))
+        if (advertisement is not null && !IsOwned(advertisement))
             return DescribeNameConflict(Kinds.L2Advertisement.Kind);
         if (options.Addresses.SequenceEqual(pool?.Spec.Addresses ?? []))
             return null;
 
-        var write = new ProposedWrite(Kinds.IPAddressPool.Kind, pool, isWanted ? CreatePool(pool) : null);
+        var write = new ProposedWrite(Kinds.IPAddressPool.Kind, pool, CreatePool(pool));
         var services = informers.Services.Store.Objects
             .Where(service => ServiceParser.IsManaged(service, options.LoadBalancerClass));
         var result = AdmissionValidator.Validate(
@@ -98,12 +101,28 @@ internal sealed class DefaultPoolReconciler(
         return result.Errors.FirstOrDefault()?.ToString();
     }
 
-    private string? DescribeNameConflict(string kind) => isWanted
-        ? $"{kind} {metadata.Key} was not created by Clarion. Remove the value, or give that object another name."
-        : null;
+    private string DescribeNameConflict(string kind) =>
+        $"{kind} {metadata.Key} is not managed by Clarion. Remove the value, or give that object another name.";
+
+    /// <summary>Adds or removes <see cref="Annotations.Unmaintained"/>, which causes a warning.</summary>
+    private async Task<ApiError?> MarkPoolAsync(CancellationToken cancellationToken)
+    {
+        if (Find(informers.Configuration.Pools) is not { } pool || !IsOwned(pool))
+            return null;
+        var mark = isWanted ? null : "true";
+        if (pool.Metadata.Annotations?.GetValueOrDefault(Annotations.Unmaintained) == mark)
+            return null;
+        var patch = Patch.Merge(new JsonObject
+        {
+            ["metadata"] = new JsonObject { ["annotations"] = new JsonObject { [Annotations.Unmaintained] = mark } },
+        });
+        return (await client.PatchAsync(Kinds.IPAddressPool, metadata.Key, patch, cancellationToken)).Error;
+    }
 
     private async Task<string?> WriteAsync(CancellationToken cancellationToken)
     {
+        if (!isWanted)
+            return (await MarkPoolAsync(cancellationToken))?.Message;
         var error = await WriteAsync(
             informers.Configuration.Pools, Kinds.IPAddressPool, CreatePool(null), "addresses",
             pool => pool.Spec.Addresses, cancellationToken);
@@ -119,10 +138,10 @@ internal sealed class DefaultPoolReconciler(
         error = await WriteAsync(
             informers.Configuration.L2Advertisements, Kinds.L2Advertisement, advertisement, "ipAddressPools",
             item => item.Spec.IpAddressPools, cancellationToken);
-        return error?.Message;
+        return (error ?? await MarkPoolAsync(cancellationToken))?.Message;
     }
 
-    /// <summary>Creates, corrects or deletes one object.</summary>
+    /// <summary>Creates or corrects one object.</summary>
     /// <param name="field">The only field of <c>spec</c> to correct. The operator can set the others.</param>
     /// <param name="getField">Returns the value of that field.</param>
     private async Task<ApiError?> WriteAsync<T>(
@@ -131,17 +150,9 @@ internal sealed class DefaultPoolReconciler(
         where T : class, IObject
     {
         if (Find(informer) is not { } stored)
-            return isWanted ? Report("Created", await client.CreateAsync(kind, desired, cancellationToken)) : null;
-        if (!IsOwned(stored))
-            return null;
-        if (!isWanted)
-        {
-            var result = await client.DeleteAsync(kind, metadata.Key, stored.Metadata.Uid, cancellationToken);
-            return Report("Deleted", result);
-        }
-
+            return Report("Created", await client.CreateAsync(kind, desired, cancellationToken));
         var values = getField(desired)!;
-        if (values.SequenceEqual(getField(stored) ?? []))
+        if (!IsOwned(stored) || values.SequenceEqual(getField(stored) ?? []))
             return null;
         var patch = Patch.Merge(new JsonObject
         {

@@ -15,7 +15,16 @@ public static class PoolParser
     {
         var errors = DiagnosticCollector.Create("IPAddressPool", pool.Metadata);
         errors.WarnAboutUnknownAnnotations(
-            pool.Metadata, Annotations.Acknowledge, Annotations.IgnoreConflicts, Annotations.PreventShrinking);
+            pool.Metadata, Annotations.Acknowledge, Annotations.IgnoreConflicts, Annotations.PreventShrinking,
+            Annotations.Unmaintained);
+        var isOwned = pool.Metadata.Labels?.GetValueOrDefault(Labels.ManagedBy) == Labels.ManagedByController;
+        if (isOwned && ReadFlag(pool, Annotations.Unmaintained, errors))
+        {
+            errors.AddWarning(
+                "", ValidationReason.PoolNotMaintained,
+                "The Helm value \"addresses\" has been removed, so the pool keeps its last ranges");
+        }
+
         var ranges = AddressParser.Parse(pool.Spec.Addresses ?? [], "spec.addresses", errors);
         return errors.ToResult(new AddressPool(new PoolName(pool.Metadata.Name), ranges)
         {

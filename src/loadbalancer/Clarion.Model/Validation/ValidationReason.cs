@@ -12,6 +12,7 @@ public enum ValidationReason
     NonstandardNotation,
     OverlappingAddresses,
     PoolOnStandby,
+    PoolNotMaintained,
     Duplicate,
     OutOfRange,
     Malformed,
@@ -102,6 +103,10 @@ public static class ValidationReasons
         ValidationReason.PoolOnStandby => (
             "The pool has the same addresses as an older pool, which applies until it is deleted.",
             "Delete the older pool to complete the rename. No Service changes its IP."),
+        ValidationReason.PoolNotMaintained => (
+            "The pool and its L2Advertisement still apply, although the Helm value that created them is missing.",
+            "Restore the value, or delete both objects. To manage them yourself, remove their label "
+            + "app.kubernetes.io/managed-by."),
         ValidationReason.ContainsHostAddress => (
             "A range of the pool contains a node's InternalIP or an address of the API server, which Clarion skips.",
             $"Remove the address from the pool. {HostAddress.HowToAllow}"),

@@ -13,7 +13,7 @@ public sealed class DefaultPoolTests(ControllerApiServerFixture api)
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Objects_follow_the_option_when_it_is_set_changed_and_removed()
+    public async Task Objects_follow_the_option_when_it_is_set_and_changed()
     {
         await using var harness = await ControllerHarness.CreateAsync(api);
         await harness.CreatePoolAsync("own", "fd89::/120");
@@ -25,15 +25,43 @@ public sealed class DefaultPoolTests(ControllerApiServerFixture api)
 
         await controller.DisposeAsync();
         harness.Addresses = ["10.89.0.1-10.89.0.6", "10.90.0.0/24"];
-        controller = harness.StartController();
+        harness.StartController();
         await harness.Pools.WaitForAsync("clarion", pool => pool.Status is { AvailableIPv4: 261 });
         await harness.WaitForIpsAsync("web", "10.89.0.5");
+    }
 
-        await controller.DisposeAsync();
-        harness.Addresses = [];
-        harness.StartController();
-        await WaitForNamesAsync(harness, "l2advertisements", "");
-        await WaitForNamesAsync(harness, "ipaddresspools", "own");
+    [Fact]
+    public async Task Removed_option_leaves_the_objects_with_a_warning_until_it_returns_or_they_are_taken_over()
+    {
+        await using var harness = await ControllerHarness.CreateAsync(api);
+        await harness.CreateServiceAsync("web");
+        harness.Addresses = ["10.89.0.5/32"];
+        var controller = harness.StartController();
+        await harness.WaitForIpsAsync("web", "10.89.0.5");
+        await WaitForNamesAsync(harness, "l2advertisements", "clarion");
+
+        await RestartAsync();
+        await harness.Pools.WaitForAsync("clarion", HasWarning);
+        await RestartAsync("10.89.0.4/30");
+        await harness.Pools.WaitForAsync("clarion", pool => pool.Status is { AvailableIPv4: 3 } && !HasWarning(pool));
+        await RestartAsync();
+        await harness.Pools.WaitForAsync("clarion", HasWarning);
+        await harness.PatchPoolAsync("clarion", """{"metadata": {"labels": {"app.kubernetes.io/managed-by": null}}}""");
+
+        await harness.Pools.WaitForAsync("clarion", pool => !HasWarning(pool));
+        await WaitForNamesAsync(harness, "l2advertisements", "clarion");
+        await harness.WaitForIpsAsync("web", "10.89.0.5");
+        Assert.Null(controller.Component.NotReadyReason);
+
+        async Task RestartAsync(params string[] addresses)
+        {
+            await controller.DisposeAsync();
+            harness.Addresses = [.. addresses];
+            controller = harness.StartController();
+        }
+
+        static bool HasWarning(Api.MetalLb.IPAddressPool pool) => (pool.Status?.Conditions ?? [])
+            .Any(condition => condition.Message?.Contains("has been removed", StringComparison.Ordinal) == true);
     }
 
     [Fact]
@@ -61,10 +89,9 @@ public sealed class DefaultPoolTests(ControllerApiServerFixture api)
         var controller = harness.StartController();
 
         await WaitForReadinessAsync(
-            controller, reason => reason?.Contains("was not created by Clarion", StringComparison.Ordinal) == true);
+            controller, reason => reason?.Contains("is not managed by Clarion", StringComparison.Ordinal) == true);
         await WaitForNamesAsync(harness, "l2advertisements", "");
 
-        // The first pass, which must not delete the pool, runs before the controller writes the pool's counters.
         await controller.DisposeAsync();
         harness.Addresses = [];
         controller = harness.StartController();
