@@ -36,10 +36,6 @@ unsupported:
 # The keys of the sections that accept unknown keys, as in MetalLB's chart. Any other key causes a warning.
 # Templates cannot read values.schema.json, so a test compares these lists with that file.
 known:
-  "":
-    [global, enabled, image, imagePullSecrets, loadBalancerClass, singleNode, controller, vip, speaker, gateway,
-     ingress, crds, networkpolicies, prometheus, configInline, existingConfigMap, frr-k8s, frrk8s, fullnameOverride,
-     multiTenancy, nameOverride, psp, rbac, tls, addresses]
   image: [repository, tag, pullPolicy]
   controller:
     [replicas, removeDeadEndpoints, strategy, logLevel, extraArgs, extraContainers, resources,

@@ -37,7 +37,7 @@ WARNING: {{ $name }}={{ $value }} has no effect. {{ $rule.fix }}
 {{- $values := include "clarion.getValue" (list $.Values $section) }}
 {{- range $key, $_ := hasPrefix "{" $values | ternary $values "{}" | fromJson }}
 {{- if not (has $key $known) }}
-WARNING: {{ list $section $key | compact | join "." }} is unknown and has no effect. Correct its name or remove it.
+WARNING: {{ $section }}.{{ $key }} is unknown and has no effect. Correct its name or remove it.
 {{- end }}
 {{- end }}
 {{- end }}
@@ -49,6 +49,17 @@ WARNING: {{ list $section $key | compact | join "." }} is unknown and has no eff
 {{- with $ignoredNames }}
 Ignored because {{ $reason }}: {{ join ", " . }}
 {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Returns an IP as a string that sorts like the IP. The length differs between the IP families. */}}
+{{- define "clarion.sortableIP" -}}
+{{- $ip := trim . | lower }}
+{{- if contains "." $ip }}
+{{- range splitList "." $ip }}{{ printf "%03s" . }}{{ end }}
+{{- else }}
+{{- $missing := splitList ":" $ip | compact | len | sub 8 | max 0 | int }}
+{{- range replace "::" (print ":" (repeat $missing "0:")) $ip | splitList ":" | compact }}{{ printf "%04s" . }}{{ end }}
 {{- end }}
 {{- end }}
 

@@ -38,7 +38,9 @@ public sealed class MetalLbValuesTests
     [InlineData("speaker.command=/wrapper", "speaker.extraArgs")]
     [InlineData("controller.image.repository=mirror/controller", "set image.repository")]
     [InlineData("rbac.create=false", "rbac.create=false has no effect")]
-    [InlineData("controler.replicas=2", "controler is unknown")]
+    [InlineData("x-resources.cpu=1", null)]
+    [InlineData("global.registry=mirror,enabled=true", null)]
+    [InlineData("addresses={10.0.0.9-10.0.0.10,10.0.1.1 - 10.0.1.1,fd00::ff-FD00::1:0,::1-1::,fd00:1::/64}", null)]
     [InlineData("prometheus.serviceMonitor.enable=true", "prometheus.serviceMonitor.enable is unknown")]
     [InlineData("prometheus.serviceMonitor.speaker.tlsConfig.insecureSkipVerify=false", "skip verification")]
     public void Chart_accepts_what_MetalLB_accepts_and_warns_if_it_has_no_effect(string value, string? expected)
@@ -80,9 +82,10 @@ public sealed class MetalLbValuesTests
         var text = File.ReadAllText(Repository.GetPath("deploy/chart/metallb.yaml"));
         Assert.True(YamlText.TryParse(text, out var metalLb, out _));
         var known = metalLb!["known"]!.AsObject()
-            .SelectMany(section => section.Value!.AsArray(), (section, key) => $"{section.Key}.{key}".TrimStart('.'));
+            .SelectMany(section => section.Value!.AsArray(), (section, key) => $"{section.Key}.{key}");
+        var open = schema["properties"]!.AsObject().SelectMany(entry => GetOpenKeys(entry.Value!, $"{entry.Key}."));
 
-        Assert.Equal(GetOpenKeys(schema, "").Order(StringComparer.Ordinal), known.Order(StringComparer.Ordinal));
+        Assert.Equal(open.Order(StringComparer.Ordinal), known.Order(StringComparer.Ordinal));
 
         IEnumerable<string> GetOpenKeys(JsonNode section, string prefix)
         {
@@ -98,6 +101,10 @@ public sealed class MetalLbValuesTests
     [Theory]
     [InlineData("configInline.peers[0].password=hidden", "clarion migrate values.yaml")]
     [InlineData("prometheus.serviceMonitor.enabled=true,prometheus.podMonitor.enabled=true", "twice")]
+    [InlineData("address={192.0.2.0/28}", "address")]
+    [InlineData("controler.replicas=2", "controler")]
+    [InlineData("addresses={192.0.2.100-192.0.2.20}", "reversed. Write 192.0.2.20-192.0.2.100.")]
+    [InlineData("addresses={fd00::1:0 - fd00::FF}", "reversed. Write fd00::FF-fd00::1:0.")]
     [InlineData("speaker.resources.limits.memory=32MB", "is not a quantity")]
     public void Chart_rejects_a_setting_that_would_not_work(string value, string expected)
     {
