@@ -270,7 +270,8 @@ ingress:
   service:
     # Annotations for the Service, such as `{metallb.io/address-pool: public}`.
     annotations: {}
-    # A list of the IPs to request, at most one for each IP family. If empty, the Service gets any free IP.
+    # A list of the IPs to request, at most one for each IP family. No other Service gets them, but one that already
+    # has such an IP keeps it. If empty, the Service gets any free IP.
     loadBalancerIPs: []
     # `Local` preserves the client's IP address. `Cluster` also lets nodes without a proxy accept traffic.
     externalTrafficPolicy: Local

@@ -1,5 +1,6 @@
 {{- $hasWebhook := include "clarion.hasWebhook" . }}
 {{- $removesDeadEndpoints := .Values.controller.removeDeadEndpoints }}
+{{- $ingressIPs := and .Values.ingress.enabled .Values.ingress.service.loadBalancerIPs }}
 {{ include "clarion.emptySecret" (list "clarion-gossip" .Release.Namespace) }}
 {{- if $hasWebhook }}
 {{ include "clarion.emptySecret" (list "clarion-webhook" .Release.Namespace) }}
@@ -214,12 +215,16 @@ spec:
             {{- end }}
             {{- if $removesDeadEndpoints }}
             - --remove-dead-endpoints
-            {{- if or .Values.gateway.enabled .Values.gateway.external .Values.ingress.enabled }}
+            {{- end }}
+            {{- $hasProxies := or .Values.gateway.enabled .Values.gateway.external .Values.ingress.enabled }}
+            {{- if or $ingressIPs (and $removesDeadEndpoints $hasProxies) }}
             - --gateway-namespace={{ include "clarion.gatewayNamespace" . }}
             {{- end }}
-            {{- if .Values.ingress.enabled }}
+            {{- if and $removesDeadEndpoints .Values.ingress.enabled }}
             - --ingress
             {{- end }}
+            {{- with $ingressIPs }}
+            - {{ join "," . | printf "--ingress-ips=%s" | quote }}
             {{- end }}
             {{- with (.Values.vip | default dict).addresses }}
             - {{ join "," . | printf "--vips=%s" | quote }}

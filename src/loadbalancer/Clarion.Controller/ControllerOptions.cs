@@ -44,6 +44,9 @@ public sealed record ControllerOptions(string Pod, string Namespace)
     /// <summary>Gets whether dead endpoint removal covers the backends of Ingresses (<c>--ingress</c>).</summary>
     public bool IsIngressEnabled { get; init; }
 
+    /// <summary>Gets the IPs to reserve for the Service of the IngressClass (<c>--ingress-ips</c>).</summary>
+    public ImmutableArray<IpAddress> IngressAddresses { get; init; } = [];
+
     /// <summary>Gets the virtual IPs to reserve in addition to those of the agents' pods (<c>--vips</c>).</summary>
     public ImmutableArray<IpAddress> VipAddresses { get; init; } = [];
 

@@ -145,6 +145,10 @@ public sealed class Allocator
                 RemoveService(changed.Service);
                 SetOtherUses(changed.Service, changed.Addresses, changed.ExternalAddresses);
                 break;
+            case IngressAddressesReserved reserved:
+                var use = new OtherUse(OtherUseKind.Ingress, new ServiceName(reserved.Namespace, ""));
+                assignments.SetOtherUse(use, reserved.Addresses);
+                break;
             case ConfigurationChanged changed:
                 UpdatePools(changed.Configuration);
                 missingPools.OnPoolsChanged();

@@ -39,6 +39,13 @@ public sealed record UnmanagedServiceChanged(ServiceName Service, ImmutableArray
     public ImmutableArray<IpAddress> ExternalAddresses { get; init; } = [];
 }
 
+/// <summary>
+/// Reserves addresses for the Service of the IngressClass, which the gateway controller may create later than other
+/// Services. A Service that already has such an address keeps it.
+/// </summary>
+/// <param name="Namespace">The namespace of the proxies, in which a Service can request the addresses.</param>
+public sealed record IngressAddressesReserved(string Namespace, ImmutableArray<IpAddress> Addresses) : AllocatorEvent;
+
 /// <summary>The report of a node's speaker was created, updated or deleted. Allocation also works without it.</summary>
 /// <param name="Network">The reported facts, or <see cref="NodeNetwork.Unknown"/> if there is no report.</param>
 public sealed record NodeNetworkChanged(NodeName Node, NodeNetwork Network) : AllocatorEvent;

@@ -270,6 +270,12 @@ internal sealed class DryRun
         AllocatorEvent[] inputs =
         [
             new ConfigurationChanged(Configuration),
+            .. from pod in Snapshot.ClarionPods.Items
+               let ips = ComponentContainer.GetOption(pod, "--ingress-ips")
+               where ips is not null
+               select new IngressAddressesReserved(
+                   ComponentContainer.GetOption(pod, "--gateway-namespace") ?? Snapshot.Namespace,
+                   IpAddress.ParseDistinct(ips.Split(','))),
             .. Snapshot.Namespaces.Items.Select(ns => AllocatorEvents.FromChange(ToAddedChange(ns))),
             .. Snapshot.Reports.Items.Select(NodeNetworkReader.Read),
             .. services.Select(

@@ -50,6 +50,9 @@ internal sealed class AllocationLoop : IDisposable
         this.logger = logger;
         signal = new LoopSignal(time);
         allocator = new Allocator(options.OrphanGrace);
+        allocator.Handle(
+            new IngressAddressesReserved(options.GatewayNamespace ?? options.Namespace, options.IngressAddresses),
+            Instant.Now(time), new Outbox<AllocationOutcome>());
         writer = new ServiceWriter(client, new ServiceReporter(events, logger), time, signal.Set, logger);
         poolStatusWriter = new PoolStatusWriter(informers.Configuration.Pools, () => Statistics, client, time, logger);
         reporter = new ConfigurationReporter(informers.Configuration, events, logger);

@@ -158,6 +158,9 @@ internal sealed class AddressTable(PoolTable pools, Reservations reservations)
         }
     }
 
+    private static bool IsIngressService(ServiceState service, OtherUse use, IpAddress address) =>
+        service.Name.Namespace == use.Service.Namespace && service.Request.RequestedAddresses.Contains(address);
+
     private void UpdateOtherUses(IpAddress address)
     {
         if (pools.Find(address) is not { } pool)
@@ -190,8 +193,14 @@ internal sealed class AddressTable(PoolTable pools, Reservations reservations)
             || service.OrphanedAddresses.Contains(address) || reservations.IsHeldFor(address, service.Name);
         foreach (var use in existing)
         {
-            var isBlockingExternalIP = use.Kind == OtherUseKind.ExternalIP && !ignoresExternalIPs;
-            if (isBlockingExternalIP || use.Kind == OtherUseKind.UnmanagedService)
+            var isBlocking = use.Kind switch
+            {
+                OtherUseKind.ExternalIP => !ignoresExternalIPs,
+                // Once a Service holds the address, the sharing rules decide.
+                OtherUseKind.Ingress => !uses.ContainsKey(address) && !IsIngressService(service, use, address),
+                _ => true,
+            };
+            if (isBlocking)
                 return use;
         }
 

@@ -40,7 +40,7 @@ internal sealed class ControllerCommand : ComponentCommand
 
     private readonly Setting<string> gatewayNamespace = new(
         "--gateway-namespace", null,
-        "Namespace of the Gateway proxies, for --remove-dead-endpoints. Default: the value of --namespace.",
+        "Namespace of the Gateway proxies. Default: the value of --namespace.",
         "", OptionParsers.ParseText)
     {
         HelpName = "NAMESPACE",
@@ -49,6 +49,14 @@ internal sealed class ControllerCommand : ComponentCommand
     private readonly Setting<bool> ingress = new(
         "--ingress", null, "Include the backends of Clarion's Ingresses in --remove-dead-endpoints.",
         false, OptionParsers.ParseFlag);
+
+    private readonly Setting<ImmutableArray<IpAddress>> ingressIps = new(
+        "--ingress-ips", null,
+        "Comma-separated IPs that are reserved for the Service in --gateway-namespace that requests them.",
+        [], text => [.. text.Split(',').Select(ParseAddress).Distinct()])
+    {
+        HelpName = "IPS",
+    };
 
     private readonly Setting<ImmutableArray<IpAddress>> vips = new(
         "--vips", null,
@@ -79,6 +87,7 @@ internal sealed class ControllerCommand : ComponentCommand
         Add(removeDeadEndpoints);
         Add(gatewayNamespace);
         Add(ingress);
+        Add(ingressIps);
         Add(vips);
     }
 
@@ -95,6 +104,7 @@ internal sealed class ControllerCommand : ComponentCommand
             WebhookPort = parsed.GetValue(webhookMode) == "enabled" ? parsed.GetValue(webhookPort) : null,
             ShouldRemoveDeadEndpoints = parsed.GetValue(removeDeadEndpoints),
             IsIngressEnabled = parsed.GetValue(ingress),
+            IngressAddresses = parsed.GetValue(ingressIps),
             VipAddresses = parsed.GetValue(vips),
             GatewayNamespace = parsed.GetValue(gatewayNamespace) is { Length: > 0 } ns ? ns : null,
         };
