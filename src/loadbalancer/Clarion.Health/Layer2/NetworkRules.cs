@@ -102,12 +102,29 @@ internal sealed class NetworkRules : HealthRules
         // No interface is in the subnet, so the traffic arrives on one without an address or comes from a router.
         var listed = GetListedInterfaces(address, owner.Node.Name, cluster);
         var uplinks = replying.FindAll(item => item.MayFaceClients(address.Address, listed));
-        var addressless = uplinks.FindAll(item => item.MayServeWithoutAddress(address.Address, listed));
+        var hasAddressless = uplinks.Exists(item => item.MayServeWithoutAddress(address.Address, listed));
         return
         [
-            DescribeMissingSubnet(address, owner.Node, listed, addressless.Count > 0, cluster),
-            .. CheckSettings(address, owner.Node, addressless.Count > 0 ? addressless : uplinks, cluster),
+            DescribeMissingSubnet(address, owner.Node, listed, hasAddressless, cluster),
+            .. CheckSettings(address, owner.Node, FindCarriers(uplinks, address.Address, listed), cluster),
         ];
+    }
+
+    /// <summary>
+    /// Returns the interfaces that carry the traffic for an IP outside the node's subnets. Without an address, only a
+    /// VLAN or a listed interface is known to face clients. Any other is a spare NIC, to which no router sends traffic.
+    /// </summary>
+    private static List<ReportedInterface> FindCarriers(
+        List<ReportedInterface> uplinks, IpAddress address, ImmutableArray<string> listed)
+    {
+        List<ReportedInterface>[] mostLikelyFirst =
+        [
+            uplinks.FindAll(
+                item => item.MayServeWithoutAddress(address, listed) && (item.HasParent || listed.Contains(item.Name))),
+            uplinks.FindAll(item => item.Families.Contains(address.Family)),
+            uplinks.FindAll(item => !item.Families.IsEmpty),
+        ];
+        return Array.Find(mostLikelyFirst, interfaces => interfaces.Count > 0) ?? uplinks;
     }
 
     private static HealthFinding DescribeMissingSubnet(

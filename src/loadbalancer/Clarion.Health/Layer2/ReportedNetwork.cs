@@ -100,6 +100,7 @@ public sealed class ReportedNetwork
             Families = [.. addresses.Select(address => address.Network.Family).Distinct()],
             HostPrefixes = [.. addresses.Where(address => address.Length == address.Network.BitCount)],
             IsParent = isParent,
+            HasParent = item.Parent is not null,
             IsOverlay = item.IsOverlay,
         };
     }
@@ -127,6 +128,9 @@ internal sealed record ReportedInterface(string Name, string? UnusableReason, Im
 
     /// <summary>Whether VLANs or macvlans are stacked on the interface.</summary>
     public bool IsParent { get; init; }
+
+    /// <summary>Whether the interface is stacked on another one, as a VLAN is.</summary>
+    public bool HasParent { get; init; }
 
     /// <summary>Whether the interface is a VXLAN or Geneve device.</summary>
     public bool IsOverlay { get; init; }

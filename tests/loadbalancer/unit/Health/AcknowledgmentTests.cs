@@ -77,13 +77,13 @@ public sealed class AcknowledgmentTests
     [Theory]
     [InlineData(RoutedIp, "ReversePathWithoutAddress")]
     [InlineData("2001:db8::1", "Ipv6Disabled")]
-    public void Setting_of_a_spare_interface_degrades_a_routed_IP_until_it_is_acknowledged(string ip, string code)
+    public void Setting_of_a_VLAN_degrades_a_routed_IP_until_it_is_acknowledged(string ip, string code)
     {
         var cluster = new TestCluster("a").AddL2Advertisement().AddService("web", ip, "a")
             .Own("a", new Layer2Address { Address = ip, Interfaces = ["eth0", "eth1"] });
         var host = new HostSection
         {
-            Interfaces = [.. cluster.Reports["a"].Host.Interfaces, new HostInterface { Name = "eth1" }],
+            Interfaces = [.. cluster.Reports["a"].Host.Interfaces, new HostInterface { Name = "eth1", Parent = "lan" }],
             Problems = [new HostSettingProblem { Reason = code, Interface = "eth1", Detail = "detail" }],
         };
         cluster.ChangeReport("a", report => report with { Host = host });

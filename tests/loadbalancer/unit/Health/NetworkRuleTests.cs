@@ -114,6 +114,28 @@ public sealed class NetworkRuleTests
         Assert.Equal("Unverified NoNodeOnSubnet", ReplyOnBoth(cluster, "n1", DmzIp).Summarize(DmzIp));
     }
 
+    [Theory]
+    [InlineData("{}", "eth9")]
+    [InlineData(ListsEth1, null)]
+    public void Reverse_path_filter_of_a_VLAN_or_a_listed_interface_degrades_an_IP(string spec, string? parent)
+    {
+        var cluster = AddInterface(Create(DmzIp, spec), "n1", Addressless with { Parent = parent });
+        AddProblem(cluster, "n1", HostProblem.ReversePathWithoutAddress, "eth1");
+
+        Assert.Equal(
+            "Degraded ReversePathWithoutAddress NoNodeOnSubnet", ReplyOnBoth(cluster, "n1", DmzIp).Summarize(DmzIp));
+    }
+
+    [Fact]
+    public void Spare_interface_does_not_hide_a_setting_of_the_interface_that_carries_a_routed_IP()
+    {
+        var cluster = AddInterface(Create(DmzIp), "n1", Addressless);
+        AddProblem(cluster, "n1", HostProblem.Ipv4ForwardingDisabled, "eth0");
+
+        Assert.Equal(
+            "Degraded Ipv4ForwardingDisabled NoNodeOnSubnet", ReplyOnBoth(cluster, "n1", DmzIp).Summarize(DmzIp));
+    }
+
     [Fact]
     public void IP_is_down_when_no_node_can_use_a_listed_interface()
     {
@@ -126,8 +148,9 @@ public sealed class NetworkRuleTests
     }
 
     [Theory]
-    [InlineData(DmzIp, false, HostProblem.ReversePathWithoutAddress,
-        "Degraded ReversePathWithoutAddress NoNodeOnSubnet")]
+    [InlineData(DmzIp, false, HostProblem.ReversePathWithoutAddress, "Unverified NoNodeOnSubnet")]
+    [InlineData(DmzIp, false, HostProblem.Ipv4ForwardingDisabled, "Unverified NoNodeOnSubnet")]
+    [InlineData("2001:db8::1", false, HostProblem.Ipv6Disabled, "Unverified NoNodeOnSubnet")]
     [InlineData(LanIp, false, HostProblem.ReversePathWithoutAddress, "Announced")]
     [InlineData(DmzIp, true, HostProblem.ReversePathStrict, "Degraded ReversePathStrict")]
     [InlineData(DmzIp, true, HostProblem.Ipv4ForwardingDisabled, "Degraded Ipv4ForwardingDisabled")]
