@@ -61,6 +61,15 @@ public static class FactsReader
         return new EndpointFacts(service, slice.Metadata.Name, hasUsableEndpoint, [.. readyCounts.Keys])
         {
             ReadyCounts = [.. readyCounts.Values],
+            TerminatingListeners =
+            [
+                .. from endpoint in slice.Endpoints ?? []
+                   where IsDraining(endpoint) && endpoint.NodeName is not null
+                   from address in IpAddress.ParseDistinct(endpoint.Addresses?.Take(1) ?? [])
+                   from port in slice.Ports ?? []
+                   where port is { Protocol: null or "TCP", Port: > 0 and <= ushort.MaxValue }
+                   select new EndpointListener(new NodeName(endpoint.NodeName!), address, port.Port!.Value),
+            ],
         };
     }
 
@@ -134,6 +143,9 @@ public static class FactsReader
     /// </summary>
     public static bool IsUsable(Endpoint endpoint) =>
         endpoint.Conditions?.Ready != false || endpoint.Conditions?.Serving == true;
+
+    /// <summary>Returns whether an endpoint is terminating but still serving.</summary>
+    internal static bool IsDraining(Endpoint endpoint) => endpoint.Conditions is { Ready: false, Serving: true };
 
     private static bool IsTrue(IReadOnlyList<Condition>? conditions, string type) =>
         FindCondition(conditions, type)?.Status == ConditionTypes.True;

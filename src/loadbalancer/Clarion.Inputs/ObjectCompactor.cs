@@ -19,7 +19,7 @@ public sealed class ObjectCompactor
 
     private readonly HashSet<object> values = [];
 
-    /// <summary>Whether EndpointSlices keep their addresses and ports, which only stable flows need.</summary>
+    /// <summary>Whether ready endpoints keep their addresses and ports too, which only stable flows need.</summary>
     public bool KeepsPodAddresses { get; init; }
 
     /// <summary>Whether endpoints keep the reference to their pod, which only dead endpoint removal needs.</summary>
@@ -54,11 +54,12 @@ public sealed class ObjectCompactor
         if (slice.Metadata.Key == EndpointSlice.ApiServerSliceKey)
             return slice;
         var labels = slice.Metadata.Labels?.Where(label => label.Key == EndpointSlice.ServiceNameLabel).ToDictionary();
+        var hasDrainingEndpoint = slice.Endpoints?.Any(FactsReader.IsDraining) == true;
         return new EndpointSlice
         {
             Metadata = Compact(slice.Metadata with { Labels = labels, Annotations = null, OwnerReferences = null }),
             AddressType = Share(slice.AddressType),
-            Ports = KeepsPodAddresses ? ShareAll(slice.Ports) : null,
+            Ports = KeepsPodAddresses || hasDrainingEndpoint ? ShareAll(slice.Ports) : null,
             Endpoints = slice.Endpoints?.Select(Compact).ToArray(),
         };
     }
@@ -115,7 +116,8 @@ public sealed class ObjectCompactor
         var shared = Share(new Endpoint(endpoint.NodeName, Conditions: endpoint.Conditions));
         if (KeepsPodReferences && endpoint.TargetRef is { } pod)
             shared = shared with { TargetRef = pod with { Kind = Share(pod.Kind), Namespace = Share(pod.Namespace) } };
-        return KeepsPodAddresses ? shared with { Addresses = endpoint.Addresses } : shared;
+        var needsAddresses = KeepsPodAddresses || FactsReader.IsDraining(endpoint);
+        return needsAddresses ? shared with { Addresses = endpoint.Addresses } : shared;
     }
 
     private ObjectMeta Compact(ObjectMeta metadata) => metadata with

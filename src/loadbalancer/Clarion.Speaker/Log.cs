@@ -45,6 +45,13 @@ internal static partial class Log
     [LoggerMessage(1341, LogLevel.Warning, "This node's kube-proxy reports that it is unhealthy; check its log")]
     public static partial void KubeProxyUnhealthy(ILogger logger);
 
+    [LoggerMessage(1398, LogLevel.Information,
+        "The terminating pods of {Service} on this node refuse connections, so a node with a ready pod takes over")]
+    public static partial void ListenersClosed(ILogger logger, ServiceName service);
+
+    [LoggerMessage(1399, LogLevel.Debug, "Cannot probe the terminating endpoint {Endpoint}: {Error}")]
+    public static partial void ListenerProbeFailed(ILogger logger, System.Net.IPEndPoint endpoint, string error);
+
     [LoggerMessage(1391, LogLevel.Warning,
         "Cannot serve 'clarion nodes' and similar commands on {Address} port {Port}: {Error}. If the port is in use, "
         + "the speaker waits for the previous one to exit. Otherwise, set --host to the node's IP address")]

@@ -39,6 +39,7 @@ internal sealed class SpeakerLoop : IDisposable
     private readonly ILogger logger;
     private readonly LoopSignal signal;
     private readonly ClusterInputSource inputSource;
+    private readonly ListenerProber listenerProber;
     private readonly IGossip gossip;
     private readonly MemberDiscovery memberDiscovery;
     private readonly MembershipLogger membershipLogger;
@@ -73,6 +74,7 @@ internal sealed class SpeakerLoop : IDisposable
         this.logger = logger;
         signal = new LoopSignal(time);
         inputSource = new ClusterInputSource(informers, configurations, options, time, signal.Set);
+        listenerProber = new ListenerProber(options.Node, time, signal.Set, logger);
         this.gossip = gossip;
         gossip.OnChange = signal.Set;
         memberDiscovery = new MemberDiscovery(gossip, informers, options, time, signal.Set);
@@ -118,6 +120,7 @@ internal sealed class SpeakerLoop : IDisposable
             var deadline = isSuspended
                 ? null
                 : Instant.Earliest(ownership.NextDeadline, previousAnnouncers.NextDeadline);
+            deadline = Instant.Earliest(deadline, listenerProber.NextDeadline);
             await signal.WaitAsync(Instant.Earliest(deadline, tracker.NextDeadline), cancellationToken);
         }
     }
@@ -133,7 +136,7 @@ internal sealed class SpeakerLoop : IDisposable
     {
         var now = Instant.Now(time);
         CheckApiConnectivity(now);
-        var newInputs = inputSource.Drain();
+        var newInputs = listenerProber.AddResults(inputSource.Drain());
         inputs.AddRange(newInputs);
         memberDiscovery.Update();
         var previousMembership = ownership.Membership;
@@ -144,6 +147,7 @@ internal sealed class SpeakerLoop : IDisposable
         if (!isSuspended && inputSource.IsSynced && (HasInitialPlan || IsAnnouncerWaitOver(now)))
             UpdatePlacement(now);
         tracker.Handle(newInputs, ownership.ClusterState.ReadyNodes, now);
+        listenerProber.StartProbes(tracker.ClusterState, now);
         PublishPlan();
         claimPublisher.OnAnnounced(Instant.Now(time));
         if (!ReferenceEquals(previousMembership, ownership.Membership))

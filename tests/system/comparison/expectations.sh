@@ -63,13 +63,15 @@ hold_connections() {
 }
 
 # Closes the connections, and prints how many have broken, which `run` compares between the products.
+# An argument selects another measurement.
+# shellcheck disable=SC2120 # The scenarios pass the argument.
 count_broken_connections() {
     [ -n "${HOLDER_PID:-}" ] || return 0
     kill "$HOLDER_PID"
     wait "$HOLDER_PID"
     HOLDER_PID=''
     BROKEN_COUNT=$(tail -n 1 "$HELD_RESULTS")
-    echo "broken connections: $BROKEN_COUNT of $(head -n 1 "$HELD_RESULTS")" >&2
+    echo "${1:-broken connections}: $BROKEN_COUNT of $(head -n 1 "$HELD_RESULTS")" >&2
 }
 
 expect_no_broken_connections() {

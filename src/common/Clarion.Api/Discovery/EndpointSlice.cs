@@ -30,8 +30,8 @@ public sealed record EndpointPort(string? Name = null, string? Protocol = null, 
 
 /// <summary>discovery.k8s.io/v1 EndpointSlice <c>endpoints[]</c>.</summary>
 /// <param name="Addresses">
-/// The endpoint's addresses. A cache that is used only for choosing the announcing node drops pod addresses, because
-/// the choice depends only on where the endpoints run.
+/// The endpoint's addresses. A cache that is used only for choosing the announcing node drops those of ready pods,
+/// because the choice depends only on where they run.
 /// </param>
 /// <param name="TargetRef">The pod that provides the endpoint. Most caches drop it together with the addresses.</param>
 public sealed record Endpoint(

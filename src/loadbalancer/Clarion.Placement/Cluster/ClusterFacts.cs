@@ -59,6 +59,14 @@ public sealed record EndpointFacts(
     /// <summary>The members of <see cref="Nodes"/> whose endpoints are all terminating.</summary>
     public IEnumerable<NodeName> TerminatingNodes => Nodes.Where(node => GetReadyCount(node) == 0);
 
+    /// <summary>The TCP ports of the terminating endpoints that are still serving.</summary>
+    public ValueArray<EndpointListener> TerminatingListeners { get; init; } = [];
+
+    /// <summary>
+    /// The speaker's own node if all of its <see cref="TerminatingListeners"/> refuse connections. Otherwise null.
+    /// </summary>
+    public NodeName? RefusingNode { get; init; }
+
     public int GetReadyCount(NodeName node)
     {
         var index = Nodes.IndexOf(node);
@@ -67,6 +75,9 @@ public sealed record EndpointFacts(
         return ReadyCounts.IsEmpty ? 1 : ReadyCounts[index];
     }
 }
+
+/// <summary>A TCP port of an endpoint.</summary>
+public readonly record struct EndpointListener(NodeName Node, IpAddress Address, int Port);
 
 /// <summary>The placement-relevant fields of a Node.</summary>
 /// <param name="Name">The node's <c>metadata.name</c>.</param>

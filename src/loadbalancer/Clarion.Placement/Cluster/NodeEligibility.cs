@@ -129,8 +129,9 @@ internal sealed class NodeEligibility<TRule>
 
     /// <summary>
     /// Returns the nodes that qualify under externalTrafficPolicy Local: those with a ready endpoint. A node whose
-    /// endpoints are terminating but still serving also qualifies while it announces the Service, because its
-    /// connections would otherwise be reset, or if no node with a ready endpoint can announce.
+    /// endpoints are terminating but still serving also qualifies if no node with a ready endpoint can announce. It
+    /// otherwise qualifies while it announces the Service, because its connections would be reset, but only until its
+    /// endpoints refuse new connections.
     /// </summary>
     private HashSet<NodeName> GetNodesWithLocalEndpoints(
         ClusterState cluster, ICollection<EndpointFacts> slices, Func<NodeName, bool> isAnnouncing)
@@ -139,7 +140,11 @@ internal sealed class NodeEligibility<TRule>
         var hasEligibleNode = ready.Any(name => cluster.ReadyNodes.Contains(name)
             && cluster.Nodes.TryGetValue(name, out var node)
             && FindIneligibilityReason(node) is null);
-        var terminating = slices.SelectMany(slice => slice.TerminatingNodes);
-        return [.. ready, .. terminating.Where(name => !hasEligibleNode || isAnnouncing(name))];
+        var terminating =
+            from slice in slices
+            from name in slice.TerminatingNodes
+            where !hasEligibleNode || (isAnnouncing(name) && name != slice.RefusingNode)
+            select name;
+        return [.. ready, .. terminating];
     }
 }

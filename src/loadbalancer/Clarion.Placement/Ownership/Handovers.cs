@@ -24,12 +24,13 @@ internal sealed class Handovers
     public bool IsEmpty => deadlines.Count == 0;
 
     /// <summary>Starts the handover of a group unless it has already started.</summary>
+    /// <param name="isUrgent">Whether a new handover times out at once.</param>
     /// <returns>False if the handover has timed out.</returns>
-    public bool StartOrContinue(IpAddress rankAddress, Instant now)
+    public bool StartOrContinue(IpAddress rankAddress, bool isUrgent, Instant now)
     {
         if (!deadlines.TryGetValue(rankAddress, out var deadline))
         {
-            deadline = now + HandoverTimeout;
+            deadline = isUrgent ? now : now + HandoverTimeout;
             deadlines[rankAddress] = deadline;
             NextDeadline ??= deadline;
         }

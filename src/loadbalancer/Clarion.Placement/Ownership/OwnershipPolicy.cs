@@ -169,7 +169,10 @@ internal sealed class OwnershipPolicy(NodeName self, MembershipTiming timing)
         // A speaker that has restarted announces nothing yet, but its claim must still be transferred after a timeout.
         var isAnnouncing =
             eligibility.Included.All(included => placements.GetValueOrDefault(included.Service.Name)?.Owner == self);
-        return handovers.StartOrContinue(group.RankAddress, now) && isAnnouncing;
+        // No other node learns that the pods on this node refuse connections, so none would claim the group.
+        var isRefusing = eligibility.Included.SelectMany(included => cluster.Endpoints[included.Service.Name].Values)
+            .Any(slice => slice.RefusingNode == self);
+        return handovers.StartOrContinue(group.RankAddress, isUrgent: isRefusing, now) && isAnnouncing;
     }
 
     /// <summary>Returns whether a group must stay with the node that recently took it from this node.</summary>

@@ -3,13 +3,16 @@
 # for each of 100 connections per second takes a large share of a small machine.
 #   GET /          returns the host name and the client's address.
 #   GET /stream    sends a line every 100 ms until the client disconnects.
+# With DRAIN_SECONDS in the environment, SIGTERM closes only the listener, and the process exits after that time.
 use strict;
 use warnings;
 use IO::Handle;
 use IO::Select;
 use Socket;
 
-$SIG{TERM} = sub { exit 0 };    # PID 1 ignores signals that it does not handle.
+my $is_draining = 0;
+$SIG{ALRM} = sub { exit 0 };    # PID 1 ignores signals that it does not handle.
+$SIG{TERM} = sub { alarm($ENV{DRAIN_SECONDS} || exit 0); $is_draining = 1 };
 $SIG{PIPE} = 'IGNORE';
 open my $file, '<', '/proc/sys/kernel/hostname' or die "cannot read the host name: $!\n";
 chomp(my $name = <$file>);
@@ -75,6 +78,10 @@ sub serve {
 my $chunk = sprintf "%x\r\n%s\n\r\n", length($name) + 1, $name;
 my $next_chunk = 0;
 while (1) {
+    if ($is_draining && $listener->opened) {
+        $readable->remove($listener);
+        close $listener;
+    }
     for my $socket ($readable->can_read(0.1)) {
         if ($socket == $listener) {
             accept_client();

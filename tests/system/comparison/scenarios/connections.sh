@@ -17,7 +17,9 @@ spec:
     metadata: {labels: $labels}
     spec:
       nodeName: $1
-      containers: [{name: server, image: $WEB_IMAGE, imagePullPolicy: IfNotPresent, lifecycle: {$lifecycle}}]
+      containers:
+        - {name: server, image: $WEB_IMAGE, imagePullPolicy: IfNotPresent, lifecycle: {$lifecycle},
+           env: [{name: DRAIN_SECONDS, value: '${DRAIN_SECONDS:-0}'}]}
 EOF
     kubectl rollout status "deployment/web-$NAME" --timeout=120s
 }
@@ -38,6 +40,9 @@ roll_out() {
         # All connections end with the pod, so they are counted while it still serves.
         sleep 5
         expect_no_broken_connections
+    elif [ -n "${DRAIN_SECONDS:-}" ]; then
+        sleep 8
+        count_broken_connections 'broken while draining'
     fi
     kubectl wait --for=delete "$old_pod" --timeout=60s
     measure_outage
@@ -71,6 +76,20 @@ bgp_rollout_with_prestop_delay() { roll_out_with_local_policy 20 create_bgp_serv
 
 # Scenario: three-nodes
 bgp_rollout_without_prestop_delay() { roll_out_with_local_policy 0 create_bgp_service_on_n1; }
+
+# An intended difference: Clarion breaks the connections of a server that has closed its listener, to accept new ones.
+roll_out_server_that_closes_its_listener() {
+    DRAIN_SECONDS=25
+    roll_out_with_local_policy 0 "$1"
+    # The client makes four attempts per second, so keeping the IP would fail about 100.
+    on_clarion expect_failures_at_most 20
+}
+
+# Scenario: concurrent main
+rollout_with_closed_listener() { roll_out_server_that_closes_its_listener create_service_on_n1; }
+
+# Scenario: concurrent
+bgp_rollout_with_closed_listener() { roll_out_server_that_closes_its_listener create_bgp_service_on_n1; }
 
 # ---- Pauses and restarts
 
