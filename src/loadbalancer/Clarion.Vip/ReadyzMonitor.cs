@@ -12,8 +12,10 @@ namespace Clarion.Vip;
 /// <summary>The health of the local API server after a check.</summary>
 /// <param name="Failure">Why the API server is not Ready, or null if it is.</param>
 /// <param name="Problems">The problems that the health does not show.</param>
+/// <param name="DnsNames">The DNS names of the certificate, by their hashes.</param>
 internal sealed record ReadyzState(
-    ApiServerHealth Health, ApiServerCertificate? Certificate, Diagnostic? Failure, List<Diagnostic> Problems);
+    ApiServerHealth Health, ApiServerCertificate? Certificate, Diagnostic? Failure, List<Diagnostic> Problems,
+    IReadOnlyDictionary<uint, string> DnsNames);
 
 /// <summary>Checks <c>/readyz</c> of the local API server, and the required ports.</summary>
 /// <remarks>
@@ -32,6 +34,7 @@ internal sealed class ReadyzMonitor(VipOptions options, NodeName self, TimeProvi
     private volatile Diagnostic? tokenProblem;
     private volatile ApiServerCertificate? servingCertificate;
     private volatile Diagnostic? servingCertificateProblem;
+    private volatile Dictionary<uint, string> dnsNames = [];
     private HttpStatusCode? lastStatus;
 
     /// <summary>The latest state, or null before the first check has ended. Any thread may read it.</summary>
@@ -64,7 +67,8 @@ internal sealed class ReadyzMonitor(VipOptions options, NodeName self, TimeProvi
             if (health.Level != state?.Health.Level)
                 Log.LevelChanged(logger, health.Level, url, detail);
             var failure = health.Level == ApiServerLevel.Ready ? null : DescribeFailure(health.Level, detail);
-            state = new ReadyzState(health, servingCertificate, failure, [.. DescribeProblems().OfType<Diagnostic>()]);
+            state = new ReadyzState(
+                health, servingCertificate, failure, [.. DescribeProblems().OfType<Diagnostic>()], dnsNames);
         }
         while (await timer.WaitForNextTickAsync(cancellationToken));
     }
@@ -90,6 +94,7 @@ internal sealed class ReadyzMonitor(VipOptions options, NodeName self, TimeProvi
         servingCertificate =
             ServingCertificateInspector.Inspect(certificate, options.Addresses, time.GetUtcNow(), out var problem);
         servingCertificateProblem = problem;
+        dnsNames = ServingCertificateInspector.GetDnsNames(certificate);
         return true;
     }
 

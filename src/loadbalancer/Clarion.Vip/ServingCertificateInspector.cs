@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using Clarion.Membership.ControlPlane;
 
 namespace Clarion.Vip;
@@ -22,9 +23,28 @@ internal static class ServingCertificateInspector
         var named = addresses.Where(
             address => certificate.MatchesHostname(address.ToString(), allowWildcards: false, allowCommonName: false));
         var authority = certificate.Extensions.OfType<X509AuthorityKeyIdentifierExtension>().FirstOrDefault();
+        var names = GetDnsNames(certificate);
+        var areNamesComparable =
+            names.Count <= ApiServerCertificate.MaxDnsNames && !names.Values.Any(name => name.StartsWith('*'));
         return new ApiServerCertificate(
             isCurrent, [.. named], Hash(certificate.IssuerName.RawData),
-            authority?.KeyIdentifier is { } key ? Hash(key.Span) : 0);
+            authority?.KeyIdentifier is { } key ? Hash(key.Span) : 0)
+        {
+            DnsNames = areNamesComparable ? [.. names.Keys.Order()] : null,
+        };
+    }
+
+    /// <summary>Returns the DNS names among the subject alternative names, by their hashes.</summary>
+    public static Dictionary<uint, string> GetDnsNames(X509Certificate2 certificate)
+    {
+        var names = new Dictionary<uint, string>();
+        foreach (var extension in certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>())
+        {
+            foreach (var name in extension.EnumerateDnsNames())
+                names[(uint)Hash(Encoding.ASCII.GetBytes(name.ToLowerInvariant()))] = name;
+        }
+
+        return names;
     }
 
     private static ulong Hash(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(bytes));

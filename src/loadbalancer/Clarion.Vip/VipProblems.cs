@@ -6,6 +6,9 @@ namespace Clarion.Vip;
 /// <summary>Describes what threatens the VIP or its next failover.</summary>
 internal static class VipProblems
 {
+    private const string AddNameFix =
+        "Add it to apiServer.certSANs (kubeadm) or tls-san (k3s, RKE2), and reissue the certificate.";
+
     /// <summary>Describes the problems that follow from the agents' hello messages.</summary>
     /// <param name="hadPeers">See <see cref="VipProtocol.HadPeers"/>.</param>
     public static IEnumerable<Diagnostic> DescribeGroup(NodeName self, List<VipPeer> members, bool hadPeers)
@@ -34,13 +37,18 @@ internal static class VipProblems
     }
 
     /// <summary>Describes what a node lacks although another node has it. What all lack may be intended.</summary>
-    public static IEnumerable<Diagnostic> DescribeDifferences(List<VipPeer> members, VipOptions options)
+    /// <param name="localNames">See <see cref="ReadyzState.DnsNames"/>.</param>
+    public static IEnumerable<Diagnostic> DescribeDifferences(
+        List<VipPeer> members, IReadOnlyDictionary<uint, string> localNames, VipOptions options)
     {
         var ranks = VipRank.Sort(members, options.Addresses[0]);
         foreach (var rank in ranks)
         {
             foreach (var problem in options.Addresses.SelectMany(address => DescribeAddress(rank, ranks, address)))
                 yield return problem;
+
+            if (!rank.MissingNames.IsEmpty)
+                yield return DescribeMissingName(rank, members, localNames);
 
             if (ranks.Find(other => other.IssuerCount >= rank.IssuerCount && IssuersDiffer(rank, other)) is { } peer)
             {
@@ -68,6 +76,18 @@ internal static class VipProblems
         _ => null,
     };
 
+    /// <summary>The agents exchange only hashes, so only an agent whose certificate has the name can show it.</summary>
+    private static Diagnostic DescribeMissingName(
+        VipRank rank, List<VipPeer> members, IReadOnlyDictionary<uint, string> localNames)
+    {
+        var hash = rank.MissingNames[0];
+        var holder = members.Find(member => member.Status.Facts?.Certificate?.DnsNames?.Contains(hash) == true).Node;
+        var name = localNames.GetValueOrDefault(hash)
+            ?? $"one of the other nodes' DNS names, which \"clarion vip status --node {holder}\" shows";
+        return VipReason.VipCertificateInvalid.Describe(
+            $"The API server's certificate on node {rank.Node} does not name {name}", AddNameFix);
+    }
+
     private static bool IssuersDiffer(VipRank left, VipRank right) =>
         left.Member.Status.Facts?.Certificate is { } first
         && right.Member.Status.Facts?.Certificate is { } second
@@ -81,9 +101,7 @@ internal static class VipProblems
         if (LacksWhatAPeerHas(facts => facts?.Certificate?.NamedAddresses.Contains(address)))
         {
             yield return VipReason.VipCertificateInvalid.Describe(
-                $"The API server's certificate on node {rank.Node} does not name {address}",
-                "Add the address to apiServer.certSANs (kubeadm) or tls-san (k3s, RKE2), and reissue the "
-                + "certificate.");
+                $"The API server's certificate on node {rank.Node} does not name {address}", AddNameFix);
         }
 
         if (rank.Member.IsServing && LacksWhatAPeerHas(facts => !facts?.UnroutedAddresses.Contains(address)))

@@ -57,8 +57,8 @@ public static class VipReasons
             "The agent has no credentials that the API server accepts for /readyz.",
             "Run the agents as a DaemonSet, or set --token-file to a file with a service account token."),
         VipReason.VipCertificateInvalid => (
-            "An API server's certificate is outside its validity period, does not name the VIP or has another "
-            + "issuer than the other nodes' certificates.",
+            "An API server's certificate is outside its validity period, or differs from the other nodes' "
+            + "certificates in its issuer, the VIP or a DNS name.",
             "Renew the certificate, or correct the node's clock."),
         VipReason.VipTrafficBlocked => (
             "Requests to the API port fail, or pings or gossip from another node do not arrive.",

@@ -61,7 +61,7 @@ internal sealed class VipReporter(VipOptions options, NodeName self, TimeProvide
             return;
         var problems = localProblems.Append(readyz.Failure).OfType<Diagnostic>()
             .Concat(VipProblems.DescribeGroup(self, members, protocol.HadPeers))
-            .Concat(VipProblems.DescribeDifferences(members, options));
+            .Concat(VipProblems.DescribeDifferences(members, readyz.DnsNames, options));
         var report = new VipReport(
             self.Value, addresses, options.ApiPort, members.ConvertAll(ToMember), moves,
             [.. keys.Select(VipKeyFile.GetKeyId)], [.. problems.Select(VipDiagnostic.From)]);

@@ -36,6 +36,15 @@ public sealed record VipNodeFacts
 public sealed record ApiServerCertificate(
     bool IsCurrent, ValueArray<IpAddress> NamedAddresses, ulong IssuerName, ulong IssuerKey)
 {
+    /// <summary>The number of <see cref="DnsNames"/> that fit into a hello message.</summary>
+    public const int MaxDnsNames = 32;
+
+    /// <summary>
+    /// The hashes of the DNS names among the subject alternative names. It is null if they cannot be compared, because
+    /// there are too many or one is a wildcard.
+    /// </summary>
+    public ValueArray<uint>? DnsNames { get; init; }
+
     /// <summary>Also compares the keys, because all CAs that kubeadm creates have the same name.</summary>
     public bool HasSameIssuer(ApiServerCertificate? other) =>
         IssuerName == other?.IssuerName && (IssuerKey == other.IssuerKey || IssuerKey == 0 || other.IssuerKey == 0);

@@ -11,6 +11,12 @@ public sealed record VipRank(
     VipPeer Member, bool HasCurrentCertificate, bool NamesVip, bool IsReachable, bool WasReached, int IssuerCount,
     bool HasDefaultRoute)
 {
+    /// <summary>
+    /// The <see cref="ApiServerCertificate.DnsNames"/> that this node lacks although several other nodes have them.
+    /// Clients probably use such a name for the VIP, whereas a name in only one certificate is that node's own.
+    /// </summary>
+    public ValueArray<uint> MissingNames { get; private init; } = [];
+
     public NodeName Node => Member.Node;
 
     public ApiServerHealth Health => Member.Status.Health;
@@ -24,12 +30,13 @@ public sealed record VipRank(
     [
         .. members.Where(member => member.IsActive).Select(member => Create(member, members, vip))
 
-            // These criteria can also end an ownership. The names come last, because clients may use a DNS name.
+            // These criteria can also end an ownership. The names come last, because clients may not use them.
             .OrderByDescending(rank => rank.IsUp)
             .ThenByDescending(rank => rank.HasCurrentCertificate)
             .ThenByDescending(rank => rank.IsReachable)
             .ThenByDescending(rank => rank.Health.Level)
             .ThenByDescending(rank => rank.NamesVip)
+            .ThenBy(rank => rank.MissingNames.Length)
 
             // These only choose the next owner. The epoch selects the last owner after all nodes have lost their link.
             .ThenByDescending(rank => rank.IssuerCount)
@@ -52,6 +59,8 @@ public sealed record VipRank(
             return new VipHandover($"node {Node} presents no certificate with valid dates");
         if (!NamesVip && best.NamesVip)
             return new VipHandover($"node {Node} has a certificate without the VIP");
+        if (NamesVip == best.NamesVip && MissingNames.Length > best.MissingNames.Length)
+            return new VipHandover($"node {Node} has a certificate without a DNS name of the other nodes");
         if (Health.Level < best.Health.Level)
             return new VipHandover(levels, MayBeOverload: true);
         if (!IsReachable && best.WasReached && !haveAllNodesBeenTried)
@@ -64,7 +73,7 @@ public sealed record VipRank(
     {
         static IComparable GetKey(VipRank rank) => (
             rank.Member.Status.IsInService, rank.IsUp, rank.HasCurrentCertificate, rank.Health.Level, rank.NamesVip,
-            rank.Member.Status.Epoch, rank.Node);
+            -rank.MissingNames.Length, rank.Member.Status.Epoch, rank.Node);
 
         return GetKey(this).CompareTo(GetKey(other)) > 0;
     }
@@ -92,8 +101,19 @@ public sealed record VipRank(
             IsReachable: !isUnreachable,
             WasReached: witnesses.Exists(facts => facts?.ReachablePeers.Contains(address) == true),
             IssuerCount: members.Count(other => certificate?.HasSameIssuer(other.Status.Facts?.Certificate) == true),
-            HasDefaultRoute: member.Status.Facts?.UnroutedAddresses.Contains(vip) != true);
+            HasDefaultRoute: member.Status.Facts?.UnroutedAddresses.Contains(vip) != true)
+        {
+            MissingNames = certificate?.DnsNames is { } names ? [.. FindSharedNames(members).Except(names)] : [],
+        };
     }
+
+    /// <summary>Failed nodes count too, because the names matter most when the next owner is chosen.</summary>
+    private static IEnumerable<uint> FindSharedNames(List<VipPeer> members) =>
+        from member in members
+        from name in member.Status.Facts?.Certificate?.DnsNames ?? []
+        group member by name into holders
+        where holders.Count() > 1
+        select holders.Key;
 }
 
 /// <summary>The grounds for releasing the VIP.</summary>

@@ -254,6 +254,11 @@ public abstract record GossipMessage(NodeName Sender)
             writer.WriteAddresses(certificate.NamedAddresses);
             writer.WriteUInt64(certificate.IssuerName);
             writer.WriteUInt64(certificate.IssuerKey);
+            if (certificate.DnsNames is not { } names)
+                return;
+            writer.WriteByte((byte)names.Length);
+            foreach (var name in names)
+                writer.WriteUInt32(name);
         }
     }
 

@@ -151,7 +151,18 @@ public ref struct GossipReader
     }
 
     private ApiServerCertificate ReadCertificate() =>
-        new(reader.ReadByte() != 0, ReadAddresses(), IssuerName: reader.ReadUInt64(), IssuerKey: reader.ReadUInt64());
+        new(reader.ReadByte() != 0, ReadAddresses(), IssuerName: reader.ReadUInt64(), IssuerKey: reader.ReadUInt64())
+        {
+            DnsNames = reader.IsEmpty ? null : ReadNameHashes(),
+        };
+
+    private ValueArray<uint> ReadNameHashes()
+    {
+        var hashes = new uint[reader.ReadByte()];
+        for (var i = 0; i < hashes.Length; i++)
+            hashes[i] = reader.ReadUInt32();
+        return [.. hashes];
+    }
 
     private ValueArray<IpAddress> ReadAddresses()
     {

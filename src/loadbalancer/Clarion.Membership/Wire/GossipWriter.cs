@@ -125,6 +125,12 @@ public ref struct GossipWriter
         position += sizeof(ushort);
     }
 
+    internal void WriteUInt32(uint value)
+    {
+        BinaryPrimitives.WriteUInt32BigEndian(destination[position..], value);
+        position += sizeof(uint);
+    }
+
     internal void WriteUInt64(ulong value)
     {
         BinaryPrimitives.WriteUInt64BigEndian(destination[position..], value);

@@ -83,6 +83,38 @@ public sealed class VipRankingTests
     }
 
     [Fact]
+    public void A_standby_without_the_DNS_name_of_the_other_nodes_is_the_last_resort()
+    {
+        var standbys = Standbys;
+        SetNames(network.Owner, 1, 10);
+        SetNames(standbys[0], 2, 10);
+        SetNames(standbys[1], 3);
+        network.Run(1);
+
+        foreach (var expected in standbys)
+        {
+            network.Owner.PowerOff();
+            network.Run(0.7);
+            Assert.Same(expected, network.Owner);
+            network.Run(5);
+        }
+    }
+
+    [Theory]
+    [InlineData(10u, 1)]
+    [InlineData(11u, 0)]
+    public void Only_a_DNS_name_that_several_other_nodes_have_moves_the_VIP(uint name, int moves)
+    {
+        var standbys = Standbys;
+        SetNames(network.Owner, 1);
+        SetNames(standbys[0], 2, 10);
+        SetNames(standbys[1], 3, name);
+        network.Run(30);
+
+        Assert.Equal(moves, network.Moves);
+    }
+
+    [Fact]
     public void Uneven_overload_causes_one_move()
     {
         for (var stall = 0; stall < 12; stall++)
@@ -157,6 +189,9 @@ public sealed class VipRankingTests
         Assert.True(network.Owner.Protocol.TryForget(removed[0].Endpoint.Address, network.Now));
         Assert.False(network.Owner.Protocol.HadPeers);
     }
+
+    private static void SetNames(VirtualAgent agent, params uint[] hashes) =>
+        agent.Facts = agent.Facts with { Certificate = agent.Facts.Certificate! with { DnsNames = [.. hashes] } };
 
     private void SetProbeResults(Func<VirtualAgent, VirtualAgent, bool> reaches)
     {

@@ -115,7 +115,10 @@ public sealed class GossipCodecTests
         var facts = new VipNodeFacts
         {
             Mac = new MacAddress(3),
-            Certificate = new ApiServerCertificate(IsCurrent: true, [address, address], 4, 5),
+            Certificate = new ApiServerCertificate(IsCurrent: true, [address, address], 4, 5)
+            {
+                DnsNames = [.. Enumerable.Repeat(6u, ApiServerCertificate.MaxDnsNames)],
+            },
             BlockedAddresses = [address, address],
             IsSecondAddressInService = true,
             UnroutedAddresses = [address, address],

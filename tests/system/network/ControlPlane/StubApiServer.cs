@@ -28,14 +28,21 @@ internal sealed class StubApiServer(Socket listener) : IDisposable
         return server;
     }
 
+    /// <param name="subjects">The IP addresses and DNS names.</param>
     /// <param name="startDay">The start of the validity period of two days, relative to today.</param>
-    public void SetCertificate(string[] addresses, int startDay = -1, byte issuerKey = 1)
+    public void SetCertificate(string[] subjects, int startDay = -1, byte issuerKey = 1)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest("CN=kubernetes", key, HashAlgorithmName.SHA256);
         var names = new SubjectAlternativeNameBuilder();
-        foreach (var address in addresses)
-            names.AddIpAddress(IPAddress.Parse(address));
+        foreach (var subject in subjects)
+        {
+            if (IPAddress.TryParse(subject, out var address))
+                names.AddIpAddress(address);
+            else
+                names.AddDnsName(subject);
+        }
+
         request.CertificateExtensions.Add(names.Build());
         request.CertificateExtensions.Add(
             X509AuthorityKeyIdentifierExtension.CreateFromSubjectKeyIdentifier(new[] { issuerKey }));

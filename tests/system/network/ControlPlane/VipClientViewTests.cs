@@ -47,6 +47,23 @@ public sealed class VipClientViewTests : IAsyncDisposable
         await lan.WaitForOwnerAsync(except: moves ? owner : standby);
     }
 
+    [Fact]
+    public async Task A_certificate_without_the_DNS_name_of_the_other_nodes_is_reported_and_moves_the_VIP()
+    {
+        await ConnectAsync(nodeCount: 3);
+        foreach (var node in lan.Nodes)
+            servers[node].SetCertificate([Vip, Vip6, "api.example.com", $"{node.Name}.example.com"]);
+        await lan.StartAgentsAsync();
+        await Task.WhenAll(lan.Nodes.Select(WaitForHealthyAsync));
+        var owner = await lan.WaitForOwnerAsync();
+
+        servers[owner].SetCertificate([Vip, Vip6, $"{owner.Name}.example.com"]);
+
+        var successor = await lan.WaitForOwnerAsync(except: owner);
+        await WaitForProblemAsync(successor, $"node {lan.GetAddress(owner)} does not name api.example.com");
+        await WaitForProblemAsync(owner, "VipCertificateInvalid", "DNS names");
+    }
+
     [Theory]
     [InlineData(401, "", "counts as Ready", "--token-file")]
     [InlineData(403, "", "Degraded (status 403)", "--token-file")]
