@@ -23,6 +23,15 @@ internal sealed record ReadyzState(
 /// </remarks>
 internal sealed class ReadyzMonitor(VipOptions options, NodeName self, TimeProvider time, ILogger logger)
 {
+    /// <summary>The number of intervals after which a pending check is <see cref="ReadyzResult.Slow"/>.</summary>
+    private const int SlowIntervals = 4;
+
+    /// <summary>
+    /// The number of intervals after which a check fails. An owner therefore hands over only to an API server that is
+    /// at least three times as fast.
+    /// </summary>
+    private const int TimeoutIntervals = 12;
+
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>The age at which a connection is replaced, so that a renewed certificate takes effect.</summary>
@@ -54,15 +63,11 @@ internal sealed class ReadyzMonitor(VipOptions options, NodeName self, TimeProvi
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using var handler = CreateHandler();
-        using var client = new HttpClient(handler) { Timeout = TimeSpan.FromSeconds(1) };
+        using var client = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
         using var timer = new PeriodicTimer(Interval, time);
         do
         {
-            var (result, detail) = await CheckAsync(client, cancellationToken);
-
-            // The first check includes a TLS handshake, so one timeout must not make a restarted owner hand over.
-            if (state is null && result == ReadyzResult.Failed)
-                (result, detail) = await CheckAsync(client, cancellationToken);
+            var (result, detail) = await CheckWithTimeoutAsync(client, cancellationToken);
             var health = tracker.Record(result, Instant.Now(time));
             if (health.Level != state?.Health.Level)
                 Log.LevelChanged(logger, health.Level, url, detail);
@@ -71,6 +76,29 @@ internal sealed class ReadyzMonitor(VipOptions options, NodeName self, TimeProvi
                 health, servingCertificate, failure, [.. DescribeProblems().OfType<Diagnostic>()], dnsNames);
         }
         while (await timer.WaitForNextTickAsync(cancellationToken));
+    }
+
+    /// <summary>
+    /// Counts this loop's own wake-ups instead of reading the clock. If the agent itself is stalled or starved, that
+    /// time is therefore not attributed to the API server.
+    /// </summary>
+    private async Task<(ReadyzResult Result, string Detail)> CheckWithTimeoutAsync(
+        HttpClient client, CancellationToken cancellationToken)
+    {
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var check = CheckAsync(client, timeout.Token);
+        for (var interval = 1; interval <= TimeoutIntervals && !check.IsCompleted; interval++)
+        {
+            await ((Task)check).WaitAsync(Interval, time, CancellationToken.None)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (interval == SlowIntervals && !check.IsCompleted && state is not null)
+                state = state with { Health = tracker.Record(ReadyzResult.Slow, Instant.Now(time)) };
+        }
+
+        await timeout.CancelAsync();
+        var result = await check;
+        cancellationToken.ThrowIfCancellationRequested();
+        return result;
     }
 
     private SocketsHttpHandler CreateHandler() => new()
@@ -136,7 +164,7 @@ internal sealed class ReadyzMonitor(VipOptions options, NodeName self, TimeProvi
         yield return servingCertificateProblem;
         yield return tokenProblem;
         if (tracker.IsFlapping)
-            yield return VipReason.VipApiServerNotReady.Describe($"{url} fails every few seconds");
+            yield return VipReason.VipApiServerNotReady.Describe($"{url} fails or is slow every few seconds");
         if (IsInconclusive)
         {
             yield return VipReason.VipCheckDenied.Describe(
@@ -176,7 +204,7 @@ internal sealed class ReadyzMonitor(VipOptions options, NodeName self, TimeProvi
                 ? (ReadyzResult.ConnectionRefused, $"nothing listens on {url.Authority}")
                 : (ReadyzResult.Failed, cause.Message);
         }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        catch (OperationCanceledException)
         {
             return (ReadyzResult.Failed, "timeout");
         }

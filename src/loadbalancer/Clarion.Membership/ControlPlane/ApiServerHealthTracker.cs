@@ -5,6 +5,9 @@ public enum ReadyzResult
 {
     Passed,
 
+    /// <summary>The request is taking long. The API server keeps its level, but is not stable.</summary>
+    Slow,
+
     /// <summary>The request timed out or got an error.</summary>
     Failed,
 
@@ -30,7 +33,7 @@ public sealed class ApiServerHealthTracker
     /// <summary>Whether the API server has been Ready for 30 s without becoming stable.</summary>
     public bool IsFlapping => lastPassedAt - unstableSince >= FlappingAfter;
 
-    /// <summary>Records a check that has just ended, and returns the resulting health.</summary>
+    /// <summary>Records the latest result, and returns the resulting health.</summary>
     public ApiServerHealth Record(ReadyzResult result, Instant now)
     {
         if (result == ReadyzResult.Passed)
@@ -44,7 +47,7 @@ public sealed class ApiServerHealthTracker
         {
             level = ApiServerLevel.Down;
         }
-        else if (level == ApiServerLevel.Down || now - lastPassedAt >= DegradedAfter)
+        else if (result != ReadyzResult.Slow && (level == ApiServerLevel.Down || now - lastPassedAt >= DegradedAfter))
         {
             level = ApiServerLevel.Degraded;
         }

@@ -13,7 +13,7 @@ public enum ApiServerLevel : byte
 }
 
 /// <summary>The health that an agent publishes.</summary>
-/// <param name="IsStable">Whether every check of the last 10 s has passed.</param>
+/// <param name="IsStable">Whether every check of the last 10 s has passed within a second.</param>
 public readonly record struct ApiServerHealth(ApiServerLevel Level, bool IsStable = false);
 
 /// <summary>The state that an agent publishes in its hello messages.</summary>

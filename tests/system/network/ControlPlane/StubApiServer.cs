@@ -16,6 +16,8 @@ internal sealed class StubApiServer(Socket listener) : IDisposable
 
     public int StatusCode { get; set; } = 200;
 
+    public TimeSpan ResponseDelay { get; set; }
+
     public static async Task<StubApiServer> StartAsync(LabNode node, IPAddress address)
     {
         var listener = await node.OpenSocketAsync(IPAddress.IPv6Any);
@@ -75,7 +77,10 @@ internal sealed class StubApiServer(Socket listener) : IDisposable
             await stream.AuthenticateAsServerAsync(options);
             var buffer = new byte[4096];
             while (await stream.ReadAsync(buffer) > 0)
+            {
+                await Task.Delay(ResponseDelay, TimeProvider.System);
                 await stream.WriteAsync(Encoding.ASCII.GetBytes($"HTTP/1.1 {StatusCode}\r\nContent-Length: 0\r\n\r\n"));
+            }
         }
         catch (Exception exception) when (exception is IOException or AuthenticationException)
         {

@@ -64,6 +64,46 @@ public sealed class VipClientViewTests : IAsyncDisposable
         await WaitForProblemAsync(owner, "VipCertificateInvalid", "DNS names");
     }
 
+    [Fact]
+    public async Task The_VIP_stays_if_the_other_API_server_is_about_as_slow_and_moves_if_its_own_hangs()
+    {
+        var (owner, standby) = await StartPairAsync();
+        await ObserveAsync();
+
+        var history = await OwnerHistory.RecordAsync(lan.Nodes, () =>
+        {
+            servers[owner].ResponseDelay = TimeSpan.FromSeconds(1.3);
+            servers[standby].ResponseDelay = TimeSpan.FromSeconds(0.7);
+            return ObserveAsync();
+        });
+        Assert.Equal(0, history.Moves);
+
+        servers[owner].ResponseDelay = TimeSpan.FromMinutes(5);
+        await lan.WaitForOwnerAsync(except: owner);
+    }
+
+    [Fact]
+    public async Task The_VIP_stays_if_only_the_agent_was_stalled()
+    {
+        var (owner, _) = await StartPairAsync();
+        // With this delay, a check is nearly always pending.
+        servers[owner].ResponseDelay = TimeSpan.FromSeconds(0.5);
+        await ObserveAsync();
+
+        var history = await OwnerHistory.RecordAsync(lan.Nodes, async () =>
+        {
+            for (var stall = 0; stall < 3; stall++)
+            {
+                lan.Agents[owner].Pause();
+                await ObserveAsync(3);
+                lan.Agents[owner].Resume();
+                await ObserveAsync(3);
+            }
+        });
+
+        Assert.Equal(0, history.Moves);
+    }
+
     [Theory]
     [InlineData(401, "", "counts as Ready", "--token-file")]
     [InlineData(403, "", "Degraded (status 403)", "--token-file")]

@@ -22,17 +22,19 @@ internal sealed class IdleWatches : IDisposable
     /// <summary>Opens the given number of watches for each IP family.</summary>
     public async Task OpenAsync(LabNode client, int count = 1)
     {
+        var sockets = new List<(Socket Socket, IPAddress Address)>();
         foreach (var address in new[] { ControlPlaneLan.Vip, ControlPlaneLan.Vip6 }.Select(IPAddress.Parse))
         {
             for (var index = 0; index < count; index++)
             {
                 var socket = await client.OpenSocketAsync(address);
                 watches.Add(($"{client.Name} to {address}", socket));
-
-                // On a busy machine, concurrent TLS handshakes make /readyz time out, which moves the VIP.
-                await WatchAsync(socket, address);
+                sockets.Add((socket, address));
             }
         }
+
+        foreach (var batch in sockets.Chunk(10))
+            await Task.WhenAll(batch.Select(item => WatchAsync(item.Socket, item.Address)));
     }
 
     public void AssertOpen() => Assert.Equal(watches.Select(watch => watch.Name), GetOpenWatches());
