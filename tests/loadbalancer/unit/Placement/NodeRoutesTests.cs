@@ -53,6 +53,8 @@ public sealed class NodeRoutesTests
             Observed(Service("web", "10.0.0.1") with { TrafficPolicy = ExternalTrafficPolicy.Local }),
             TerminatingEndpoints("a", "b"));
         Assert.Equal(("tor 10.0.0.1/32", "tor 10.0.0.1/32"), (FormatRoutes("a"), FormatRoutes("b")));
+        Handle(BgpConfiguration, RefusingEndpoints("a", "b"));
+        Assert.Equal(("", "tor 10.0.0.1/32"), (FormatRoutes("a"), FormatRoutes("b")));
         Handle(BgpConfiguration, TerminatingEndpoints("a"));
         Assert.Equal(("tor 10.0.0.1/32", ""), (FormatRoutes("a"), FormatRoutes("b")));
     }

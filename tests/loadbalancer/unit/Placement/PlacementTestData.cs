@@ -42,6 +42,10 @@ internal static class PlacementTestData
                 [.. readyNodes.Append(terminatingNode).Order().Select(node => node == terminatingNode ? 0 : 1)],
         });
 
+    /// <summary>Creates <see cref="TerminatingEndpoints"/> whose terminating endpoint refuses connections.</summary>
+    public static PlacementInput.EndpointsUpdated RefusingEndpoints(string node, params string[] readyNodes) =>
+        new(TerminatingEndpoints(node, readyNodes).Endpoints with { RefusingNode = new NodeName(node) });
+
     public static NodeFacts Node(string name) => new(new NodeName(name));
 
     public static NodeFacts Node(string name, string label, string value) =>

@@ -198,6 +198,20 @@ public sealed class PlannerTests
         Assert.Equal("c Ranked", DescribePlacement("web"));
     }
 
+    [Theory]
+    [InlineData("c", "c Ranked")]
+    [InlineData("endpoint-node", "a Claimed")]
+    public void Owner_whose_endpoint_refuses_connections_yields_to_an_eligible_node(string readyNode, string expected)
+    {
+        var local = Service("web", "10.0.0.1") with { TrafficPolicy = ExternalTrafficPolicy.Local };
+        var owners = SnapshotDictionary<IpAddress, NodeName>.Empty.SetItem(local.Addresses[0], new NodeName("a"));
+        Start(Observed(DefaultConfiguration), Observed(local), new PlacementInput.OwnersUpdated(owners));
+
+        Handle(RefusingEndpoints("a", readyNode));
+
+        Assert.Equal(expected, DescribePlacement("web"));
+    }
+
     [Fact]
     public void Shared_address_cannot_be_combined_with_a_Service_selector()
     {
