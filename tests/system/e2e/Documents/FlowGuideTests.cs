@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Clarion.Testing.Clusters;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.E2E.Setup;
@@ -37,8 +38,52 @@ public sealed class FlowGuideTests(ClusterFixture fixture) : InstalledClusterTes
             token => clients.GetLargestShareAsync(FirstAddress, token), share => share == 12, Cancellation);
     }
 
+    [Fact]
+    public async Task Services_with_different_pods_see_the_client_IP_on_a_shared_IP()
+    {
+        const string Shared = "10.89.0.240";
+        (string Name, string Node, int Port)[] services = [("dns", Node1, 53), ("mail", Node2, 25)];
+        ExpectHeldAddresses();
+        await RunGuideBlock("apply -k");
+        foreach (var (name, node, port) in services)
+        {
+            await Apply($$"""
+                apiVersion: v1
+                kind: Pod
+                metadata: {name: {{name}}, namespace: web, labels: {app: {{name}}, test: shared} }
+                spec: {nodeName: {{node}}, containers: [{name: page, image: {{WebServerImage.Name}} }]}
+                ---
+                apiVersion: v1
+                kind: Service
+                metadata:
+                  name: {{name}}
+                  namespace: web
+                  labels: {test: shared}
+                  annotations: {metallb.io/allow-shared-ip: key, metallb.io/loadBalancerIPs: {{Shared}} }
+                spec: {type: LoadBalancer, selector: {app: {{name}} }, ports: [{port: {{port}}, targetPort: 80}]}
+                """);
+            Assert.DoesNotContain(
+                "10.89.0.100", await WaitForResponse(Client, $"{Shared}:{port}"), StringComparison.Ordinal);
+        }
+
+        await RunGuideBlock("service dns mail");
+
+        // At least one of the pods is not on the node that announces the IP.
+        foreach (var (name, _, port) in services)
+        {
+            foreach (var (host, address) in new[] { (Client, "10.89.0.100"), (RemoteClient, "192.168.50.2") })
+            {
+                await Eventually.WaitUntilAsync(
+                    $"the pod {name} sees the client {address}", TimeSpan.FromSeconds(60),
+                    _ => WaitForResponse(host, $"{Shared}:{port}"),
+                    text => Regex.IsMatch(text, $@"Hostname: {name}\nRemoteAddr: (::ffff:)?{address}\n"), Cancellation);
+            }
+        }
+    }
+
     protected override async Task CleanUpAsync()
     {
+        await RunShell("kubectl delete -n web pods,services -l test=shared");
         await RunGuideBlock("spread-");
         await RunShell($"kubectl apply -f {Installation.Manifest} && {WaitForRolloutCommand}");
     }
@@ -71,5 +116,6 @@ public sealed class FlowGuideTests(ClusterFixture fixture) : InstalledClusterTes
         "set -e; clarion() { command clarion \"$@\" || [ $? = 1 ]; }\n"
         + Guide.FindBlock(fragment, "guides/stable-flows.md")
             .Replace("service db", "service -n web page", StringComparison.Ordinal)
+            .Replace("service dns", "service -n web dns", StringComparison.Ordinal)
             .Replace("default/db", "web/page", StringComparison.Ordinal));
 }
