@@ -3418,11 +3418,11 @@ rules:
   - apiGroups: [metallb.io]
     resources: [ipaddresspools, l2advertisements, bgpadvertisements, bgppeers, communities, bfdprofiles]
     verbs: [get, list, watch]
-  # Maintain the objects for the Helm value "addresses", and delete them when the value is removed.
+  # Maintain the objects for the Helm value "addresses", and mark the pool when the value is removed.
   - apiGroups: [metallb.io]
     resources: [ipaddresspools, l2advertisements]
     resourceNames: [clarion]
-    verbs: [delete]
+    verbs: [patch]
   - apiGroups: [metallb.io]
     resources: [ipaddresspools/status]
     verbs: [patch]

@@ -142,10 +142,10 @@ public sealed class AllocatorPropertyTests
 
     [Theory]
     [InlineData(0)]
-    [InlineData(240)]
+    [InlineData(9)]
     public void Renaming_a_pool_changes_no_address(int gapSeconds) => ForAllFinalStates((cluster, random) =>
     {
-        // A pool that was created just before the deletion would count as a replacement.
+        // An earlier grace period must not end during the gap.
         cluster.Advance(Allocator.HoldTime);
         var configuration = cluster.Configuration;
         if (configuration.Pools.IsEmpty)
