@@ -45,8 +45,7 @@ internal static partial class Log
     [LoggerMessage(1341, LogLevel.Warning, "This node's kube-proxy reports that it is unhealthy; check its log")]
     public static partial void KubeProxyUnhealthy(ILogger logger);
 
-    [LoggerMessage(1398, LogLevel.Information,
-        "The terminating pods of {Service} on this node refuse connections, so a node with a ready pod takes over")]
+    [LoggerMessage(1398, LogLevel.Information, "The terminating pods of {Service} on this node refuse connections")]
     public static partial void ListenersClosed(ILogger logger, ServiceName service);
 
     [LoggerMessage(1399, LogLevel.Debug, "Cannot probe the terminating endpoint {Endpoint}: {Error}")]

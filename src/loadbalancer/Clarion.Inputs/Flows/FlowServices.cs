@@ -130,8 +130,8 @@ public static class FlowServices
 
     private static IEnumerable<FlowEndpoint> GetEndpoints(EndpointSlice slice, ServicePort port)
     {
-        // In the controller, slices have no ports or addresses, because it caches only the nodes of the endpoints. The
-        // target port is then 0.
+        // In the controller, most slices have no ports or addresses, because it needs only the nodes of the endpoints.
+        // The target port is then 0.
         var targetPort = slice.Ports?.FirstOrDefault(slicePort => (slicePort.Name ?? "") == (port.Name ?? ""))?.Port
             ?? 0;
         if (targetPort == 0 && slice.Ports is not null)

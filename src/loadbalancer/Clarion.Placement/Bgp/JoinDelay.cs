@@ -7,7 +7,7 @@ namespace Clarion.Placement.Bgp;
 /// Delays this node's first advertisement of a Service that other nodes already advertise. kube-proxy syncs its rules
 /// once per second. Before that sync, connections that a router sends to this node would be lost.
 /// </summary>
-internal sealed class JoinDelay(NodeName node)
+public sealed class JoinDelay(NodeName node)
 {
     public static readonly TimeSpan Delay = TimeSpan.FromSeconds(2);
 

@@ -23,6 +23,9 @@ public sealed class RoutePlanner(NodeName node, TimeSpan deletedPeerGracePeriod,
     private readonly DrainDelay drain = new(node, drainDelay);
     private readonly JoinDelay joinDelay = new(node);
 
+    /// <summary>The Services whose terminating endpoints on this node refuse connections.</summary>
+    private readonly HashSet<ServiceName> refusingServices = [];
+
     private NodeRouteTable table = new(ClusterState.Empty, node, isGracefulShutdown: false);
     private CommonInputs? plannedInputs;
     private ClusterState? planned;
@@ -57,7 +60,9 @@ public sealed class RoutePlanner(NodeName node, TimeSpan deletedPeerGracePeriod,
         }
         else if (cluster.Nodes != previous.Nodes || cluster.ReadyNodes != previous.ReadyNodes)
         {
+            // Only these Services depend on whether other nodes can advertise them.
             changed.UnionWith(joinDelay.DelayedServices);
+            changed.UnionWith(refusingServices);
         }
 
         foreach (var service in changed)
@@ -69,6 +74,10 @@ public sealed class RoutePlanner(NodeName node, TimeSpan deletedPeerGracePeriod,
 
     private void PlanService(ClusterState cluster, ServiceName service, Instant now)
     {
+        if (cluster.Endpoints.GetValueOrDefault(service)?.Values.Any(slice => slice.RefusingNode == node) == true)
+            refusingServices.Add(service);
+        else
+            refusingServices.Remove(service);
         var routes = table.ComputeRoutes(cluster, service);
         var isDelayed = joinDelay.Update(service, hasRoutes: routes is not null, planned, cluster, now);
         table.Set(service, isDelayed ? null : routes);

@@ -1,7 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 using Clarion.Model.Services;
+using Clarion.Placement.Bgp;
 using Clarion.Placement.Cluster;
+using Clarion.Placement.Layer2;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Speaker.Observers;
@@ -48,6 +50,7 @@ internal sealed class ListenerProber(NodeName self, TimeProvider time, Action no
             var isIdle = slice.Probe is null or { IsCompleted: true, Result: false };
             if (!isIdle || !IsReadyOnlyElsewhere(cluster, slice.Facts.Service))
                 continue;
+            slice.NextProbeAt ??= now + GetInitialDelay(cluster, slice.Facts.Service);
             if (now < slice.NextProbeAt)
             {
                 NextDeadline = Instant.Earliest(NextDeadline, slice.NextProbeAt);
@@ -58,6 +61,13 @@ internal sealed class ListenerProber(NodeName self, TimeProvider time, Action no
             slice.Probe = AreAllRefusingAsync(slice.Listeners);
             slice.Probe.ConfigureAwait(false).GetAwaiter().OnCompleted(notify);
         }
+    }
+
+    /// <summary>A route must stay until the node with the new pod has ended its <see cref="JoinDelay"/>.</summary>
+    private static TimeSpan GetInitialDelay(ClusterState cluster, ServiceName name)
+    {
+        var eligibility = new ServiceEligibility(cluster, name, new Lazy<NodeClasses>(() => new NodeClasses(cluster)));
+        return eligibility.BgpRules.IsEmpty ? TimeSpan.Zero : JoinDelay.Delay;
     }
 
     /// <summary>Returns whether a Service has the policy Local, and ready endpoints only on other nodes.</summary>
@@ -88,7 +98,7 @@ internal sealed class ListenerProber(NodeName self, TimeProvider time, Action no
         {
             Facts = keepsResult ? facts with { RefusingNode = previous!.Facts.RefusingNode } : facts,
             Probe = keepsResult ? previous!.Probe : null,
-            NextProbeAt = previous?.NextProbeAt ?? Instant.Zero,
+            NextProbeAt = previous?.NextProbeAt,
         };
         slices.Add((facts.Service, facts.Slice), slice);
         return new PlacementInput.EndpointsUpdated(slice.Facts);
@@ -129,6 +139,7 @@ internal sealed class ListenerProber(NodeName self, TimeProvider time, Action no
         /// <summary>The last probe, whose result is true if all listeners refuse connections, or null.</summary>
         public Task<bool>? Probe { get; set; }
 
-        public Instant NextProbeAt { get; set; }
+        /// <summary>The time of the next probe, or null until another node could take over.</summary>
+        public Instant? NextProbeAt { get; set; }
     }
 }

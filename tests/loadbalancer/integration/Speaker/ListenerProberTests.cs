@@ -3,8 +3,13 @@ using System.Net.Sockets;
 using System.Threading.Channels;
 using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
+using Clarion.Api.MetalLb;
 using Clarion.Inputs;
+using Clarion.Model.Advertisements;
+using Clarion.Model.Pools;
 using Clarion.Model.Services;
+using Clarion.Model.Tracking;
+using Clarion.Placement.Bgp;
 using Clarion.Placement.Cluster;
 using Clarion.Primitives;
 using Clarion.Speaker.Observers;
@@ -17,6 +22,12 @@ namespace Clarion.Tests.Integration.Speaker;
 public sealed class ListenerProberTests : IDisposable
 {
     private static readonly NodeName Self = new("self");
+
+    private static readonly AddressPool Pool = PoolParser.Parse(new IPAddressPool
+    {
+        Metadata = new ObjectMeta { Name = "p" },
+        Spec = new IPAddressPoolSpec { Addresses = ["10.0.0.0/24"] },
+    }).Value!;
 
     private readonly ManualTime time = new();
     private readonly Channel<bool> endedProbes = Channel.CreateUnbounded<bool>();
@@ -55,6 +66,16 @@ public sealed class ListenerProberTests : IDisposable
         Iterate(update);
         Assert.Equal(Self, RefusingNode);
         Assert.Null(prober.NextDeadline);
+    }
+
+    [Fact]
+    public void Route_stays_until_the_other_node_has_ended_its_join_delay()
+    {
+        var configuration = Configuration.Empty with { BgpRules = [new BgpRule("all")], Pools = [Pool] };
+
+        Iterate(new PlacementInput.ConfigurationUpdated(configuration), CreateService(), CreateSlice("other"));
+
+        Assert.Equal(Instant.Now(time) + JoinDelay.Delay, prober.NextDeadline);
     }
 
     [Fact]

@@ -80,6 +80,16 @@ public sealed class RoutePlannerTests
     }
 
     [Fact]
+    public void Node_whose_pod_refuses_connections_withdraws_once_another_node_can_advertise()
+    {
+        Handle(RefusingEndpoints("b", "c"));
+        Assert.Equal("10.0.0.1/32 100", PlanAndFormatRoutes());
+
+        Handle(Observed(Node("c")), ReadyPod("c"));
+        Assert.Equal("", PlanAndFormatRoutes());
+    }
+
+    [Fact]
     public void Nodes_that_join_together_do_not_wait_for_each_other()
     {
         Handle(Observed(Node("c")), Endpoints("web", "a"));
