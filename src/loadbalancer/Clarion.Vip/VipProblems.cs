@@ -81,7 +81,8 @@ internal static class VipProblems
         VipRank rank, List<VipPeer> members, IReadOnlyDictionary<uint, string> localNames)
     {
         var hash = rank.MissingNames[0];
-        var holder = members.Find(member => member.Status.Facts?.Certificate?.DnsNames?.Contains(hash) == true).Node;
+        var holder = members.Where(member => member.Status.Facts?.Certificate?.DnsNames?.Contains(hash) == true)
+            .MaxBy(member => member.IsActive).Node;
         var name = localNames.GetValueOrDefault(hash)
             ?? $"one of the other nodes' DNS names, which \"clarion vip status --node {holder}\" shows";
         return VipReason.VipCertificateInvalid.Describe(

@@ -12,8 +12,8 @@ public sealed record VipRank(
     bool HasDefaultRoute)
 {
     /// <summary>
-    /// The <see cref="ApiServerCertificate.DnsNames"/> that this node lacks although several other nodes have them.
-    /// Clients probably use such a name for the VIP, whereas a name in only one certificate is that node's own.
+    /// The <see cref="ApiServerCertificate.DnsNames"/> that this node lacks although most nodes have them. Clients
+    /// probably use such a name for the VIP, whereas the other names belong to single nodes.
     /// </summary>
     public ValueArray<uint> MissingNames { get; private init; } = [];
 
@@ -112,7 +112,7 @@ public sealed record VipRank(
         from member in members
         from name in member.Status.Facts?.Certificate?.DnsNames ?? []
         group member by name into holders
-        where holders.Count() > 1
+        where 2 * holders.Count() > members.Count
         select holders.Key;
 }
 

@@ -103,7 +103,7 @@ public sealed class VipRankingTests
     [Theory]
     [InlineData(10u, 1)]
     [InlineData(11u, 0)]
-    public void Only_a_DNS_name_that_several_other_nodes_have_moves_the_VIP(uint name, int moves)
+    public void Only_a_DNS_name_that_most_nodes_have_moves_the_VIP(uint name, int moves)
     {
         var standbys = Standbys;
         SetNames(network.Owner, 1);
