@@ -39,7 +39,7 @@ internal sealed class DefaultPoolReconciler(
         Labels = new Dictionary<string, string> { [Labels.ManagedBy] = Labels.ManagedByController },
         Annotations = new Dictionary<string, string>
         {
-            ["kubernetes.io/description"] = "Clarion maintains this object. Edit the Helm value \"addresses\".",
+            ["kubernetes.io/description"] = "Clarion created this object for the Helm value \"addresses\".",
         },
     };
 

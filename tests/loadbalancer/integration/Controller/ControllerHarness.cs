@@ -54,6 +54,9 @@ internal sealed class ControllerHarness : IAsyncDisposable
     /// <summary>The option <c>--addresses</c> of the controllers that are started from now on.</summary>
     public string[] Addresses { get; set; } = [];
 
+    /// <summary>The option <c>--ingress-ips</c> of the controllers that are started from now on.</summary>
+    public string[] IngressAddresses { get; set; } = [];
+
     public static async Task<ControllerHarness> CreateAsync(ServerFixture api)
     {
         var server = await api.GetServerAsync();
@@ -80,6 +83,7 @@ internal sealed class ControllerHarness : IAsyncDisposable
         {
             LoadBalancerClass = Namespace,
             Addresses = [.. Addresses],
+            IngressAddresses = Primitives.IpAddress.ParseDistinct(IngressAddresses),
             OrphanGrace = orphanGracePeriod ?? TimeSpan.FromSeconds(10),
             // No speaker runs, so a slow test would otherwise see additional status writes and notAnnounced Events.
             HealthGracePeriod = TimeSpan.FromHours(1),

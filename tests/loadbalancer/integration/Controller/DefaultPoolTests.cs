@@ -65,6 +65,21 @@ public sealed class DefaultPoolTests(ControllerApiServerFixture api)
     }
 
     [Fact]
+    public async Task Service_that_waits_for_the_installation_does_not_get_the_IP_of_the_Ingress()
+    {
+        await using var harness = await ControllerHarness.CreateAsync(api);
+        await harness.CreateServiceAsync("traefik");
+        harness.Addresses = ["10.89.0.5-10.89.0.6"];
+        harness.IngressAddresses = ["10.89.0.5"];
+
+        harness.StartController();
+
+        await harness.WaitForIpsAsync("traefik", "10.89.0.6");
+        await harness.CreateServiceAsync("ingress", null, ("metallb.io/loadBalancerIPs", "10.89.0.5"));
+        await harness.WaitForIpsAsync("ingress", "10.89.0.5");
+    }
+
+    [Fact]
     public async Task Edited_ranges_and_a_deleted_pool_are_restored_and_other_fields_are_kept()
     {
         await using var harness = await ControllerHarness.CreateAsync(api);

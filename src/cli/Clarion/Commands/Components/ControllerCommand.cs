@@ -53,7 +53,8 @@ internal sealed class ControllerCommand : ComponentCommand
     private readonly Setting<ImmutableArray<IpAddress>> ingressIps = new(
         "--ingress-ips", null,
         "Comma-separated IPs that are reserved for the Service in --gateway-namespace that requests them.",
-        [], text => [.. text.Split(',').Select(ParseAddress).Distinct()])
+        // An invalid IP must not stop all allocation. The gateway controller reports it on the IngressClass.
+        [], text => IpAddress.ParseDistinct(text.Split(',')))
     {
         HelpName = "IPS",
     };
