@@ -37,13 +37,10 @@ public sealed class StreamingConnections : IAsyncDisposable
             server);
         if (await connections.CountBrokenAsync(cancellation) is var brokenCount and > 0)
         {
-            var closeReasons = await Task.WhenAll(connections.receiveTasks.Where(task => task.IsCompleted));
+            var closed = await connections.DescribeClosedAsync();
             await connections.DisposeAsync();
             throw new TimeoutException(
-                $"{brokenCount} of {count} connections to {address} could not be opened; "
-                    + $"{brokenCount - closeReasons.Length} are silent"
-                + string.Concat(
-                    closeReasons.CountBy(reason => reason).Select(reason => $", {reason.Value}: {reason.Key}")));
+                $"{brokenCount} of {count} connections to {address} are closed or silent from the start. {closed}");
         }
 
         return connections;
@@ -69,6 +66,14 @@ public sealed class StreamingConnections : IAsyncDisposable
         return receiveTasks.Where((task, i) => task.IsCompleted || IsSilent(i)).Count();
     }
 
+    /// <summary>Describes when (in UTC) and why connections have closed. Silent connections are not included.</summary>
+    public async Task<string> DescribeClosedAsync()
+    {
+        var reasons = await Task.WhenAll(receiveTasks.Where(task => task.IsCompleted));
+        var groups = reasons.Order(StringComparer.Ordinal).CountBy(reason => reason);
+        return string.Join(' ', groups.Select(group => $"{group.Value} closed at {group.Key}."));
+    }
+
     public async ValueTask DisposeAsync()
     {
         foreach (var socket in sockets)
@@ -76,7 +81,7 @@ public sealed class StreamingConnections : IAsyncDisposable
         await Task.WhenAll(receiveTasks);
     }
 
-    /// <returns>The reason why the connection ended.</returns>
+    /// <returns>The time at which the connection ended, and the reason.</returns>
     private async Task<string> ReceiveAsync(int i, IPAddress server)
     {
         var buffer = new byte[4096];
@@ -86,11 +91,13 @@ public sealed class StreamingConnections : IAsyncDisposable
             await sockets[i].SendAsync("GET /stream HTTP/1.1\r\nHost: page\r\n\r\n"u8.ToArray());
             while (await sockets[i].ReceiveAsync(buffer) > 0)
                 Interlocked.Increment(ref receiveCounts[i]);
-            return "closed by the server";
+            return WithTime("Closed by the server");
         }
         catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
         {
-            return exception.Message;
+            return WithTime(exception.Message);
         }
+
+        static string WithTime(string reason) => $"{TimeProvider.System.GetUtcNow():HH:mm:ss}: {reason}";
     }
 }

@@ -182,7 +182,8 @@ public sealed class RoutedTrafficTests(ClusterFixture fixture) : RoutedTest(fixt
         var results = await newConnections.StopAsync();
         var brokenCount = await streaming.CountBrokenAsync(Cancellation);
         TestContext.Current.TestOutputHelper!.WriteLine(
-            $"{results}; {brokenCount} of {StreamingConnectionCount} streaming connections broke");
+            $"{results}; {brokenCount} of {StreamingConnectionCount} streaming connections broke. "
+            + await streaming.DescribeClosedAsync());
         return (results, brokenCount);
     }
 
