@@ -40,7 +40,8 @@ public sealed class ChartTests
     [Theory]
     [InlineData("addresses={192.0.2.1-192.0.2.9,fd00::/120}", "- \"--addresses=192.0.2.1-192.0.2.9,fd00::/120\"")]
     [InlineData("ingress.enabled=true,ingress.service.loadBalancerIPs={192.0.2.1}", "- \"--ingress-ips=192.0.2.1\"")]
-    [InlineData("ingress.enabled=true,ingress.service.loadBalancerIPs={fd00::1}", "--gateway-namespace=clarion-")]
+    [InlineData(
+        "ingress.enabled=true,ingress.service.loadBalancerIPs={fd00::1}", "- --gateway-namespace=clarion-gateway")]
     [InlineData("speaker.failoverTime=500ms", "- --failover-time=500ms")]
     [InlineData("speaker.labels.rack=1", "rack: \"1\"")]
     [InlineData("prometheus.podMonitor.enabled=true,prometheus.podMonitor.interval=30", "interval: 30s")]
