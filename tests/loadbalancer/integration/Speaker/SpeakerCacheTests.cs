@@ -9,14 +9,15 @@ namespace Clarion.Tests.Integration.Speaker;
 public sealed class SpeakerCacheTests
 {
     [Fact]
-    public void Endpoints_on_the_same_node_share_one_instance_and_give_the_same_facts()
+    public void Ready_endpoints_on_the_same_node_share_one_instance_and_give_the_same_facts()
     {
         var compactor = new ObjectCompactor();
         var slices = Enumerable.Range(0, 100).Select(ParseSlice).ToList();
         var compacted = slices.ConvertAll(compactor.Compact);
 
-        var instances = compacted.SelectMany(slice => slice.Endpoints!).Distinct(ReferenceEqualityComparer.Instance);
-        Assert.Equal(2, instances.Count());
+        Assert.Single(compacted.Select(slice => slice.Endpoints![0]).Distinct(ReferenceEqualityComparer.Instance));
+        // The speaker probes terminating endpoints, so they keep their addresses.
+        Assert.Equal(["10.0.1.7"], compacted[7].Endpoints![1].Addresses!);
         Assert.Equal(slices.ConvertAll(FactsReader.Read), compacted.ConvertAll(FactsReader.Read));
     }
 
