@@ -53,6 +53,7 @@ internal sealed class GossipMessageHandler(
                 break;
             case GossipMessage.Digest digest when sender is not null:
                 sender.IsReportStale = digest.IsReportStale;
+                sender.Silence.IsStarved = digest.IsStarved;
                 sender.Silence.OnHeartbeat(now);
                 OnDigest(sender, digest.Value, now, outbox);
                 break;
@@ -99,7 +100,7 @@ internal sealed class GossipMessageHandler(
         // During a sync or a stall, this speaker confirms only that its own node is alive.
         var isAboutNode = query.Subject == SuspicionSubject.Node;
         if (query.Node == self)
-            return isAboutNode || (local.Sync is null && !detector.Health.IsLoopStalled);
+            return isAboutNode || (local.Sync is null && !detector.Health.IsLoopHung);
         if (local.Sync is not null)
             return false;
         if (isAboutNode)

@@ -70,12 +70,12 @@ internal sealed class Heartbeats(
         peers.Broadcast(new GossipMessage.Leaving(self, Nonce: 0), outbox);
     }
 
-    public void SendDigests(ushort round, Instant now, Outbox<Transmission> outbox)
+    public void SendDigests(ushort round, bool isStarved, Instant now, Outbox<Transmission> outbox)
     {
         NextDeadline = now + DigestInterval;
         var digest = interfaces.AddHash(claims.Digest, sendNextDigestToAll);
-        if (IsReportStale)
-            digest = digest with { IsReportStale = true };
+        if (IsReportStale || isStarved)
+            digest = digest with { IsReportStale = IsReportStale, IsStarved = isStarved };
         if (sendNextDigestToAll)
             interfaces.OnBroadcast();
         else if (interfaces.GetNextUnwatchedPeer() is { } unwatchedPeer)

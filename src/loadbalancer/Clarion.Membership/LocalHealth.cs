@@ -10,10 +10,11 @@ namespace Clarion.Membership;
 /// </remarks>
 internal sealed class LocalHealth
 {
-    /// <summary>The factor by which an overloaded speaker extends its timeouts for other speakers.</summary>
-    private const int TimeoutMultiplier = 8;
+    /// <summary>The factor by which a speaker's timeout is extended if it or its watcher lacks CPU time.</summary>
+    public const int TimeoutMultiplier = 8;
 
     private static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan StarvationThreshold = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan MaxLostTime = TimeSpan.FromSeconds(9);
 
     /// <summary>How long the speaker counts as overloaded after one of its other loops has stalled.</summary>
@@ -24,6 +25,12 @@ internal sealed class LocalHealth
 
     /// <summary>See <see cref="MembershipInput.LoopStallChanged"/>.</summary>
     public bool IsLoopStalled { get; set; }
+
+    /// <summary>Whether recent probe rounds were late, which shows that the whole process waits for CPU time.</summary>
+    public bool IsStarved => lostTime > StarvationThreshold;
+
+    /// <summary>Whether another loop has stalled although the process gets CPU time.</summary>
+    public bool IsLoopHung => IsLoopStalled && !IsStarved;
 
     /// <inheritdoc cref="MembershipState.IsOverloaded"/>
     public bool IsOverloaded { get; private set; }

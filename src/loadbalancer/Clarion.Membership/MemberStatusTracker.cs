@@ -80,7 +80,7 @@ internal sealed class MemberStatusTracker(NodeName self, Peers peers, Membership
             return MemberStatus.Unknown;
         if (peer.IsSpeakerReachable(now) || (isStarting && peer.LastSpeakerMessageAt is null))
             return MemberStatus.Present;
-        if (health.IsOverloaded && peer.ReportedStatus == MemberStatus.Present)
+        if ((health.IsOverloaded || peer.Silence.IsStarved) && peer.ReportedStatus == MemberStatus.Present)
             return MemberStatus.Present;
         return canDetectSilence ? MemberStatus.Silent : MemberStatus.Unknown;
     }

@@ -58,7 +58,7 @@ public abstract record MembershipInput
 
     /// <summary>
     /// Reports whether a loop that announcements depend on makes no progress. The speaker sends no heartbeats
-    /// meanwhile, so that its peers treat it like a hung process.
+    /// meanwhile, so that its peers treat it like a hung process, unless the whole process lacks CPU time.
     /// </summary>
     public sealed record LoopStallChanged(bool IsStalled) : MembershipInput;
 

@@ -201,7 +201,7 @@ public sealed class MembershipProtocol
             return;
         if (local.IsLeaving || hasLostLink)
             heartbeats.SendLeave(isShuttingDown: local.IsLeaving, now, outbox);
-        else if (!detector.Health.IsLoopStalled)
-            heartbeats.SendDigests(detector.Round, now, outbox);
+        else if (!detector.Health.IsLoopHung)
+            heartbeats.SendDigests(detector.Round, detector.Health.IsStarved, now, outbox);
     }
 }

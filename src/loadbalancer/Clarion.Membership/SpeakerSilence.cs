@@ -25,7 +25,18 @@ internal sealed class SpeakerSilence
     /// </summary>
     public bool HasGossiped { get; set; }
 
-    public TimeSpan GetTimeout(MembershipTiming timing) => HasGossiped ? timing.SpeakerTimeout : StartTimeout;
+    /// <summary>
+    /// Whether the speaker's last digest reported a lack of CPU time. Such a speaker is slow, but its node still
+    /// forwards traffic, and a failover would reset the connections.
+    /// </summary>
+    public bool IsStarved { get; set; }
+
+    public TimeSpan GetTimeout(MembershipTiming timing)
+    {
+        if (!HasGossiped)
+            return StartTimeout;
+        return IsStarved ? timing.SpeakerTimeout * LocalHealth.TimeoutMultiplier : timing.SpeakerTimeout;
+    }
 
     public bool HasRecentHeartbeat(Instant now) => now - lastHeartbeatAt < Peer.DigestTimeout;
 

@@ -1,3 +1,4 @@
+using Clarion.Membership;
 using Clarion.Membership.Wire;
 
 namespace Clarion.Tests.Simulation;
@@ -33,6 +34,51 @@ public sealed class StarvationTests
         cluster.Nodes[0].PowerOff();
         Starve(cluster, seconds: 20, affectsKernels: false);
         Assert.All(cluster.Addresses, address => Assert.Single(cluster.GetOwners(address)));
+    }
+
+    /// <summary>
+    /// A speaker without a CPU request waits for seconds at a time next to a busy pod. Its gossip thread then finds
+    /// that the other loops have not run either.
+    /// </summary>
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    [InlineData(20)]
+    public void Only_starved_speaker_keeps_its_addresses_until_it_hangs(int nodeCount)
+    {
+        var cluster = new VirtualCluster(seed: 4, nodeCount, addressCount: 100);
+        cluster.Start();
+        var startTime = cluster.Now;
+        var starved = cluster.Nodes[0];
+        foreach (var seconds in new[] { 3, 5, 8, 4, 12, 20, 8 })
+        {
+            starved.Stall(TimeSpan.FromSeconds(seconds));
+            starved.Handle(new MembershipInput.LoopStallChanged(IsStalled: true));
+            cluster.Run(seconds + 0.01);
+        }
+
+        Assert.Equal(0, cluster.History.CountMoves(startTime));
+
+        starved.Stall(TimeSpan.FromMinutes(5));
+        cluster.Run(60);
+        Assert.All(cluster.Addresses, address => Assert.Contains(cluster.GetOwners(address), node => node != starved));
+    }
+
+    [Fact]
+    public void Starved_node_that_loses_power_fails_over_at_full_speed()
+    {
+        var cluster = new VirtualCluster(seed: 5, nodeCount: 3, addressCount: 12);
+        cluster.Start();
+        var startTime = cluster.Now;
+        for (var i = 0; i < 3; i++)
+        {
+            cluster.Nodes[0].Stall(TimeSpan.FromSeconds(3));
+            cluster.Run(3.01);
+        }
+
+        cluster.Nodes[0].PowerOff();
+        cluster.Run(1);
+        Assert.InRange(cluster.History.GetLongestGap(startTime, cluster.Now).TotalMilliseconds, 300, 500);
     }
 
     [Fact]

@@ -81,6 +81,7 @@ public abstract record GossipMessage(NodeName Sender)
     {
         internal const byte BroadcastFlag = 1;
         internal const byte StaleReportFlag = 2;
+        internal const byte StarvedFlag = 4;
 
         /// <summary>
         /// The sender's <see cref="NodeInterfaces.Hash"/>, or 0 if it is unknown. Older speakers do not send it.
@@ -93,17 +94,22 @@ public abstract record GossipMessage(NodeName Sender)
         /// <summary>Whether the sender cannot write its SpeakerReport to the API server.</summary>
         public bool IsReportStale { get; init; }
 
+        /// <summary>Whether the sender lacks CPU time, so that its next digest may be late.</summary>
+        public bool IsStarved { get; init; }
+
         internal override GossipKind Kind => GossipKind.Digest;
 
         internal override void WriteBody(ref GossipWriter writer)
         {
             writer.WriteUInt64(Value);
-            if (InterfacesHash == 0 && !IsReportStale)
+            if (InterfacesHash == 0 && !IsReportStale && !IsStarved)
                 return;
             writer.WriteUInt64(InterfacesHash);
             var flags = IsBroadcast ? BroadcastFlag : 0;
             if (IsReportStale)
                 flags |= StaleReportFlag;
+            if (IsStarved)
+                flags |= StarvedFlag;
             writer.WriteByte((byte)flags);
         }
     }

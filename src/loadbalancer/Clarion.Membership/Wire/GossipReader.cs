@@ -98,6 +98,7 @@ public ref struct GossipReader
             InterfacesHash = interfacesHash,
             IsBroadcast = (flags & GossipMessage.Digest.BroadcastFlag) != 0,
             IsReportStale = (flags & GossipMessage.Digest.StaleReportFlag) != 0,
+            IsStarved = (flags & GossipMessage.Digest.StarvedFlag) != 0,
         };
     }
 

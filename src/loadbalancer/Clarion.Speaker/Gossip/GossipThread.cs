@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Clarion.Announcing.Gossip;
 using Clarion.Linux.Interop;
 using Clarion.Linux.Links;
+using Clarion.Linux.Processes;
 using Clarion.Membership;
 using Microsoft.Extensions.Logging;
 
@@ -65,6 +66,7 @@ internal sealed class GossipThread(
 
     private void Run(SocketPoller poller, CancellationToken cancellationToken)
     {
+        ThreadScheduling.RequestShortSlice();
         using var gossip = new GossipLoop(options.Gossip, Statistics, poller, KernelAddressTable.Read, time, logger)
         {
             GetLinks = GetLinks,

@@ -43,10 +43,12 @@ public sealed class InterfaceCodecTests
         Assert.Equal(digest, decoded);
     }
 
-    [Fact]
-    public void Stale_report_flag_round_trips_without_an_interface_hash()
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public void Flags_round_trip_without_an_interface_hash(bool isReportStale, bool isStarved)
     {
-        var digest = new GossipMessage.Digest(Sender, 1) { IsReportStale = true };
+        var digest = new GossipMessage.Digest(Sender, 1) { IsReportStale = isReportStale, IsStarved = isStarved };
 
         Assert.True(GossipReader.TryRead(Write(digest), out var decoded, out _));
         Assert.Equal(digest, decoded);
