@@ -47,8 +47,9 @@ internal static class VipProblems
             foreach (var problem in options.Addresses.SelectMany(address => DescribeAddress(rank, ranks, address)))
                 yield return problem;
 
-            if (!rank.MissingNames.IsEmpty)
-                yield return DescribeMissingName(rank, members, localNames);
+            var missing = rank.MissingNames.Select(hash => DescribeMissingName(rank.Node, hash, members, localNames));
+            foreach (var problem in missing.Distinct())
+                yield return problem;
 
             if (ranks.Find(other => other.IssuerCount >= rank.IssuerCount && IssuersDiffer(rank, other)) is { } peer)
             {
@@ -78,15 +79,14 @@ internal static class VipProblems
 
     /// <summary>The agents exchange only hashes, so only an agent whose certificate has the name can show it.</summary>
     private static Diagnostic DescribeMissingName(
-        VipRank rank, List<VipPeer> members, IReadOnlyDictionary<uint, string> localNames)
+        NodeName node, uint hash, List<VipPeer> members, IReadOnlyDictionary<uint, string> localNames)
     {
-        var hash = rank.MissingNames[0];
         var holder = members.Where(member => member.Status.Facts?.Certificate?.DnsNames?.Contains(hash) == true)
             .MaxBy(member => member.IsActive).Node;
         var name = localNames.GetValueOrDefault(hash)
             ?? $"one of the other nodes' DNS names, which \"clarion vip status --node {holder}\" shows";
         return VipReason.VipCertificateInvalid.Describe(
-            $"The API server's certificate on node {rank.Node} does not name {name}", AddNameFix);
+            $"The API server's certificate on node {node} does not name {name}", AddNameFix);
     }
 
     private static bool IssuersDiffer(VipRank left, VipRank right) =>

@@ -45,7 +45,11 @@ public sealed record VipDiagnostic(string Reason, string Message, string Fix)
 
 /// <summary>An agent in a <see cref="VipReport"/>.</summary>
 /// <param name="Level">The health of its API server, or null if the agent is not running.</param>
-public sealed record VipMember(string Node, VipAgentState Agent, ApiServerLevel? Level, bool IsOwner);
+public sealed record VipMember(string Node, VipAgentState Agent, ApiServerLevel? Level, bool IsOwner)
+{
+    /// <summary>Whether its certificate has a wildcard or too many DNS names to compare them.</summary>
+    public bool HasUncheckedNames { get; init; }
+}
 
 /// <summary>A change of the owner.</summary>
 /// <param name="From">The previous owner, or null if the agent has observed none.</param>

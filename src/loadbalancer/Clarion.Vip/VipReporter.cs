@@ -103,7 +103,10 @@ internal sealed class VipReporter(VipOptions options, NodeName self, TimeProvide
             { HasFailed: true } => VipAgentState.Unreachable,
             _ => VipAgentState.Silent,
         };
-        return new VipMember(peer.Node.Value, state, peer.IsActive ? peer.Status.Health.Level : null, peer.IsServing);
+        return new VipMember(peer.Node.Value, state, peer.IsActive ? peer.Status.Health.Level : null, peer.IsServing)
+        {
+            HasUncheckedNames = peer.Status.Facts?.Certificate is { DnsNames: null },
+        };
     }
 
     /// <returns>The status code of the response.</returns>

@@ -52,7 +52,7 @@ public sealed class VipClientViewTests : IAsyncDisposable
     {
         await ConnectAsync(nodeCount: 3);
         foreach (var node in lan.Nodes)
-            servers[node].SetCertificate([Vip, Vip6, "api.example.com", $"{node.Name}.example.com"]);
+            servers[node].SetCertificate([Vip, Vip6, "api.example.com", "api.example.org", $"{node.Name}.example.com"]);
         await lan.StartAgentsAsync();
         await Task.WhenAll(lan.Nodes.Select(WaitForHealthyAsync));
         var owner = await lan.WaitForOwnerAsync();
@@ -61,7 +61,13 @@ public sealed class VipClientViewTests : IAsyncDisposable
 
         var successor = await lan.WaitForOwnerAsync(except: owner);
         await WaitForProblemAsync(successor, $"node {lan.GetAddress(owner)} does not name api.example.com");
+        await WaitForProblemAsync(successor, $"node {lan.GetAddress(owner)} does not name api.example.org");
         await WaitForProblemAsync(owner, "VipCertificateInvalid", "DNS names");
+
+        servers[owner].SetCertificate([Vip, Vip6, "*.example.com"]);
+        await WaitForHealthyAsync(successor);
+        var (_, status) = await successor.RunAsync($"{SourceTree.Program} vip status");
+        Assert.Contains($"names of node {lan.GetAddress(owner)} were not checked", status, StringComparison.Ordinal);
     }
 
     [Fact]

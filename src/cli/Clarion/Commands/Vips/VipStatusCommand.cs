@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
 using Clarion.Components;
+using Clarion.Membership.ControlPlane;
 using Clarion.Vip;
 
 namespace Clarion.Commands.Vips;
@@ -46,6 +47,15 @@ internal sealed class VipStatusCommand : DocumentedCommand
     private static Cell ToCell(VipDiagnostic problem) => new Cell(
         $"{problem.Reason}: {problem.Message} {problem.Fix}",
         JsonSerializer.SerializeToNode(problem, VipJson.Default.VipDiagnostic)).WithTone(Tone.Bad);
+
+    private static IEnumerable<string> GetNotes(VipReport report)
+    {
+        if (report.Members.Count == 1)
+            return ["No other agent was found, so the VIP cannot fail over."];
+        return report.Members.Where(member => member.HasUncheckedNames).Select(member =>
+            $"The DNS names of node {member.Node} were not checked, because its certificate has a wildcard or more "
+            + $"than {ApiServerCertificate.MaxDnsNames} names.");
+    }
 
     private static async Task<(VipReport? Report, string Error)> QueryAsync(
         Uri url, CancellationToken cancellationToken)
@@ -140,8 +150,7 @@ internal sealed class VipStatusCommand : DocumentedCommand
         {
             Title = "Moves since this agent started",
         };
-        var notes = new TextSection(
-            "notes", report.Members.Count == 1 ? ["No other agent was found, so the VIP cannot fail over."] : []);
+        var notes = new TextSection("notes", [.. GetNotes(report)]);
         var problems = new TextSection("problems", [.. report.Problems.Select(ToCell)]) { Title = "Problems" };
         return new Document(facts, members, moves, notes, problems);
     }
