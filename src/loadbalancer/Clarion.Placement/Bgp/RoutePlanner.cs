@@ -74,7 +74,8 @@ public sealed class RoutePlanner(NodeName node, TimeSpan deletedPeerGracePeriod,
 
     private void PlanService(ClusterState cluster, ServiceName service, Instant now)
     {
-        if (cluster.Endpoints.GetValueOrDefault(service)?.Values.Any(slice => slice.RefusingNode == node) == true)
+        var slices = cluster.Endpoints.GetValueOrDefault(service)?.Values;
+        if (slices?.Any(slice => slice.NodeWithClosedListeners == node) == true)
             refusingServices.Add(service);
         else
             refusingServices.Remove(service);

@@ -65,7 +65,7 @@ public sealed record EndpointFacts(
     /// <summary>
     /// The speaker's own node if all of its <see cref="TerminatingListeners"/> refuse connections. Otherwise null.
     /// </summary>
-    public NodeName? RefusingNode { get; init; }
+    public NodeName? NodeWithClosedListeners { get; init; }
 
     public int GetReadyCount(NodeName node)
     {

@@ -143,7 +143,7 @@ internal sealed class NodeEligibility<TRule>
         var terminating =
             from slice in slices
             from name in slice.TerminatingNodes
-            where !hasEligibleNode || (isAnnouncing(name) && name != slice.RefusingNode)
+            where !hasEligibleNode || (isAnnouncing(name) && name != slice.NodeWithClosedListeners)
             select name;
         return [.. ready, .. terminating];
     }

@@ -171,7 +171,7 @@ internal sealed class OwnershipPolicy(NodeName self, MembershipTiming timing)
             eligibility.Included.All(included => placements.GetValueOrDefault(included.Service.Name)?.Owner == self);
         // No other node learns that the pods on this node refuse connections, so none would claim the group.
         var isRefusing = eligibility.Included.SelectMany(included => cluster.Endpoints[included.Service.Name].Values)
-            .Any(slice => slice.RefusingNode == self);
+            .Any(slice => slice.NodeWithClosedListeners == self);
         return handovers.StartOrContinue(group.RankAddress, isUrgent: isRefusing, now) && isAnnouncing;
     }
 

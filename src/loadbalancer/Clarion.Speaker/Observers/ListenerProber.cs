@@ -10,8 +10,8 @@ namespace Clarion.Speaker.Observers;
 
 /// <summary>
 /// Detects that the terminating pods on this node have closed their listeners, and sets
-/// <see cref="EndpointFacts.RefusingNode"/>. Most servers do that on SIGTERM, but Kubernetes reports them as serving
-/// until they exit. Only the speaker loop may call this type.
+/// <see cref="EndpointFacts.NodeWithClosedListeners"/>. Most servers do that on SIGTERM, but Kubernetes reports them as
+/// serving until they exit. Only the speaker loop may call this type.
 /// </summary>
 /// <param name="notify">Called when a probe has ended. It must not block.</param>
 internal sealed class ListenerProber(NodeName self, TimeProvider time, Action notify, ILogger logger)
@@ -31,10 +31,10 @@ internal sealed class ListenerProber(NodeName self, TimeProvider time, Action no
         var result = inputs.Select(Track).ToList();
         foreach (var slice in slices.Values)
         {
-            if (slice is not { Facts.RefusingNode: null, Probe: { IsCompleted: true, Result: true } })
+            if (slice is not { Facts.NodeWithClosedListeners: null, Probe: { IsCompleted: true, Result: true } })
                 continue;
             Log.ListenersClosed(logger, slice.Facts.Service);
-            slice.Facts = slice.Facts with { RefusingNode = self };
+            slice.Facts = slice.Facts with { NodeWithClosedListeners = self };
             result.Add(new PlacementInput.EndpointsUpdated(slice.Facts));
         }
 
@@ -94,9 +94,11 @@ internal sealed class ListenerProber(NodeName self, TimeProvider time, Action no
 
         // A result stays valid until another pod terminates, so that an update does not bring a route back.
         var keepsResult = previous is not null && listeners.TrueForAll(previous.Listeners.Contains);
+        if (keepsResult)
+            facts = facts with { NodeWithClosedListeners = previous!.Facts.NodeWithClosedListeners };
         var slice = new DrainingSlice(listeners)
         {
-            Facts = keepsResult ? facts with { RefusingNode = previous!.Facts.RefusingNode } : facts,
+            Facts = facts,
             Probe = keepsResult ? previous!.Probe : null,
             NextProbeAt = previous?.NextProbeAt,
         };

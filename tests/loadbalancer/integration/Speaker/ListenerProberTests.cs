@@ -39,7 +39,8 @@ public sealed class ListenerProberTests : IDisposable
     public ListenerProberTests() =>
         prober = new ListenerProber(Self, time, () => endedProbes.Writer.TryWrite(true), NullLogger.Instance);
 
-    private NodeName? RefusingNode => cluster.Endpoints.Values.Single().Values.Single().RefusingNode;
+    private NodeName? NodeWithClosedListeners =>
+        cluster.Endpoints.Values.Single().Values.Single().NodeWithClosedListeners;
 
     public void Dispose()
     {
@@ -54,17 +55,17 @@ public sealed class ListenerProberTests : IDisposable
         var update = CreateSlice("third");
         Iterate(CreateService(), CreateSlice("other"));
         await WaitForProbeAsync();
-        Assert.Null(RefusingNode);
+        Assert.Null(NodeWithClosedListeners);
         Assert.Equal(Instant.Now(time) + ListenerProber.Interval, prober.NextDeadline);
 
         second.Close();
         time.Advance(ListenerProber.Interval);
         Iterate();
         await WaitForProbeAsync();
-        Assert.Equal(Self, RefusingNode);
+        Assert.Equal(Self, NodeWithClosedListeners);
 
         Iterate(update);
-        Assert.Equal(Self, RefusingNode);
+        Assert.Equal(Self, NodeWithClosedListeners);
         Assert.Null(prober.NextDeadline);
     }
 
@@ -90,7 +91,7 @@ public sealed class ListenerProberTests : IDisposable
         time.Advance(ListenerProber.Interval);
         await WaitForProbeAsync();
 
-        Assert.Null(RefusingNode);
+        Assert.Null(NodeWithClosedListeners);
     }
 
     [Theory]

@@ -44,7 +44,7 @@ internal static class PlacementTestData
 
     /// <summary>Creates <see cref="TerminatingEndpoints"/> whose terminating endpoint refuses connections.</summary>
     public static PlacementInput.EndpointsUpdated RefusingEndpoints(string node, params string[] readyNodes) =>
-        new(TerminatingEndpoints(node, readyNodes).Endpoints with { RefusingNode = new NodeName(node) });
+        new(TerminatingEndpoints(node, readyNodes).Endpoints with { NodeWithClosedListeners = new NodeName(node) });
 
     public static NodeFacts Node(string name) => new(new NodeName(name));
 
