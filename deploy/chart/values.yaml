@@ -46,11 +46,12 @@ controller:
   extraArgs: []
   # Additional containers for the controller pods.
   extraContainers: []
-  # Resource requests and limits of the controller container. In every component, a limit below a default request also
-  # lowers that request.
+  # Resource requests and limits of the controller container. No component reserves CPU time by default, because its
+  # new pod would evict an application from a full node. A memory limit below a default request also lowers that
+  # request.
   resources: &resources
     requests:
-      cpu: 100m
+      cpu: "0"
       memory: 64Mi
   # Pod security context of the controller pods.
   securityContext:
@@ -144,10 +145,10 @@ speaker:
   # Additional containers for the speaker pods.
   extraContainers: []
   # Resource requests and limits of the speaker container. Do not set a CPU limit, because a throttled speaker replies
-  # to ARP requests too late.
+  # to ARP requests too late. A CPU request protects the speaker on a busy node, and an update needs room for it twice.
   resources:
     requests:
-      cpu: 100m
+      cpu: "0"
       memory: 48Mi
   # Pod security context of the speaker pods. The speaker container always runs as UID 0.
   securityContext: {}
@@ -219,7 +220,7 @@ gateway:
     # sheds load before it reaches that limit. The limit must be at least `256Mi` for that.
     resources:
       requests:
-        cpu: 100m
+        cpu: "0"
         memory: 64Mi
       limits:
         memory: 1Gi

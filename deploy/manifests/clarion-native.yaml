@@ -3620,7 +3620,7 @@ spec:
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
             requests:
-              cpu: 100m
+              cpu: "0"
               memory: 48Mi
           args:
             - speaker
@@ -3769,7 +3769,7 @@ spec:
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
             requests:
-              cpu: 100m
+              cpu: "0"
               memory: 64Mi
           args:
             - controller

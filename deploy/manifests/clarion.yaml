@@ -3610,7 +3610,7 @@ spec:
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
             requests:
-              cpu: 100m
+              cpu: "0"
               memory: 48Mi
           args:
             - speaker
@@ -3759,7 +3759,7 @@ spec:
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
             requests:
-              cpu: 100m
+              cpu: "0"
               memory: 64Mi
           args:
             - controller

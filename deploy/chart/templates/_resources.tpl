@@ -4,19 +4,17 @@ to the user's limit. Helm merges the defaults into the values, so a default is r
 */}}
 {{- define "clarion.resources" -}}
 {{- $resources := deepCopy (. | default dict) }}
-{{- range $name, $defaults := dict "cpu" (list "100m") "memory" (list "48Mi" "64Mi") }}
-{{- $request := index ($resources.requests | default dict) $name }}
-{{- $limit := index ($resources.limits | default dict) $name }}
-{{- if and (has (toString $request) $defaults) (not (kindIs "invalid" $limit)) }}
+{{- $request := index ($resources.requests | default dict) "memory" }}
+{{- $limit := index ($resources.limits | default dict) "memory" }}
+{{- if and (has (toString $request) (list "48Mi" "64Mi")) (not (kindIs "invalid" $limit)) }}
 {{- if lt (include "clarion.parseQuantity" $limit | float64) (include "clarion.parseQuantity" $request | float64) }}
-{{- $_ := set $resources.requests $name $limit }}
-{{- end }}
+{{- $_ := set $resources.requests "memory" $limit }}
 {{- end }}
 {{- end }}
 {{- toYaml $resources }}
 {{- end }}
 
-{{/* Returns a Kubernetes quantity, such as 50m, 0.5, 32Mi or 1e8, as a plain number of cores or bytes. */}}
+{{/* Returns a Kubernetes quantity, such as 32Mi, 50M or 1e8, as a plain number of bytes. */}}
 {{- define "clarion.parseQuantity" -}}
 {{- $text := toString . }}
 {{- $number := regexFind `^\+?[0-9.]+([eE][-+]?[0-9]+)?` $text }}
@@ -24,7 +22,7 @@ to the user's limit. Helm merges the defaults into the values, so a default is r
   "Ki" 0x1p10 "Mi" 0x1p20 "Gi" 0x1p30 "Ti" 0x1p40 "Pi" 0x1p50 "Ei" 0x1p60 }}
 {{- $factor := get $factors (trimPrefix $number $text) }}
 {{- if not (and $number $factor) }}
-{{- fail (printf "The resource limit %q is not a quantity. Use a value such as 500m or 128Mi." $text) }}
+{{- fail (printf "The memory limit %q is not a quantity. Use a value such as 128Mi." $text) }}
 {{- end }}
 {{- mulf (float64 $number) $factor }}
 {{- end }}

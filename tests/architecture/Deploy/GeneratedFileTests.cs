@@ -22,8 +22,8 @@ public sealed class GeneratedFileTests
     }
 
     [Fact]
-    public void Each_component_requests_only_100m_CPU_so_that_it_fits_on_a_busy_node() => Assert.Equal(
-        Enumerable.Repeat("cpu: 100m", 2),
+    public void No_component_reserves_CPU_time_so_that_it_fits_on_a_full_node() => Assert.Equal(
+        Enumerable.Repeat("cpu: \"0\"", 2),
         File.ReadLines(Repository.GetPath("deploy/manifests/clarion.yaml")).Select(line => line.Trim())
             .Where(line => line.StartsWith("cpu:", StringComparison.Ordinal)));
 

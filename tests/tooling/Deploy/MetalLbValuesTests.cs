@@ -114,12 +114,12 @@ public sealed class MetalLbValuesTests
     }
 
     [Theory]
-    [InlineData("""{"limits": {"cpu": "50m", "memory": "32Mi"}}""", "50m 32Mi")]
-    [InlineData("""{"limits": {"cpu": 0.05, "memory": "50M"}}""", "0.05 50M")]
-    [InlineData("""{"limits": {"cpu": 1, "memory": "0.1Gi"}}""", "100m 64Mi", "100m 48Mi")]
-    [InlineData("""{"limits": {"cpu": "2000m", "memory": "1e8"}}""", "100m 64Mi", "100m 48Mi")]
+    [InlineData("""{"limits": {"cpu": "50m", "memory": "32Mi"}}""", "0 32Mi")]
+    [InlineData("""{"limits": {"cpu": 0.05, "memory": "50M"}}""", "0 50M")]
+    [InlineData("""{"limits": {"cpu": 1, "memory": "0.1Gi"}}""", "0 64Mi", "0 48Mi")]
+    [InlineData("""{"limits": {"cpu": "2000m", "memory": "1e8"}}""", "0 64Mi", "0 48Mi")]
     [InlineData("""{"limits": {"cpu": "50m", "memory": 50000000}, "requests": {"cpu": "10m"}}""", "10m 50000000")]
-    public void Low_limit_lowers_the_default_request_of_every_component(
+    public void No_limit_raises_a_request_and_a_low_limit_lowers_it_in_every_component(
         string resources, string expected, string? expectedForSpeaker = null)
     {
         string[] components = ["controller", "speaker", "gateway.controller", "gateway.proxy"];
