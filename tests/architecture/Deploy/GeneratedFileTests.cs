@@ -21,10 +21,12 @@ public sealed class GeneratedFileTests
         Assert.Equal([$"image: ghcr.io/clarion-lb/clarion:{version}"], images.Distinct());
     }
 
-    [Fact]
-    public void No_component_reserves_CPU_time_so_that_it_fits_on_a_full_node() => Assert.Equal(
+    [Theory]
+    [InlineData("clarion.yaml")]
+    [InlineData("clarion-ingress.yaml")]
+    public void No_component_reserves_CPU_time_so_that_it_fits_on_a_full_node(string manifest) => Assert.Equal(
         Enumerable.Repeat("cpu: \"0\"", 2),
-        File.ReadLines(Repository.GetPath("deploy/manifests/clarion.yaml")).Select(line => line.Trim())
+        File.ReadLines(Repository.GetPath($"deploy/manifests/{manifest}")).Select(line => line.Trim())
             .Where(line => line.StartsWith("cpu:", StringComparison.Ordinal)));
 
     private static void AssertFilesAreCurrent(IReadOnlyDictionary<string, string> files) =>

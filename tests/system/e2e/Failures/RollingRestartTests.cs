@@ -1,3 +1,4 @@
+using System.Globalization;
 using Clarion.Testing.Clusters;
 using Clarion.Testing.Lan;
 using Clarion.Tests.E2E.Setup;
@@ -39,6 +40,28 @@ public sealed class RollingRestartTests(ClusterFixture fixture) : InstalledClust
             await node.GetMacAddressAsync(Cancellation),
             Assert.Single(replies.Select(reply => reply.Mac).Distinct()).ToString());
         Assert.Equal(0, await streaming.CountBrokenAsync(Cancellation));
+    }
+
+    [Fact]
+    public async Task Rolling_restart_evicts_nothing_from_nodes_whose_CPU_time_is_fully_requested()
+    {
+        try
+        {
+            foreach (var node in Cluster.Nodes)
+                await RequestRemainingCpuTime(node);
+            await RunShell("kubectl wait -n web --for=condition=Ready pod -l app=filler --timeout=90s");
+
+            await RunShell("kubectl rollout restart -n metallb-system ds/speaker deploy/controller");
+            await RunShell("kubectl rollout status -n metallb-system ds/speaker deploy/controller --timeout=110s");
+
+            Assert.Empty(await RunShell("kubectl get events -n web --field-selector reason=Preempted -o name"));
+            Assert.Equal(
+                $"{Cluster.Nodes.Count}", await RunShell("kubectl get pods -n web -l app=filler -o name | wc -l"));
+        }
+        finally
+        {
+            await RunShell("kubectl delete pods -n web -l app=filler");
+        }
     }
 
     [Fact]
@@ -89,6 +112,28 @@ public sealed class RollingRestartTests(ClusterFixture fixture) : InstalledClust
         }
 
         await Clarion.WaitUntilReadyAsync(Cancellation);
+    }
+
+    private async Task RequestRemainingCpuTime(LabHost node)
+    {
+        var cores = await RunShell($"kubectl get node {node.Name} -o jsonpath={{.status.allocatable.cpu}}");
+        var requested = await RunShell($$"""kubectl describe node {{node.Name}} | awk '$1 == "cpu" {print $2}'""");
+        await Apply(
+            $$"""
+            apiVersion: v1
+            kind: Pod
+            metadata: {name: filler-{{node.Name}}, namespace: web, labels: {app: filler} }
+            spec:
+              nodeName: {{node.Name}}
+              terminationGracePeriodSeconds: 0
+              containers:
+              - name: filler
+                image: {{WebServerImage.Name}}
+                resources: {requests: {cpu: {{ParseMillicores(cores) - ParseMillicores(requested)}}m} }
+            """);
+
+        static int ParseMillicores(string quantity) =>
+            int.Parse(quantity.TrimEnd('m'), CultureInfo.InvariantCulture) * (quantity.EndsWith('m') ? 1 : 1000);
     }
 
     private Task<LabHost[]> GetAnnouncers(IEnumerable<string> addresses) =>
