@@ -2123,7 +2123,7 @@ spec:
                       description: "The UDP port that the state refers to: that of the tunnel or of gossip. Otherwise absent."
                     state:
                       type: string
-                      description: "Assumed (not probed), NoResponse, Blocked, LargePacketsBlocked, FragmentsBlocked, DontFragmentSet or RepliesBlocked."
+                      description: "NoResponse, Blocked, LargePacketsBlocked, FragmentsBlocked, DontFragmentSet or RepliesBlocked."
                 description: "The paths to other nodes that have failed or could not be probed. Working paths are left out."
               reason:
                 type: string

@@ -262,7 +262,7 @@ internal sealed class VipAgent
         hasCarrier = announcer.View.Interfaces.Contains(local.Interface);
         protocol.Update(health, hasCarrier, gossip.Protocol.State, now);
         var running = protocol.GetMembers(now).Where(member => member.IsActive);
-        memberFacts = [.. running.Select(member => member.Status.Facts).OfType<VipNodeFacts>()];
+        memberFacts = [.. running.Select(member => member.Status.Facts)];
         var mayAnnounce = protocol.Ownership.Status.IsOwner && !protocol.IsMuted;
         Volatile.Write(ref announceUntilNanoseconds, mayAnnounce ? (now + protocol.AddressLifetime).Nanoseconds : 0);
         ApplyOwnership(gossip, now);

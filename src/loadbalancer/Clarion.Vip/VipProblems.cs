@@ -81,7 +81,7 @@ internal static class VipProblems
     private static Diagnostic DescribeMissingName(
         NodeName node, uint hash, List<VipPeer> members, IReadOnlyDictionary<uint, string> localNames)
     {
-        var holder = members.Where(member => member.Status.Facts?.Certificate?.DnsNames?.Contains(hash) == true)
+        var holder = members.Where(member => member.Status.Facts.Certificate?.DnsNames?.Contains(hash) == true)
             .MaxBy(member => member.IsActive).Node;
         var name = localNames.GetValueOrDefault(hash)
             ?? $"one of the other nodes' DNS names, which \"clarion vip status --node {holder}\" shows";
@@ -90,22 +90,22 @@ internal static class VipProblems
     }
 
     private static bool IssuersDiffer(VipRank left, VipRank right) =>
-        left.Member.Status.Facts?.Certificate is { } first
-        && right.Member.Status.Facts?.Certificate is { } second
+        left.Member.Status.Facts.Certificate is { } first
+        && right.Member.Status.Facts.Certificate is { } second
         && !first.HasSameIssuer(second);
 
     private static IEnumerable<Diagnostic> DescribeAddress(VipRank rank, List<VipRank> ranks, IpAddress address)
     {
-        bool LacksWhatAPeerHas(Func<VipNodeFacts?, bool?> has) =>
+        bool LacksWhatAPeerHas(Func<VipNodeFacts, bool?> has) =>
             has(rank.Member.Status.Facts) == false && ranks.Exists(other => has(other.Member.Status.Facts) == true);
 
-        if (LacksWhatAPeerHas(facts => facts?.Certificate?.NamedAddresses.Contains(address)))
+        if (LacksWhatAPeerHas(facts => facts.Certificate?.NamedAddresses.Contains(address)))
         {
             yield return VipReason.VipCertificateInvalid.Describe(
                 $"The API server's certificate on node {rank.Node} does not name {address}", AddNameFix);
         }
 
-        if (rank.Member.IsServing && LacksWhatAPeerHas(facts => !facts?.UnroutedAddresses.Contains(address)))
+        if (rank.Member.IsServing && LacksWhatAPeerHas(facts => !facts.UnroutedAddresses.Contains(address)))
         {
             yield return VipReason.VipNodeDisconnected.Describe(
                 $"The owner {rank.Node} has no {address.Family} default route, so clients in other networks may not "
@@ -121,7 +121,7 @@ internal static class VipProblems
         var details = $"Run \"clarion vip status --node {peer.Node}\" for details.";
         var repair = $"Check the node and its agent's log, or run \"clarion vip forget {peer.Node}\" if you have "
             + "removed it.";
-        var hasOtherChecks = peer.Status.Checks is not null && peer.Status.Checks != local.Checks;
+        var hasOtherChecks = peer.Status.Checks != local.Checks;
         return peer switch
         {
             { HasUnknownKey: true } =>

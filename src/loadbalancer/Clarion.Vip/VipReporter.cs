@@ -105,7 +105,7 @@ internal sealed class VipReporter(VipOptions options, NodeName self, TimeProvide
         };
         return new VipMember(peer.Node.Value, state, peer.IsActive ? peer.Status.Health.Level : null, peer.IsServing)
         {
-            HasUncheckedNames = peer.Status.Facts?.Certificate is { DnsNames: null },
+            HasUncheckedNames = peer.Status.Facts.Certificate is { DnsNames: null },
         };
     }
 

@@ -104,32 +104,6 @@ public sealed class SubnetTests
     }
 
     [Fact]
-    public void Older_speaker_keeps_its_addresses_and_receives_no_unknown_messages()
-    {
-        var cluster = new VirtualCluster(seed: 6, nodeCount: 3, addressCount: 9);
-        cluster.Start();
-        var oldNode = cluster.Nodes[2];
-        var ownedByOldNode = oldNode.Announced.ToList();
-        var unknownCount = 0;
-        cluster.OnMessageSent = (_, to, message) =>
-        {
-            if (to == oldNode && message is GossipMessage.InterfaceQuery or GossipMessage.InterfaceReport)
-                unknownCount++;
-        };
-        oldNode.IgnoresInterfaceHashes = true;
-
-        cluster.Nodes[0].Interfaces = OnSubnet;
-        cluster.Nodes[1].Interfaces = OffSubnet;
-        cluster.Run(20);
-
-        Assert.NotEmpty(ownedByOldNode);
-        Assert.Subset(oldNode.Announced.ToHashSet(), ownedByOldNode.ToHashSet());
-        Assert.Empty(cluster.Nodes[1].Announced);
-        Assert.All(cluster.Addresses, address => Assert.Single(cluster.GetOwners(address)));
-        Assert.Equal(0, unknownCount);
-    }
-
-    [Fact]
     public void Replayed_interface_messages_move_no_address()
     {
         var cluster = StartCluster(seed: 7, nodeCount: 3, nodesOnSubnet: 2);

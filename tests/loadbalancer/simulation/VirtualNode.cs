@@ -74,9 +74,6 @@ internal sealed class VirtualNode(VirtualCluster cluster, int number)
         }
     }
 
-    /// <summary>Whether the speaker is an older version that skips the interface fields of a digest.</summary>
-    public bool IgnoresInterfaceHashes { get; set; }
-
     public bool IsRunning => HasPower && protocol is not null;
 
     public MembershipState? Membership => protocol?.State;
@@ -170,13 +167,7 @@ internal sealed class VirtualNode(VirtualCluster cluster, int number)
         inbox.Enqueue(now => protocol?.Handle(new EchoReply(from, sequence, cluster.Now - receivedAt), now, outbox));
     }
 
-    public void Handle(MembershipInput input)
-    {
-        if (IgnoresInterfaceHashes
-            && input is MembershipInput.MessageReceived { Message: GossipMessage.Digest digest } received)
-            input = received with { Message = new GossipMessage.Digest(digest.Sender, digest.Value) };
-        Post(now => protocol?.Handle(input, now, outbox));
-    }
+    public void Handle(MembershipInput input) => Post(now => protocol?.Handle(input, now, outbox));
 
     public void Handle(PlacementInput input) => Post(now =>
     {

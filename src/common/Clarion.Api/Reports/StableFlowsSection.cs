@@ -35,8 +35,7 @@ public sealed record StableFlowsPath
     public string Address { get; init => field = value ?? ""; } = "";
 
     /// <summary>
-    /// Assumed (not probed), NoResponse, Blocked, LargePacketsBlocked, FragmentsBlocked, DontFragmentSet or
-    /// RepliesBlocked.
+    /// NoResponse, Blocked, LargePacketsBlocked, FragmentsBlocked, DontFragmentSet or RepliesBlocked.
     /// </summary>
     public string State { get; init => field = value ?? ""; } = "";
 

@@ -52,9 +52,6 @@ public sealed record FlowNode(NodeName Name, IReadOnlyList<IpAddress> Addresses,
     /// <summary>Whether the node is cordoned or excluded from load balancing.</summary>
     public bool IsDrained { get; init; }
 
-    /// <summary>Whether the node's speaker is too old to acknowledge path probes.</summary>
-    public bool PredatesProbes { get; init; }
-
     /// <summary>Whether the node has a ready speaker pod.</summary>
     public bool HasReadySpeaker { get; init; }
 }

@@ -39,7 +39,7 @@ public sealed record NodeFlowNetwork(
     /// <summary>The highest MTU of the <see cref="Uplinks"/>, in bytes.</summary>
     public int ClientMtu { get; init; } = EthernetMtu;
 
-    /// <summary>The probe results by carrier address. Paths that are not listed count as assumed.</summary>
+    /// <summary>The probe results by carrier address.</summary>
     public IReadOnlyDictionary<IpAddress, PathStatus> Paths { get; init; } = new Dictionary<IpAddress, PathStatus>();
 
     /// <summary>
@@ -77,8 +77,9 @@ public sealed record NodeFlowNetwork(
     public static IpAddress GetTunnelNextHop(IpFamily family) =>
         IpAddress.ParseOrThrow(family == IpFamily.IPv4 ? "169.254.79.47" : "fe80::7947");
 
-    /// <summary>Returns the status of the path to a carrier.</summary>
-    public PathStatus GetPath(IpAddress carrier) => Paths.GetValueOrDefault(carrier, new PathStatus(PathState.Assumed));
+    /// <summary>Returns the status of the path to a carrier. This node has no entry, and needs no probe.</summary>
+    public PathStatus GetPath(IpAddress carrier) =>
+        Paths.GetValueOrDefault(carrier, new PathStatus(PathState.Verified));
 
     /// <summary>Returns whether packets for another node must go through a tunnel.</summary>
     public bool NeedsTunnel(IpAddress peer) => peer != Address && !(IsEthernet && Subnet.Contains(peer));

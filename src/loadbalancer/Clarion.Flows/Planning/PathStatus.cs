@@ -22,9 +22,6 @@ public enum PathState
     /// <summary>No probe round has completed yet. The path receives no new flows.</summary>
     Pending,
 
-    /// <summary>The path is used without a probe result, because one of the speakers was too old to probe it.</summary>
-    Assumed,
-
     /// <summary>Probes of all sizes arrive.</summary>
     Verified,
 

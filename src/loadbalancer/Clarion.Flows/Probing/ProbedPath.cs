@@ -40,7 +40,7 @@ public sealed class ProbedPath(ProbeTarget target, Instant createdAt)
 
     /// <summary>The consecutive rounds without an ack for the <see cref="ProbeKind.Fragmentable"/> probe.</summary>
     private int fragmentableMisses =
-        target.InitialStatus.State is PathState.Verified or PathState.Assumed ? 0 : ConfirmationRounds;
+        target.InitialStatus.State == PathState.Verified ? 0 : ConfirmationRounds;
 
     /// <summary>The carrier and the probe sizes. A change applies to the next round.</summary>
     public ProbeTarget Target { get; set; } = target;

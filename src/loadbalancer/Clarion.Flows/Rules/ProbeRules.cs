@@ -30,19 +30,15 @@ public static class ProbeRules
 
     /// <summary>
     /// Recovers the path states of the previous speaker from the names of its chains, so that a restart changes no
-    /// rule. A speaker that did not probe left only forwarding chains, and its paths count as assumed.
+    /// rule.
     /// </summary>
     public static Dictionary<IpAddress, PathStatus> ReadPaths(IEnumerable<string> chainNames)
     {
         var paths = new Dictionary<IpAddress, PathStatus>();
         foreach (var parts in chainNames.Select(name => name.Split('-')))
         {
-            if (parts is [Forwarding.ChainPrefix, var carrier] && TryParseAddress(carrier, out var address))
-            {
-                paths.TryAdd(address, new PathStatus(PathState.Assumed));
-            }
-            else if (parts is [PathChainPrefix, var target, var stateText, var bytesText]
-                && TryParseAddress(target, out address)
+            if (parts is [PathChainPrefix, var target, var stateText, var bytesText]
+                && TryParseAddress(target, out var address)
                 && Enum.TryParse<PathState>(stateText, out var state)
                 && int.TryParse(bytesText, CultureInfo.InvariantCulture, out var bytes))
             {

@@ -10,19 +10,6 @@ namespace Clarion.Health.Flows;
 /// </summary>
 internal sealed class FlowHealthRules : HealthRules
 {
-    public override IEnumerable<HealthFinding> CheckCluster(ObservedCluster cluster)
-    {
-        var nodes = cluster.Flows.Nodes
-            .Where(node => node.Section?.Paths.Any(path => path.State == nameof(PathState.Assumed)) == true)
-            .Select(node => node.Node.Name).ToList();
-        if (nodes.Count > 0)
-        {
-            yield return Create(FlowReason.PathNotVerified, DiagnosticEffect.NotChecked,
-                $"Some forwarding paths of {NameList.FormatNodes(nodes)} were not probed, because a speaker at the "
-                + "other end runs an earlier version or is restarting");
-        }
-    }
-
     public override IEnumerable<HealthFinding> CheckService(ObservedService service, ObservedCluster cluster)
     {
         if (!cluster.Flows.Plans.TryGetValue(service.Name, out var plan))

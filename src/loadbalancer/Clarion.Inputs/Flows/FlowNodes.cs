@@ -84,8 +84,6 @@ public sealed class FlowNodes(IReadOnlyList<Pod> speakers, IEnumerable<Configura
         {
             IsDrained = FactsReader.Read(node, eligibility) is { IsExcluded: true } or { IsCordoned: true },
             HasReadySpeaker = HasReadySpeaker(node),
-            PredatesProbes = conditionsByNode[node.Metadata.Name].FirstOrDefault()
-                is { Status: ConditionTypes.True, Message: null or "" },
         };
 
     private NodeFlowReport GetReport(string node)

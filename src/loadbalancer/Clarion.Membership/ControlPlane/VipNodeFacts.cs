@@ -1,7 +1,7 @@
 namespace Clarion.Membership.ControlPlane;
 
 /// <summary>The observations that an agent shares with its peers.</summary>
-public sealed record VipNodeFacts
+public readonly record struct VipNodeFacts
 {
     /// <summary>The number of peers whose probe results fit into a hello message.</summary>
     public const int MaxProbedPeers = 8;

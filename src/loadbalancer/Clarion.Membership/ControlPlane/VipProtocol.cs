@@ -44,7 +44,7 @@ public sealed class VipProtocol(GossipEndpoint local, IpAddress vip, ulong seed,
     public bool HasProblem { get; set; }
 
     /// <summary>This agent's observations, which the next call of <see cref="Update"/> publishes.</summary>
-    public VipNodeFacts Facts { get; set; } = new();
+    public VipNodeFacts Facts { get; set; }
 
     /// <summary>Whether another agent was found and not forgotten. It may have expired since.</summary>
     public bool HadPeers => discovery.HadPeers;

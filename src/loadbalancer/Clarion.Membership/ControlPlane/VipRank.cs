@@ -80,28 +80,20 @@ public sealed record VipRank(
 
     private static VipRank Create(VipPeer member, List<VipPeer> members, IpAddress vip)
     {
-        // All agents must arrive at the same order, and an older agent neither sends nor reads the facts.
-        if (members.Exists(other => other is { IsActive: true, Status.Facts: null }))
-        {
-            return new VipRank(
-                member, HasCurrentCertificate: true, NamesVip: true, IsReachable: true, WasReached: false,
-                IssuerCount: 0, HasDefaultRoute: true);
-        }
-
         var address = IpAddress.ParseOrThrow(member.Node.Value);
-        var certificate = member.Status.Facts?.Certificate;
+        var certificate = member.Status.Facts.Certificate;
         var witnesses = members.Where(other => other.IsActive && other.Node != member.Node)
             .Select(other => other.Status.Facts).ToList();
         var isUnreachable = witnesses.Count > 0
-            && witnesses.TrueForAll(facts => facts?.UnreachablePeers.Contains(address) == true);
+            && witnesses.TrueForAll(facts => facts.UnreachablePeers.Contains(address));
         return new VipRank(
             member,
             HasCurrentCertificate: certificate?.IsCurrent == true,
             NamesVip: certificate?.NamedAddresses.Contains(vip) == true,
             IsReachable: !isUnreachable,
-            WasReached: witnesses.Exists(facts => facts?.ReachablePeers.Contains(address) == true),
-            IssuerCount: members.Count(other => certificate?.HasSameIssuer(other.Status.Facts?.Certificate) == true),
-            HasDefaultRoute: member.Status.Facts?.UnroutedAddresses.Contains(vip) != true)
+            WasReached: witnesses.Exists(facts => facts.ReachablePeers.Contains(address)),
+            IssuerCount: members.Count(other => certificate?.HasSameIssuer(other.Status.Facts.Certificate) == true),
+            HasDefaultRoute: !member.Status.Facts.UnroutedAddresses.Contains(vip))
         {
             MissingNames = certificate?.DnsNames is { } names ? [.. FindSharedNames(members).Except(names)] : [],
         };
@@ -110,7 +102,7 @@ public sealed record VipRank(
     /// <summary>Failed nodes count too, because the names matter most when the next owner is chosen.</summary>
     private static IEnumerable<uint> FindSharedNames(List<VipPeer> members) =>
         from member in members
-        from name in member.Status.Facts?.Certificate?.DnsNames ?? []
+        from name in member.Status.Facts.Certificate?.DnsNames ?? []
         group member by name into holders
         where 2 * holders.Count() > members.Count
         select holders.Key;

@@ -50,13 +50,13 @@ public readonly record struct VipStatus(ApiServerHealth Health)
     public string? Settings { get; init; }
 
     /// <summary>
-    /// The options that add or skip checks, in 1 to 255 bytes, or null if the agent is too old to send them. Unlike
-    /// <see cref="Settings"/>, a difference is only reported.
+    /// The options that add or skip checks, in at most 255 bytes. Unlike <see cref="Settings"/>, a difference is only
+    /// reported.
     /// </summary>
     public string? Checks { get; init; }
 
-    /// <summary>The agent's observations, or null if the agent is too old to send them.</summary>
-    public VipNodeFacts? Facts { get; init; }
+    /// <summary>The agent's observations.</summary>
+    public VipNodeFacts Facts { get; init; }
 
     /// <summary>The number of consecutive moves that overload may have caused. The next owner adopts it.</summary>
     public byte OverloadMoves { get; init; }

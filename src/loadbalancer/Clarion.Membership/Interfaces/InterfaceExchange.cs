@@ -12,7 +12,6 @@ namespace Clarion.Membership.Interfaces;
 /// <item>A node that has a different hash for the sender sends a query with a fresh nonce.</item>
 /// <item>The sender responds with its interfaces and echoes the nonce, so a replayed report has no effect.</item>
 /// </list>
-/// Older speakers send no hash. They are never queried, and their interfaces remain unknown.
 /// </remarks>
 internal sealed class InterfaceExchange(NodeName self, Peers peers, MembershipTiming timing, NonceSource nonces)
 {

@@ -83,9 +83,7 @@ public abstract record GossipMessage(NodeName Sender)
         internal const byte StaleReportFlag = 2;
         internal const byte StarvedFlag = 4;
 
-        /// <summary>
-        /// The sender's <see cref="NodeInterfaces.Hash"/>, or 0 if it is unknown. Older speakers do not send it.
-        /// </summary>
+        /// <summary>The sender's <see cref="NodeInterfaces.Hash"/>, or 0 if it is unknown.</summary>
         public ulong InterfacesHash { get; init; }
 
         /// <summary>Whether the digest went to all peers. It is sent only with <see cref="InterfacesHash"/>.</summary>
@@ -102,8 +100,6 @@ public abstract record GossipMessage(NodeName Sender)
         internal override void WriteBody(ref GossipWriter writer)
         {
             writer.WriteUInt64(Value);
-            if (InterfacesHash == 0 && !IsReportStale && !IsStarved)
-                return;
             writer.WriteUInt64(InterfacesHash);
             var flags = IsBroadcast ? BroadcastFlag : 0;
             if (IsReportStale)
@@ -144,7 +140,7 @@ public abstract record GossipMessage(NodeName Sender)
         int PartCount,
         ImmutableArray<UsableInterface> Interfaces) : GossipMessage(Sender)
     {
-        /// <summary>The status of the sender's kube-proxy. It is sent only if it is known.</summary>
+        /// <summary>The status of the sender's kube-proxy.</summary>
         public KubeProxyStatus KubeProxy { get; init; }
 
         internal override GossipKind Kind => GossipKind.InterfaceReport;
@@ -156,8 +152,7 @@ public abstract record GossipMessage(NodeName Sender)
             writer.WriteByte((byte)Part);
             writer.WriteByte((byte)PartCount);
             writer.WriteInterfaces(Interfaces);
-            if (KubeProxy != KubeProxyStatus.Unknown)
-                writer.WriteByte((byte)KubeProxy);
+            writer.WriteByte((byte)KubeProxy);
         }
     }
 
@@ -240,13 +235,14 @@ public abstract record GossipMessage(NodeName Sender)
             writer.WriteUInt64(Sequence);
             writer.WriteUInt64(Challenge);
             writer.WriteUInt64(Response);
-            if (Status.Checks is null)
-                return;
-            writer.WriteText(Status.Checks);
-            if (Status.Facts is not { } facts)
-                return;
+            writer.WriteOptionalText(Status.Checks);
             writer.WriteByte(Status.OverloadMoves);
             writer.WriteAddresses(Status.ForgottenNodes);
+            WriteFacts(ref writer, Status.Facts);
+        }
+
+        private static void WriteFacts(ref GossipWriter writer, VipNodeFacts facts)
+        {
             writer.WriteUInt64(facts.Mac.Value);
             writer.WriteAddresses(facts.BlockedAddresses);
             writer.WriteByte(Convert.ToByte(facts.IsSecondAddressInService));
@@ -260,6 +256,7 @@ public abstract record GossipMessage(NodeName Sender)
             writer.WriteAddresses(certificate.NamedAddresses);
             writer.WriteUInt64(certificate.IssuerName);
             writer.WriteUInt64(certificate.IssuerKey);
+            writer.WriteByte(Convert.ToByte(certificate.DnsNames is not null));
             if (certificate.DnsNames is not { } names)
                 return;
             writer.WriteByte((byte)names.Length);

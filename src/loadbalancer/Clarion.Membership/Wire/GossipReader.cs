@@ -89,8 +89,6 @@ public ref struct GossipReader
     private GossipMessage.Digest ReadDigest(NodeName sender)
     {
         var value = reader.ReadUInt64();
-        if (reader.Length < sizeof(ulong) + sizeof(byte))
-            return new GossipMessage.Digest(sender, value);
         var interfacesHash = reader.ReadUInt64();
         var flags = reader.ReadByte();
         return new GossipMessage.Digest(sender, value)
@@ -123,38 +121,31 @@ public ref struct GossipReader
         {
             Challenge = reader.ReadUInt64(),
             Response = reader.ReadUInt64(),
-            Status = ReadHelloExtensions(status),
-        };
-    }
-
-    /// <summary>Reads the fields before which the hello of an older agent ends.</summary>
-    private VipStatus ReadHelloExtensions(VipStatus status)
-    {
-        if (reader.Length > 0)
-            status = status with { Checks = ReadText() };
-        if (reader.Length == 0)
-            return status;
-        return status with
-        {
-            OverloadMoves = reader.ReadByte(),
-            ForgottenNodes = ReadAddresses(),
-            Facts = new VipNodeFacts
+            Status = status with
             {
-                Mac = new MacAddress(reader.ReadUInt64()),
-                BlockedAddresses = ReadAddresses(),
-                IsSecondAddressInService = reader.ReadByte() != 0,
-                UnroutedAddresses = ReadAddresses(),
-                ReachablePeers = ReadAddresses(),
-                UnreachablePeers = ReadAddresses(),
-                Certificate = reader.ReadByte() == 0 ? null : ReadCertificate(),
+                Checks = ReadOptionalText(),
+                OverloadMoves = reader.ReadByte(),
+                ForgottenNodes = ReadAddresses(),
+                Facts = ReadFacts(),
             },
         };
     }
 
+    private VipNodeFacts ReadFacts() => new()
+    {
+        Mac = new MacAddress(reader.ReadUInt64()),
+        BlockedAddresses = ReadAddresses(),
+        IsSecondAddressInService = reader.ReadByte() != 0,
+        UnroutedAddresses = ReadAddresses(),
+        ReachablePeers = ReadAddresses(),
+        UnreachablePeers = ReadAddresses(),
+        Certificate = reader.ReadByte() == 0 ? null : ReadCertificate(),
+    };
+
     private ApiServerCertificate ReadCertificate() =>
         new(reader.ReadByte() != 0, ReadAddresses(), IssuerName: reader.ReadUInt64(), IssuerKey: reader.ReadUInt64())
         {
-            DnsNames = reader.IsEmpty ? null : ReadNameHashes(),
+            DnsNames = reader.ReadByte() == 0 ? null : ReadNameHashes(),
         };
 
     private ValueArray<uint> ReadNameHashes()
@@ -211,7 +202,7 @@ public ref struct GossipReader
             return null;
         return new GossipMessage.InterfaceReport(sender, nonce, hash, part, partCount, interfaces.DrainToImmutable())
         {
-            KubeProxy = reader.Remaining.IsEmpty ? KubeProxyStatus.Unknown : (KubeProxyStatus)reader.ReadByte(),
+            KubeProxy = (KubeProxyStatus)reader.ReadByte(),
         };
     }
 

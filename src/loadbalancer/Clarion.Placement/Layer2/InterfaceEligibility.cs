@@ -7,7 +7,7 @@ namespace Clarion.Placement.Layer2;
 
 /// <summary>
 /// Applies the nodes' usable interfaces to layer 2 placement (docs/decisions/0401). A node whose interfaces are
-/// unknown, such as a node with an older speaker, is never excluded and never excludes another node.
+/// unknown, such as a node that still runs MetalLB, is never excluded and never excludes another node.
 /// </summary>
 internal static class InterfaceEligibility
 {

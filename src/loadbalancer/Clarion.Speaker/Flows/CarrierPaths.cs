@@ -17,8 +17,7 @@ internal sealed class CarrierPaths(ProbeLoop probes, ILogger logger)
     public bool HasPendingPath => statuses?.Values.Any(path => path.State == PathState.Pending) == true;
 
     /// <summary>Adds the latest path states to the node's networks.</summary>
-    public List<NodeFlowNetwork> AddStatuses(
-        List<NodeFlowNetwork> networks, IReadOnlyList<FlowPlan> plans, IReadOnlyDictionary<NodeName, FlowNode> nodes)
+    public List<NodeFlowNetwork> AddStatuses(List<NodeFlowNetwork> networks, IReadOnlyList<FlowPlan> plans)
     {
         // Continue with the results of the previous speaker, so that a restart does not move any flow.
         var previous = statuses ?? FlowDataPlane.ReadPaths();
@@ -28,9 +27,7 @@ internal sealed class CarrierPaths(ProbeLoop probes, ILogger logger)
         {
             var address = carrier.Address;
             var before = previous.GetValueOrDefault(address, new PathStatus(PathState.Pending));
-            next[address] = nodes[carrier.Node].PredatesProbes
-                ? new PathStatus(PathState.Assumed)
-                : probed.GetValueOrDefault(address, before);
+            next[address] = probed.GetValueOrDefault(address, before);
             LogChange(carrier, before, next[address]);
         }
 
@@ -58,7 +55,6 @@ internal sealed class CarrierPaths(ProbeLoop probes, ILogger logger)
         {
             var targets =
                 from carrier in network.GetOtherCarriers(plans)
-                where !nodes[carrier.Node].PredatesProbes
                 let target = ProbeTarget.Create(network, carrier.Address, GetRouteMtu(network, carrier))
                 select target with { HasReadySpeaker = nodes[carrier.Node].HasReadySpeaker };
             return ProbePlan.Create(network, plans, [.. targets]);

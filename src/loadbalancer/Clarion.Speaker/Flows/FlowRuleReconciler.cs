@@ -141,7 +141,7 @@ internal sealed class FlowRuleReconciler(
     {
         var peers = nodes.SelectMany(node => node.Addresses).Distinct().Order().ToList();
         var networks = Families.Select(family => nodeCheck.CreateNetwork(options.Node, family, peers));
-        return paths.AddStatuses([.. networks.OfType<NodeFlowNetwork>()], plans, nodes.ToDictionary(node => node.Name));
+        return paths.AddStatuses([.. networks.OfType<NodeFlowNetwork>()], plans);
     }
 
     private NodeCheck Apply(List<FlowPlan> plans, List<NodeFlowNetwork> networks, NodeCheck nodeCheck, Instant now)

@@ -29,7 +29,7 @@ internal sealed class StableFlowsSectionBuilder(ushort gossipPort)
             from carrier in network.GetOtherCarriers(plans)
             let state = network.GetPath(carrier.Address).State
             where state is not (PathState.Pending or PathState.Verified)
-            orderby state == PathState.Assumed, carrier.Address
+            orderby carrier.Address
             select (Network: network, carrier.Address)).ToList();
         var omittedCarriers = paths.Skip(MaxPaths).Select(path => path.Address).ToHashSet();
         var addresses = new HashSet<IpAddress>();

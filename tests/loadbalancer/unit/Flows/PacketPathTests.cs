@@ -229,9 +229,6 @@ public sealed class PacketPathTests
         var names = FlowRules.CreateTable(network, [plan], 0).Chains.Select(chain => chain.Name).ToList();
 
         Assert.Equal(status, ProbeRules.ReadPaths(names)[carrier]);
-        // A speaker without probes leaves no path chains.
-        names.RemoveAll(name => name.StartsWith("path-", StringComparison.Ordinal));
-        Assert.Equal(PathState.Assumed, ProbeRules.ReadPaths(names)[carrier].State);
     }
 
     /// <summary>Creates nodes whose paths work, except that the path from node 0 to node 2 has a given state.</summary>

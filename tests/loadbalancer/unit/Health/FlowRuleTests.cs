@@ -79,15 +79,6 @@ public sealed class FlowRuleTests
     }
 
     [Fact]
-    public void Path_to_an_older_speaker_is_listed_as_not_checked()
-    {
-        ReportPath("n1", new StableFlowsPath { Address = "192.0.2.12", State = "Assumed" });
-
-        FindingAssert.IsAnnounced(cluster.Evaluate(Address));
-        Assert.Contains(cluster.Evaluate().Unchecked, text => text.Contains("not probed", StringComparison.Ordinal));
-    }
-
-    [Fact]
     public void State_is_unknown_until_a_node_has_probed_its_paths()
     {
         Change("n3", section => section with { Addresses = [] });

@@ -94,24 +94,11 @@ public sealed class GossipCodecTests
     }
 
     [Fact]
-    public void Hello_with_checks_only_appends_to_the_format_of_older_agents()
-    {
-        const string Checks = "--require-port 9345";
-        var older = new GossipMessage.Hello(Sender, 1, 2, new VipStatus { Settings = "--api-port 6443" });
-        var newer = older with { Status = older.Status with { Checks = Checks } };
-
-        Assert.Equal(Write(older), Write(newer)[..^(1 + Checks.Length)]);
-        Assert.True(GossipReader.TryRead(Write(newer), out var decoded, out _));
-        Assert.Equal(newer, decoded);
-    }
-
-    [Fact]
-    public void Largest_hello_with_facts_fits_and_only_appends_to_the_format_of_older_agents()
+    public void Largest_hello_fits()
     {
         var address = IpAddress.ParseOrThrow("2001:db80:1111:2222:3333:4444:5555:6666");
         var text = new string('x', byte.MaxValue);
         var status = new VipStatus { Explanation = text, Checks = text, Settings = text[..150] };
-        var older = new GossipMessage.Hello(VipProtocol.GetNodeName(address), 1, 2, status);
         var facts = new VipNodeFacts
         {
             Mac = new MacAddress(3),
@@ -124,10 +111,9 @@ public sealed class GossipCodecTests
             UnroutedAddresses = [address, address],
             ReachablePeers = [.. Enumerable.Repeat(address, VipNodeFacts.MaxProbedPeers)],
         };
-        var newer = older with { Status = status with { Facts = facts, ForgottenNodes = [address] } };
+        status = status with { Facts = facts, ForgottenNodes = [address] };
 
-        Message_round_trips(newer);
-        Assert.Equal(Write(older), Write(newer)[..Write(older).Length]);
+        Message_round_trips(new GossipMessage.Hello(VipProtocol.GetNodeName(address), 1, 2, status));
     }
 
     [Fact]

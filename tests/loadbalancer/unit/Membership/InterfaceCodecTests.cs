@@ -55,14 +55,6 @@ public sealed class InterfaceCodecTests
     }
 
     [Fact]
-    public void Extended_digest_starts_with_the_digest_that_older_speakers_read()
-    {
-        var plain = new GossipMessage.Digest(Sender, 1);
-
-        Assert.Equal(Write(plain), Write(plain with { InterfacesHash = 2 })[..Write(plain).Length]);
-    }
-
-    [Fact]
     public void Reader_rejects_truncated_reports_and_does_not_throw_on_corrupted_ones()
     {
         var datagram = Write(Report);

@@ -1,5 +1,4 @@
 using Clarion.Membership.Claims;
-using Clarion.Membership.Interfaces;
 using Clarion.Membership.Wire;
 using Clarion.Primitives;
 
@@ -17,12 +16,6 @@ public sealed class VersionSkewTests
     [MemberData(nameof(Messages))]
     public void Reader_ignores_trailing_bytes_after_a_message(GossipMessage message)
     {
-        // A later version appends its fields after the optional last field, which every current agent sends.
-        if (message is GossipMessage.Hello hello)
-            message = hello with { Status = hello.Status with { Checks = "--ignore-conflicts", Facts = new() } };
-        else if (message is GossipMessage.InterfaceReport report)
-            message = report with { KubeProxy = KubeProxyStatus.Unhealthy };
-
         Assert.True(GossipReader.TryRead([.. Write(message), .. TrailingBytes], out var decoded, out _));
         Assert.Equal(message, decoded);
     }
