@@ -3,13 +3,13 @@ using Clarion.Commands.Check;
 using Clarion.Commands.Components;
 using Clarion.Commands.Dashboard;
 using Clarion.Commands.Diag;
+using Clarion.Commands.Drain;
 using Clarion.Commands.Explain;
 using Clarion.Commands.Gateways;
 using Clarion.Commands.Help;
 using Clarion.Commands.Layer2;
 using Clarion.Commands.Migrate;
 using Clarion.Commands.Migrate.Verify;
-using Clarion.Commands.Plan;
 using Clarion.Commands.Summaries;
 using Clarion.Commands.Validate;
 using Clarion.Commands.Vips;
@@ -42,7 +42,6 @@ internal static class CommandTree
             "Operate",
             DrainCommand.Create(invocation),
             DrainCommand.CreateUndrain(invocation),
-            PlanCommand.Create(invocation),
             new ValidateCommand(invocation),
             new DiagCommand(invocation));
         root.AddGroup("Migrate", new MigrateCommand(invocation) { new VerifyCommand(invocation) });

@@ -35,7 +35,7 @@ public sealed class FolderOrderTests
         ["src/cli/Clarion"] =
         [
             Root, "Commands/Components", "Commands/Help", "Commands/Vips", "Commands/Diag", "Commands/Dashboard",
-            "Commands/Migrate/Verify", "Commands/Migrate", "Commands/Plan", "Commands/Validate", "Commands/Check",
+            "Commands/Migrate/Verify", "Commands/Migrate", "Commands/Drain", "Commands/Validate", "Commands/Check",
             "Commands/Explain", "Commands/Gateways", "Commands/Bgp", "Commands/Layer2", "Commands/Decisions",
             "Commands/Summaries", "Commands", "Inspection/Sites", "Inspection/Findings", "Inspection", "Sessions",
         ],

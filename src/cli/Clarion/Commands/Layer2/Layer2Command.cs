@@ -12,7 +12,7 @@ internal static class Layer2Command
 {
     private static readonly Column[] Columns =
     [
-        .. GroupCells.IdentityColumns,
+        new Column("ADDRESS", "addresses"), new Column("SERVICE", "services"),
         new Column("OWNER", "owner"), new Column("SINCE", "since"), new Column("REASON", "reason"),
         new Column("NEXT", "next"), new Column("HEALTH", "health"),
     ];
@@ -51,7 +51,8 @@ internal static class Layer2Command
         var verdicts = group.Addresses.Select(address => dryRun.Health.Addresses[address]).ToList();
         var worst = verdicts.MaxBy(verdict => verdict.State)!;
         var owners = verdicts.SelectMany(verdict => verdict.Layer2Nodes).Distinct().Order().ToList();
-        var reason = GroupCells.CreateReasonCell(group);
+        var text = PlacementReasons.Catalog[group.Reason];
+        var reason = group.Owner is null ? new Cell(text.Sentence, text.Code) { Tone = Tone.Bad } : text.Code;
         if (owners.Count == 0 && worst.State != HealthState.Announced)
         {
             var cause = worst.Findings[0].Diagnostic.Reason;
@@ -62,9 +63,11 @@ internal static class Layer2Command
             reason = reportedReason;
         }
 
+        var services = group.Services.Select(service => service.ToString()).ToList();
         return
         [
-            .. GroupCells.CreateIdentityCells(group),
+            Cell.FromList(group.Addresses.Select(address => address.ToString())),
+            Cell.FromList(services) with { Subject = services[0] },
             owners.Count == 0 ? new Cell("none", null) : string.Join(", ", owners),
             Cell.FromAge(GetAnnouncedSince(owners, dryRun.GetService(group.Services[0])), dryRun.Snapshot.Timestamp),
             reason,

@@ -5,7 +5,7 @@ using Clarion.Api.Meta;
 
 namespace Clarion.Commands.Validate;
 
-/// <summary>Derives the cluster snapshots that <c>clarion plan apply</c> compares.</summary>
+/// <summary>Derives the cluster snapshots that <c>validate</c> and <c>migrate</c> examine.</summary>
 internal static class PlannedSnapshot
 {
     /// <summary>

@@ -17,7 +17,7 @@ internal static class Finding
     /// Returns the findings about the installation, the configuration and the allocation of IPs. They precede the
     /// health findings, which they often cause.
     /// </summary>
-    public static IEnumerable<Diagnostic> FindInObjects(DryRun dryRun) => InstallationFindings.Find(dryRun)
+    private static IEnumerable<Diagnostic> FindInObjects(DryRun dryRun) => InstallationFindings.Find(dryRun)
         .Concat(ConfigurationFindings.Find(dryRun))
         .Concat(dryRun.Services.Select(ServiceFindings.CheckAssignedAddresses).OfType<Diagnostic>());
 

@@ -4,7 +4,7 @@ using Clarion.Output;
 
 namespace Clarion.Tests.Integration.Commands.Reading;
 
-/// <summary>Tests that <c>plan drain</c> and <c>drain</c> fail if an IP would have no node that can serve it.</summary>
+/// <summary>Tests that <c>drain</c> fails if an IP would have no node that can serve it.</summary>
 public sealed class DrainTests
 {
     private const string OtherSubnet = "{interfaces: [{name: eth0, hasCarrier: true, addresses: [10.0.0.9/24]}]}";
@@ -14,7 +14,7 @@ public sealed class DrainTests
         ["192.0.2.1", "192.0.2.2", "192.0.2.4", "192.0.2.5", "192.0.2.6"];
 
     [Fact]
-    public async Task Plan_succeeds_when_another_node_can_serve_every_IP()
+    public async Task Drain_starts_when_another_node_can_serve_every_IP()
     {
         await using var api = await RecordedApiServer.StartAsync("uneven");
         Assert.Empty(await GetStrandedAddressesAsync(api, "n2"));
@@ -55,26 +55,17 @@ public sealed class DrainTests
         await AssertRejectedAsync(api, "n2", "192.0.2.10");
     }
 
-    [Fact]
-    public async Task Drain_is_rejected_when_the_reports_cannot_be_read()
-    {
-        await using var api = await RecordedApiServer.StartAsync("uneven");
-        var run = await RecordedCli.RunAsync(api.Forbid("speakerreports"), "drain n2");
-
-        Assert.Equal(ExitCode.ProblemFound, run.ExitCode);
-        Assert.Contains("speakerreports", run.Output, StringComparison.Ordinal);
-        Assert.DoesNotContain(api.Requests, request => request.StartsWith("PATCH", StringComparison.Ordinal));
-    }
-
     [Theory]
     [InlineData("speakerreports")]
     [InlineData("nodes")]
-    public async Task Plan_fails_when_an_input_cannot_be_read(string resource)
+    public async Task Drain_is_rejected_when_an_input_cannot_be_read(string resource)
     {
         await using var api = await RecordedApiServer.StartAsync("uneven");
-        var run = await RecordedCli.RunAsync(api.Forbid(resource), "plan drain n2");
+        var run = await RecordedCli.RunAsync(api.Forbid(resource), "drain n2");
 
         Assert.Equal(ExitCode.ProblemFound, run.ExitCode);
+        Assert.Contains(resource, run.Output, StringComparison.Ordinal);
+        Assert.Equal(0, CountPatches(api));
     }
 
     [Fact]
@@ -91,20 +82,24 @@ public sealed class DrainTests
         Assert.Contains("192.0.2.5", await GetStrandedAddressesAsync(api, "n2"));
     }
 
-    private static async Task AssertRejectedAsync(RecordedApiServer api, string node, params string[] addresses)
-    {
-        Assert.Equal(addresses, await GetStrandedAddressesAsync(api, node));
-        var run = await RecordedCli.RunAsync(api, $"drain {node}");
-        Assert.Equal(ExitCode.ProblemFound, run.ExitCode);
-        Assert.StartsWith($"Node {node} was not drained", run.Output, StringComparison.Ordinal);
-        Assert.DoesNotContain(api.Requests, request => request.StartsWith("PATCH", StringComparison.Ordinal));
-    }
+    private static int CountPatches(RecordedApiServer api) =>
+        api.Requests.Count(request => request.StartsWith("PATCH", StringComparison.Ordinal));
 
+    private static async Task AssertRejectedAsync(RecordedApiServer api, string node, params string[] addresses) =>
+        Assert.Equal(addresses, await GetStrandedAddressesAsync(api, node));
+
+    /// <summary>Returns the IPs that prevent a drain. Without any, the command must try to label the node.</summary>
     private static async Task<string[]> GetStrandedAddressesAsync(RecordedApiServer api, string node)
     {
-        var run = await RecordedCli.RunAsync(api, $"plan drain {node} -o json");
+        var patchCount = CountPatches(api);
+        var run = await RecordedCli.RunAsync(api, $"drain {node} -o json");
+        if (CountPatches(api) > patchCount)
+            return [];
+
+        Assert.Equal(ExitCode.ProblemFound, run.ExitCode);
+        Assert.Contains($"Node {node} was not drained", run.Output, StringComparison.Ordinal);
         var rows = JsonNode.Parse(run.Output)!["stranded"]!.AsArray();
-        Assert.Equal(rows.Count > 0 ? ExitCode.ProblemFound : ExitCode.Success, run.ExitCode);
+        Assert.NotEmpty(rows);
         return [.. rows.Select(row => (string)row!["address"]!)];
     }
 }

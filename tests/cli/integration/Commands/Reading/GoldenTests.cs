@@ -23,8 +23,6 @@ public sealed class GoldenTests
     [InlineData("bgp neighbors", "unhealthy", "bgp-neighbors")]
     [InlineData("bgp routes", "unhealthy", "bgp-routes")]
     [InlineData("bgp routes 192.0.2.11", "unhealthy", "bgp-routes-silent")]
-    [InlineData("plan drain n1", "uneven", "plan-drain")]
-    [InlineData("plan rebalance", "uneven", "plan-rebalance")]
     [InlineData("explain 192.0.2.10", "unhealthy", "explain-address")]
     [InlineData("explain 192.0.2.14", "unhealthy", "explain-neighbor")]
     [InlineData("status", "gateways", "status-gateways")]

@@ -3,7 +3,7 @@ using Clarion.Health.Layer2;
 using Clarion.Placement.Layer2;
 using Clarion.Placement.Reasons;
 
-namespace Clarion.Commands.Plan;
+namespace Clarion.Commands.Drain;
 
 /// <summary>Predicts the effect of draining a node, from the objects and the speakers' reports.</summary>
 internal sealed class DrainPlan
@@ -11,22 +11,22 @@ internal sealed class DrainPlan
     private readonly DryRun dryRun;
     private readonly NodeName node;
 
+    /// <summary>The placement after the drain.</summary>
+    private readonly Planner planner;
+
     public DrainPlan(DryRun dryRun, NodeName node)
     {
         this.dryRun = dryRun;
         this.node = node;
-        Planner = dryRun.PlanWithout(node);
+        planner = dryRun.PlanWithout(node);
         var movedServices = dryRun.Groups.Where(group => group.Owner == node).SelectMany(group => group.Services)
             .ToHashSet();
-        Moves = PlacedGroup.GetAll(Planner.ClusterState, Planner.Placements)
+        Moves = PlacedGroup.GetAll(planner.ClusterState, planner.Placements)
             .RemoveAll(group => !group.Services.Any(movedServices.Contains));
         // Services that share an IP form separate groups once they have no node.
         var strandedOnLayer2 = FindStrandedOnLayer2().DistinctBy(entry => entry.Address);
         StrandedAddresses = [.. strandedOnLayer2.Concat(FindStrandedOnBgp()).OrderBy(entry => entry.Address)];
     }
-
-    /// <summary>The placement after the drain.</summary>
-    public Planner Planner { get; }
 
     /// <summary>The layer 2 groups that the node announces now, each with its owner after the drain.</summary>
     public ImmutableArray<PlacedGroup> Moves { get; }
@@ -69,7 +69,7 @@ internal sealed class DrainPlan
     {
         if (placed.Owner is not { } successor)
         {
-            return Planner.Placements[placed.Services[0]].IsAnnounced
+            return planner.Placements[placed.Services[0]].IsAnnounced
                 ? $"No node other than {node} can reply to ARP or NDP requests for it."
                 : $"Without node {node}: {PlacementReasons.Catalog[placed.Reason].Sentence}";
         }

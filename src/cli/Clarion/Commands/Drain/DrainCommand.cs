@@ -5,7 +5,7 @@ using Clarion.Health;
 using Clarion.Health.Facts;
 using Clarion.Kubernetes.Client;
 
-namespace Clarion.Commands.Plan;
+namespace Clarion.Commands.Drain;
 
 /// <summary>
 /// Implements <c>clarion drain</c>, which moves all load balancer IPs off a node before maintenance, and <c>clarion
@@ -28,8 +28,7 @@ internal static class DrainCommand
             OptionParsers.ParseFlag);
         var command = Create(
             invocation,
-            ("drain", "Move all load balancer IPs off a node and wait for the handover.",
-                ["clarion drain n1", "clarion plan drain n1"]),
+            ("drain", "Move all load balancer IPs off a node and wait for the handover.", ["clarion drain n1"]),
             (session, node, parsed, cancellationToken) => Inspector.InspectAsync(
                 session, dryRun => DrainAsync(session, dryRun, node, parsed.GetValue(force), cancellationToken),
                 cancellationToken));
