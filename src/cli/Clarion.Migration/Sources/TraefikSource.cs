@@ -2,7 +2,7 @@ using Clarion.Schemas;
 
 namespace Clarion.Migration.Sources;
 
-/// <summary>Names the equivalents of Traefik's Middlewares, TLS options and routes. Nothing is converted.</summary>
+/// <summary>Reports the protections of Traefik's Middlewares, TLS options and routes. Nothing is converted.</summary>
 internal sealed class TraefikSource : IMigrationSource
 {
     /// <summary>The current API group, and the one that Traefik used before version 3.</summary>
@@ -14,6 +14,9 @@ internal sealed class TraefikSource : IMigrationSource
         ("IngressRoute", "ingressroutes"), ("IngressRouteTCP", "ingressroutetcps"),
         ("IngressRouteUDP", "ingressrouteudps"),
     ];
+
+    private static readonly UnappliedFields Fields =
+        new("Traefik", "https://clarion-lb.dev/guides/migrate-from-traefik/");
 
     public IReadOnlyList<SourceResource> Resources { get; } =
     [
@@ -28,45 +31,16 @@ internal sealed class TraefikSource : IMigrationSource
             "IngressRoute" => ReportRoute(context, item, "an HTTPRoute"),
             "IngressRouteTCP" => ReportRoute(context, item, "a TCPRoute or TLSRoute"),
             "IngressRouteUDP" => ReportRoute(context, item, "a UDPRoute"),
-            "TLSOption" => FieldEquivalents.Report(item, "Traefik", FindTlsOption),
-            _ => FieldEquivalents.Report(item, "Traefik", FindMiddleware),
+            "TLSOption" => Fields.Report(item, field => field == "clientAuth"),
+            _ => Fields.Report(item, type => IsAccessControl(type)),
         });
 
-    private static Equivalent FindMiddleware(string type) => type switch
-    {
-        "basicAuth" or "digestAuth" => Equivalent.AccessPolicy(
-            "basicAuth over HTTPS", "Put any headerField in headers.request.remove, or users can forge it."),
-        "forwardAuth" => Equivalent.AccessPolicy(
-            "externalAuth",
-            "Set path to the path of the address, and move the rules in its query, such as allowed_groups, to the "
-                + "server. Copy authResponseHeaders to responseHeaders, or clients can forge them. List the headers "
-                + "that the server reads in requestHeaders."),
-        "ipAllowList" or "ipWhiteList" => Equivalent.AccessPolicy(
-            "sourceRanges", "Replace any ipStrategy with clientIP, or the ranges apply to the proxy in front."),
-        "rateLimit" => Equivalent.Policy("rateLimit"),
-        "inFlightReq" or "inFlightConn" => Equivalent.Policy("connectionLimit"),
-        "buffering" => Equivalent.Policy("limits"),
-        "compress" => Equivalent.Policy("compression"),
-        "errors" => Equivalent.Policy("errorPages"),
-        "headers" => new Equivalent("Use headers in a TrafficPolicy, and the CORS filter in the HTTPRoute."),
-        "passTLSClientCert" => Equivalent.Policy("tls"),
-        "redirectRegex" => Equivalent.Policy("regexRedirect"),
-        "replacePathRegex" or "stripPrefixRegex" => Equivalent.Policy("regexRewrite"),
-        "addPrefix" or "stripPrefix" or "replacePath" => Equivalent.Route("the URLRewrite filter"),
-        "redirectScheme" => Equivalent.Route("the RequestRedirect filter"),
-        "retry" => Equivalent.Route("retry"),
-        "chain" => new Equivalent(
-            "Create a TrafficPolicy for each chained Middleware, so that all of them apply.", IsAccessControl: true),
-        "circuitBreaker" or "contentType" or "grpcWeb" => Equivalent.None,
-        _ => Equivalent.Unknown,
-    };
-
-    private static Equivalent FindTlsOption(string field) => field switch
-    {
-        "clientAuth" => new Equivalent("Use spec.tls.frontend in the Gateway.", IsAccessControl: true),
-        "minVersion" or "cipherSuites" => Equivalent.Policy("tls"),
-        _ => Equivalent.None,
-    };
+    /// <summary>An unknown type of Middleware counts as an access control.</summary>
+    private static bool IsAccessControl(string type) => type is not (
+        "rateLimit" or "inFlightReq" or "inFlightConn" or "buffering" or "compress" or "errors" or "headers"
+        or "passTLSClientCert" or "redirectRegex" or "replacePathRegex" or "stripPrefixRegex" or "addPrefix"
+        or "stripPrefix" or "replacePath" or "redirectScheme" or "retry" or "circuitBreaker" or "contentType"
+        or "grpcWeb");
 
     private static ObjectReport ReportRoute(MigrationContext context, InputObject route, string replacement)
     {
@@ -100,6 +74,6 @@ internal sealed class TraefikSource : IMigrationSource
         var kind = route.Kind == "IngressRouteTCP" ? "MiddlewareTCP" : "Middleware";
         var middleware = context.Input.Objects.FirstOrDefault(
             item => item.Kind == kind && item.Namespace == ns && item.Name == name);
-        return middleware?.Spec.Any(entry => FindMiddleware(entry.Key).IsAccessControl) ?? true;
+        return middleware?.Spec.Any(entry => IsAccessControl(entry.Key)) ?? true;
     }
 }

@@ -102,6 +102,9 @@ public sealed class ForeignPolicyKind
             && !mixedFields.Contains(path);
     }
 
+    /// <summary>Returns whether the children of a top-level field must be classified one by one.</summary>
+    public bool IsMixed(string field) => mixedFields.Contains(field);
+
     /// <summary>Returns the paths of a policy's access controls, with a second segment only if it matters.</summary>
     internal IEnumerable<string> FindAccessControls(ForeignPolicySpec spec) => spec.Fields.Where(IsAccessControl)
         .Select(path => mixedFields.Contains(GetTopLevelField(path)) ? path : GetTopLevelField(path)).Distinct();

@@ -116,7 +116,7 @@ internal static class NginxConfigKeys
         {
             var alternative = NginxAnnotationCatalog.Find(key) is { Support: AnnotationSupport.Supported }
                 ? $"Set the annotation {NginxAnnotations.Prefix}{key} on each Ingress."
-                : Equivalent.None.Alternative;
+                : "There is no equivalent. Check that you do not need it.";
             return (LossImpact.Setting, NotApplied, alternative);
         }
 
@@ -146,7 +146,8 @@ internal static class NginxConfigKeys
         "block-referers" =>
             "Use externalAuth in a TrafficPolicy, with the header in requestHeaders and a server that checks it.",
         "bind-address" or "bind-address-ipv4" or "bind-address-ipv6" or "plugins" or "global-auth-method"
-            or "global-auth-request-redirect" => Equivalent.Unknown.Alternative,
+            or "global-auth-request-redirect" =>
+            "There is no known equivalent. Check whether the setting restricts access.",
         _ => null,
     };
 }

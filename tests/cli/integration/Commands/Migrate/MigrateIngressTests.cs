@@ -277,37 +277,6 @@ public sealed class MigrateIngressTests
     }
 
     [Theory]
-    [InlineData("gateway.envoyproxy.io", "SecurityPolicy", "basicAuth jwt extAuth oidc apiKeyAuth authorization")]
-    [InlineData("gateway.envoyproxy.io", "ClientTrafficPolicy", "tls.minVersion clientIPDetection "
-        + "connection.connectionLimit headers.earlyRequestHeaders")]
-    [InlineData("gateway.envoyproxy.io", "BackendTrafficPolicy",
-        "rateLimit requestBuffer compression responseOverride loadBalancer")]
-    [InlineData("gateway.envoyproxy.io", "HTTPRouteFilter", "urlRewrite directResponse")]
-    [InlineData("gateway.envoyproxy.io", "EnvoyProxy", "provider.kubernetes.envoyService.externalTrafficPolicy")]
-    [InlineData("traefik.io", "Middleware", "basicAuth digestAuth forwardAuth ipAllowList rateLimit inFlightReq "
-        + "buffering compress errors headers passTLSClientCert redirectRegex replacePathRegex")]
-    [InlineData("traefik.io", "TLSOption", "minVersion")]
-    public async Task Alternatives_name_fields_of_the_TrafficPolicy_CRD(string group, string kind, string paths)
-    {
-        using var stream = new StreamReader(
-            typeof(MigrateCommand).Assembly.GetManifestResourceStream("clarion-crds.yaml")!);
-        var crd = YamlText.ParseAll(await stream.ReadToEndAsync(TestContext.Current.CancellationToken), out _)
-            .Select(document => document.Root?["spec"])
-            .Single(spec => (string?)spec?["names"]?["kind"] == "TrafficPolicy")!;
-        var fields = crd["versions"]![0]!["schema"]!["openAPIV3Schema"]!["properties"]!["spec"]!["properties"]!;
-        var specs = paths.Split(' ').Select(
-            path => Enumerable.Reverse(path.Split('.')).Aggregate("{a: b}", (inner, name) => $"{{{name}: {inner}}}"));
-
-        var (_, reports) = await MigrateAsync(
-            [.. specs.Select(spec => $"{{apiVersion: {group}/v1alpha1, kind: {kind}, spec: {spec}}}")]);
-
-        Assert.Equal(paths.Split(' ').Length, reports.Count);
-        Assert.All(reports, report => Assert.Contains(
-            Regex.Match($"{report!["lost"]![0]!["fix"]}", @"^Use (\w+).* in a TrafficPolicy").Groups[1].Value,
-            fields.AsObject().Select(field => field.Key)));
-    }
-
-    [Theory]
     [InlineData("/admin", "N/allowlist-source-range: 192.0.2.0/24", "")]
     [InlineData("/", "N/limit-rps: '5'", "setting")]
     [InlineData("/", "N/allowlist-source-range: 192.0.2.0/24", "accessControl")]
