@@ -22,6 +22,9 @@ internal static class ReasonPage
 {
     public const string Path = "docs/reference/reasons.md";
 
+    /// <summary>Marks a section whose codes appear in no condition or metric, or belong to stable flows.</summary>
+    public const string NotStable = "These codes can change in any release.";
+
     public static string Render()
     {
         var page = new StringBuilder();
@@ -29,8 +32,8 @@ internal static class ReasonPage
             # Reasons
 
             When Clarion rejects, withholds or changes something, it reports a reason code in Events, conditions and
-            logs. Reason codes are stable, so you can use them in scripts and alerts. Each entry describes the cause
-            and the fix.
+            logs. You can use the codes in scripts and alerts, unless their section states that they can change. Each
+            entry describes the cause and the fix.
 
             <!-- Generated from the code. Update it with `CLARION_UPDATE=1 ./test --suite architecture`. -->
 
@@ -49,11 +52,11 @@ internal static class ReasonPage
         AppendSection(page, "Lost addresses", """
             These reasons explain why a Service lost its load balancer IP. They appear in the `ClearAssignment` Event
             of the Service.
-            """, LossReasons.Catalog);
+            """, LossReasons.Catalog, isStable: false);
         AppendSection(page, "Pools", """
             These reasons explain whether a Service can get an IP from a pool. `clarion explain NAMESPACE/NAME` lists
             one for each pool.
-            """, PoolReasons.Catalog);
+            """, PoolReasons.Catalog, isStable: false);
         AppendSection(page, "Announcement", """
             These reasons explain why a particular node announces a Service, or why no node does. Speakers log them.
             If no node announces the Service, the reason also appears in its `clarion-lb.dev/Announced` condition.
@@ -61,15 +64,15 @@ internal static class ReasonPage
         AppendSection(page, "Nodes", """
             These reasons explain whether a node announces a Service. `clarion explain NAMESPACE/NAME` lists one for
             each node.
-            """, NodeReasons.Catalog);
+            """, NodeReasons.Catalog, isStable: false);
         AppendSection(page, "L2Advertisements", """
             These reasons explain whether an L2Advertisement applies to a Service. `clarion explain NAMESPACE/NAME`
             lists them.
-            """, AdvertisementReasons.Catalog);
+            """, AdvertisementReasons.Catalog, isStable: false);
         AppendSection(page, "Stable flows", """
             These reasons appear in the `clarion-lb.dev/StableFlows` condition of a Service. See [Stable
             flows](../guides/stable-flows.md#how-it-works).
-            """, FlowReasons.Catalog);
+            """, FlowReasons.Catalog, isStable: false);
         AppendSection(page, "Dead endpoints", """
             These reasons explain why the controller does or does not mark the pods of a dead node as not ready. See
             [Remove dead endpoints](../guides/high-availability.md#dead-endpoints).
@@ -81,7 +84,7 @@ internal static class ReasonPage
         AppendSection(page, "Network interfaces", """
             These reasons explain why a speaker does not announce on an interface. They appear in the speaker's
             `/readyz` response, in `clarion nodes`, and in the `noUsableInterface` Event on the speaker's pod.
-            """, InterfaceVerdicts.Catalog);
+            """, InterfaceVerdicts.Catalog, isStable: false);
         AppendSection(page, "Node settings", """
             These reasons identify node settings that interfere with layer 2 mode. The speaker logs each one once, and
             `clarion warnings` lists them.
@@ -89,14 +92,14 @@ internal static class ReasonPage
         AppendSection(page, "CLI findings", """
             `clarion status`, `clarion warnings` and `clarion explain` detect these problems in addition to the
             problems that the controller and the speakers report.
-            """, FindingReasons.Catalog);
+            """, FindingReasons.Catalog, isStable: false);
         AppendHealthSections(page);
         AppendSection(page, "Path checks", """
             These reasons explain why a step of [`clarion check`](../operations/check.md) did not pass.
-            """, CheckReasons.Catalog);
+            """, CheckReasons.Catalog, isStable: false);
         AppendSection(page, "Virtual IP", """
             `clarion vip status` reports these problems of the API server's [VIP](../guides/control-plane-vip.md).
-            """, VipReasons.Catalog);
+            """, VipReasons.Catalog, isStable: false);
         return page.ToString();
     }
 
@@ -121,10 +124,12 @@ internal static class ReasonPage
     }
 
     private static void AppendSection<TReason>(
-        StringBuilder page, string title, string introduction, ReasonCatalog<TReason> catalog)
+        StringBuilder page, string title, string introduction, ReasonCatalog<TReason> catalog, bool isStable = true)
         where TReason : struct, Enum
     {
         page.Append($"\n## {title}\n\n{introduction}\n");
+        if (!isStable)
+            page.Append($"\n{NotStable}\n");
         foreach (var text in catalog.All)
             page.Append($"\n### {text.Code}\n\n{text.Sentence}\n\n{text.Remedy}\n");
     }

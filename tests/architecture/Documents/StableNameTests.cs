@@ -15,10 +15,13 @@ public sealed class StableNameTests
     /// <summary>Matches the code span in the first column of a table.</summary>
     private const string FirstColumn = @"^\| `([^`]+)`";
 
+    /// <summary>Matches the names of stable flows, which the policy exempts.</summary>
+    private const string StableFlowsName = "(?i)stable.?flows|--flow-|clarion_flows_";
+
     [Fact]
     public void No_stable_name_disappears()
     {
-        var current = FindNames().ToList();
+        var current = FindNames().Where(name => !Regex.IsMatch(name, StableFlowsName)).ToList();
         var listed = File.ReadAllLines(Repository.GetPath(ListPath));
         if (Environment.GetEnvironmentVariable("CLARION_UPDATE") == "1")
         {
@@ -48,7 +51,10 @@ public sealed class StableNameTests
            from detail in Find(cells[2], @"`(\w+)`").Select(label => $"label {label}").Append(cells[1])
            select $"metric {cells[0].Trim('`')} {detail}",
         .. Find(ReadFile("deploy/chart/alerts.yaml"), "^  alert: (.+)").Select(name => $"alert {name}"),
-        .. Find(ReasonPage.Render(), "^### (.+)").Select(code => $"reason {code}"),
+        .. from section in GetSections(ReasonPage.Render())
+           where !section.Text.Contains(ReasonPage.NotStable, StringComparison.Ordinal)
+           from code in Find(section.Text, "^### (.+)")
+           select $"reason {code}",
         .. from type in (Type[])[typeof(ConditionTypes), typeof(Translation.Reasons.StatusConditions)]
            from constant in type.GetFields()
            let name = $"{constant.GetValue(null)}"
