@@ -185,14 +185,6 @@ gateway:
   allowExternalNames: false
   # Allow the API server and the kubelet's port 10250 as backends, as authorization servers and in JWKS URLs.
   allowControlPlaneBackends: false
-  # Limits on what the Gateways, routes, Ingresses and policies of one namespace can use. The budgets are
-  # `translationSteps`, `rules`, `hosts`, `aliases`, `expressions`, `regexMatchCost`, `routeBytes`, `configBytes`,
-  # `endpoints`, `dnsNames`, `listeners`, `proxyPorts`, `certificates`, `annotationSecrets` and `policyObjects`.
-  budgets:
-    # Limits that replace the built-in ones in every namespace, such as `{proxyPorts: 16}`.
-    defaults: {}
-    # Limits for individual namespaces, such as `{shop: {configBytes: 67108864}}`.
-    namespaces: {}
   # The gateway controller, which translates Gateway API resources into the proxies' configuration.
   controller:
     # Additional command-line options for `clarion gateway-controller`.
@@ -245,6 +237,10 @@ multiTenancy:
   # The namespaces of each domain, such as `{shop.example: [shop], "*.apps.example": [web, api]}`. The most specific
   # domain applies. `"*"` stands for all other names and for rules without a host.
   domains: {}
+  # Limit on the summed size of each namespace's Gateways, routes, Ingresses and policies, in MiB.
+  maxMebibytes: 16
+  # Limit on the ports of each namespace's Gateways and ListenerSets.
+  maxPorts: 256
 
 # Ingress support. It runs in the gateway controller and the proxies, so the `gateway` values also apply.
 ingress:

@@ -281,6 +281,8 @@ spec:
             {{- end }}
             {{- if .Values.multiTenancy.enabled }}
             - --multi-tenancy
+            - --namespace-mebibytes={{ .Values.multiTenancy.maxMebibytes }}
+            - --namespace-ports={{ .Values.multiTenancy.maxPorts }}
             {{- end }}
             {{- $domains := list }}
             {{- range $domain, $tenants := .Values.multiTenancy.domains }}
@@ -291,18 +293,6 @@ spec:
             {{- end }}
             {{- with .Values.loadBalancerClass }}
             - --default-lb-class={{ . }}
-            {{- end }}
-            {{- $budgets := list }}
-            {{- range $name, $limit := .Values.gateway.budgets.defaults }}
-            {{- $budgets = append $budgets (printf "%s=%d" $name (int64 $limit)) }}
-            {{- end }}
-            {{- range $tenant, $limits := .Values.gateway.budgets.namespaces }}
-            {{- range $name, $limit := $limits }}
-            {{- $budgets = append $budgets (printf "%s/%s=%d" $tenant $name (int64 $limit)) }}
-            {{- end }}
-            {{- end }}
-            {{- with $budgets }}
-            - --budgets={{ join "," . }}
             {{- end }}
             {{- range .Values.gateway.controller.extraArgs }}
             - {{ . | quote }}

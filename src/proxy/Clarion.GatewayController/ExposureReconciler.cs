@@ -43,7 +43,7 @@ internal sealed class ExposureReconciler(KubernetesClient client, GatewayInforme
         if (upToDateInputs.TryGetValue(gateway, out var lastInputs) && lastInputs.SequenceEqual(inputs))
             return [];
 
-        // A Gateway that is over budget has no ports. An existing Service is kept, so that the Gateway keeps its IP.
+        // A Gateway that exceeds a limit has no ports. An existing Service is kept, so that the Gateway keeps its IP.
         if (ports.IsEmpty)
             return [.. existing.Select(slice => ApiWrite.Delete(client, Kinds.EndpointSlice, slice))];
         List<ApiWrite> writes =

@@ -75,13 +75,6 @@ public sealed class GatewayControllerComponent : IDisposable
         CertificateMetrics.AddTo(Meter, () => translation.LeaderResult?.Parts);
     }
 
-    /// <summary>The limits of each namespace.</summary>
-    public NamespaceBudgets Budgets
-    {
-        get => translation.Budgets;
-        init => translation.Budgets = value;
-    }
-
     /// <summary>The trust that the operator has declared.</summary>
     public TrustOptions Trust
     {

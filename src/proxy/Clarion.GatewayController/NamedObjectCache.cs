@@ -23,7 +23,7 @@ internal sealed class NamedObjectCache<T>(
 
     private const int MaxConcurrentRequests = 4;
 
-    /// <summary>The limit for all namespaces together. The budgets keep one namespace far below it.</summary>
+    /// <summary>The limit for all namespaces together. Multi-tenancy keeps one namespace far below it.</summary>
     private const int MaxObjects = 10_000;
 
     /// <summary>The limit for the cached content of one namespace, in characters.</summary>

@@ -8,6 +8,7 @@ using Clarion.Translation.Exposure;
 using Clarion.Translation.Gateways;
 using Clarion.Translation.Ingresses.Classes;
 using Clarion.Translation.Inputs;
+using Clarion.Translation.Limits;
 using Clarion.Translation.Results;
 using Microsoft.Extensions.Logging;
 
@@ -46,9 +47,6 @@ internal sealed class TranslationLoop(
     private bool hasOtherWriteErrors;
     private bool hasChangedWriteError;
     private Instant nextErrorRefresh = new(long.MinValue);
-
-    /// <summary>The limits of each namespace. They must not change while the loop runs.</summary>
-    public NamespaceBudgets Budgets { get; set; } = NamespaceBudgets.Default;
 
     /// <summary>The trust that the operator has declared. The value must not change while the loop runs.</summary>
     public TrustOptions Trust { get; set; } = TrustOptions.Default;
@@ -178,14 +176,13 @@ internal sealed class TranslationLoop(
         var objects = Trust.ApplyTo(reader.Read(isFullTranslation: changes is null)) with
         {
             Now = time.GetUtcNow(),
-            Budgets = Budgets,
             DefaultLoadBalancerClass = DefaultLoadBalancerClass,
             FindServiceWriteError = service => writeErrorsByService.GetValueOrDefault(service.ToString()),
             FindProxyPort = (gateway, port) => ports.Find(gateway, port),
         };
         if (changes is null)
         {
-            objects = GatewayAdmission.Apply(objects);
+            objects = Admission.Apply(objects);
             AllocatePorts(objects);
         }
 

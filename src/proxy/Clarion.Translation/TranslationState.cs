@@ -3,10 +3,10 @@ using Clarion.Api.Meta;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Backends;
-using Clarion.Translation.Budgets;
 using Clarion.Translation.Gateways;
 using Clarion.Translation.Ingresses;
 using Clarion.Translation.Inputs;
+using Clarion.Translation.Limits;
 using Clarion.Translation.Policies;
 using Clarion.Translation.Results;
 using Clarion.Translation.Routes;
@@ -21,11 +21,12 @@ namespace Clarion.Translation;
 internal sealed class TranslationState
 {
     private readonly GrantIndex? grants;
+    private readonly IReadOnlyDictionary<RouteId, Rejection>? rejections;
     private readonly BackendResolver backends;
     private readonly UsedBackends usedBackends;
     private readonly PolicyBinder trafficPolicies;
     private readonly UsedPolicies usedPolicies;
-    private readonly RouteLedger ledger;
+    private readonly RouteAdmission admission;
     private readonly Dictionary<ObjectKey, GatewayState> gateways;
     private readonly RouteParents parents;
     private readonly IngressTranslation ingresses;
@@ -43,30 +44,29 @@ internal sealed class TranslationState
     private readonly HashSet<ObjectKey> changedGateways = [];
     private readonly HashSet<PolicyState> changedPolicies = [];
 
-    /// <param name="objects">The objects after <see cref="GatewayAdmission"/>.</param>
+    /// <param name="objects">The objects after <see cref="Admission"/>.</param>
     /// <param name="previous">The previous translation, or null. Its unchanged routes are not read again.</param>
     public TranslationState(GatewayObjects objects, TranslationState? previous)
     {
         grants = objects.Grants;
+        rejections = objects.Rejections;
         backends = new BackendResolver(objects, previous?.backends);
         usedBackends = new UsedBackends(backends, changedParts);
         trafficPolicies = new PolicyBinder(objects, backends);
         usedPolicies = new UsedPolicies(usedBackends, changedParts);
-        ledger = new RouteLedger(objects.Budgets);
+        admission = new RouteAdmission(objects);
         gateways = objects.GetManagedGateways().OrderBy(gateway => gateway.Metadata.Key)
             .Select(gateway => new GatewayState(gateway, objects, backends, trafficPolicies))
             .ToDictionary(gateway => gateway.Key);
         parents = new RouteParents(gateways);
         healthChecks = new HealthCheckCounter(gateways);
-        var reusableRoutes = previous?.ledger.Budgets == objects.Budgets ? previous.routes : [];
         foreach (var (kind, route) in objects.Routes)
-            AddRoute(kind, route, objects, reusableRoutes.GetValueOrDefault(new RouteId(kind, route.Metadata.Key)));
+            AddRoute(kind, route, previous?.routes.GetValueOrDefault(new RouteId(kind, route.Metadata.Key)));
         ingresses = new IngressTranslation(
-            objects, backends, usedBackends, trafficPolicies, usedPolicies, ledger, changedParts);
-        ingresses.ReadAll(previous?.ingresses);
-        ingresses.Attach(ledger.UpdateVerdicts(), objects, healthChecks);
+            objects, backends, usedBackends, trafficPolicies, usedPolicies, changedParts);
+        ingresses.AddAll(objects, previous?.ingresses, healthChecks);
         foreach (var state in routes.Values)
-            Attach(state);
+            Attach(state, objects);
         UpdateStatuses([.. routes.Keys]);
         var ports = gateways.Values.SelectMany(AddGateway).ToList();
         foreach (var policy in backends.Policies)
@@ -105,52 +105,43 @@ internal sealed class TranslationState
         && !changes.Ingress.Secrets.Any(ingresses.IsDefaultSecret)
         && !changes.Ingress.Ingresses.Any(change => ingresses.NeedsFullTranslation(change.Key, change.Value));
 
-    /// <summary>Returns whether the changed endpoints can change whether a policy or a backend is rejected.</summary>
+    /// <summary>Returns whether changes can affect which objects or backends are rejected.</summary>
     public bool AffectsVerdicts(TranslationChanges changes, GatewayObjects objects) =>
-        trafficPolicies.Endpoints.AffectsVerdicts(changes.EndpointServices, objects)
+        !admission.TryAdd(changes, objects)
         || changes.EndpointServices.Any(service => backends.AffectsBlockedPorts(objects, service));
 
     /// <summary>Applies changes to routes and endpoints, and updates <see cref="Result"/>.</summary>
     public void Apply(TranslationChanges changes, GatewayObjects objects)
     {
-        // A change to a ReferenceGrant needs a full translation, so the index is still valid.
-        objects = objects with { Grants = grants };
-        var refreshedBackends = backends.Refresh(objects, changes.EndpointServices, ledger);
+        // A change to a ReferenceGrant or a rejection needs a full translation, so both are still valid.
+        objects = objects with { Grants = grants, Rejections = rejections };
+        var refreshedBackends = backends.Refresh(objects, changes.EndpointServices);
         foreach (var (id, route) in changes.Routes)
         {
             if (routes.Remove(id, out var replaced))
             {
                 Detach(replaced);
-                ledger.Remove(id);
                 trafficPolicies.Unbind(id.Kind, id.Key);
                 trafficPolicies.Foreign.Unbind(id);
             }
 
             if (route is not null)
-                AddRoute(id.Kind, route, objects, cached: null);
+                AddRoute(id.Kind, route, cached: null);
         }
 
-        ingresses.Read(changes.Ingress, objects);
-
-        // A change can also move other routes of the same namespace into or out of its budget.
-        var changedVerdicts = ledger.UpdateVerdicts();
-        ingresses.Attach(changedVerdicts, objects, healthChecks);
-        var otherRoutes = changedVerdicts.Where(id => id.Kind != IngressNames.Kind && !changes.Routes.ContainsKey(id))
-            .ToList();
-        foreach (var id in otherRoutes)
-            Detach(routes[id]);
-        HashSet<RouteId> changedRoutes = [.. changes.Routes.Keys, .. otherRoutes];
+        ingresses.Apply(changes.Ingress, objects, healthChecks);
+        var changedRoutes = changes.Routes.Keys.ToHashSet();
         foreach (var id in changedRoutes.Where(routes.ContainsKey))
-            Attach(routes[id]);
+            Attach(routes[id], objects);
         foreach (var backend in refreshedBackends)
             usedBackends.UpdateEndpoints(backend);
         UpdateStatuses(changedRoutes);
         UpdateResult([.. changedRoutes]);
     }
 
-    /// <summary>Finds a route's listeners and adds it to the ledger, if it has a Clarion parent.</summary>
+    /// <summary>Adds a route and binds its policies, if it has a Clarion parent.</summary>
     /// <param name="cached">The route's state in the previous translation, or null.</param>
-    private void AddRoute(string kind, IRoute route, GatewayObjects objects, RouteState? cached)
+    private void AddRoute(string kind, IRoute route, RouteState? cached)
     {
         if (!parents.ContainsAnyParent(route))
             return;
@@ -159,12 +150,11 @@ internal sealed class TranslationState
             ? cached
             : new RouteState(kind, route, backends, policies);
         routes.Add(state.Id, state);
-        state.FindListeners(parents, objects, ledger);
     }
 
-    private void Attach(RouteState state)
+    private void Attach(RouteState state, GatewayObjects objects)
     {
-        state.Attach(ledger.FindRejection(state.Id));
+        state.Attach(parents, objects);
         shadowedStreams.Add(state);
         healthChecks.Add(state);
         if (state.Part is { } part)

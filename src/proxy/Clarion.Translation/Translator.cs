@@ -1,9 +1,9 @@
 using Clarion.Api.Gateways;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Backends;
-using Clarion.Translation.Budgets;
 using Clarion.Translation.Gateways;
 using Clarion.Translation.Inputs;
+using Clarion.Translation.Limits;
 using Clarion.Translation.Reasons;
 using Clarion.Translation.Results;
 using Clarion.Translation.Routes;
@@ -16,13 +16,13 @@ namespace Clarion.Translation;
 /// <remarks>
 /// <para>A translation has these steps:</para>
 /// <list type="number">
-/// <item>Select the Gateways of Clarion's classes, and reject those that are over budget
-/// (<see cref="GatewayAdmission"/>). Validate their settings, listeners, ListenerSets and certificates
+/// <item>Reject the objects that exceed a limit (<see cref="Admission"/>).</item>
+/// <item>Select the Gateways of Clarion's classes, and validate their settings, listeners and certificates
 /// (<see cref="GatewayState"/>, <see cref="ListenerState"/>).</item>
 /// <item>Validate the TrafficPolicies and bind them to their targets (<see cref="Policies.PolicyBinder"/>).</item>
 /// <item>Find the listeners that allow each route (<see cref="RouteState"/>).</item>
-/// <item>Validate the rules (<see cref="RuleReader"/>) and resolve their backends (<see cref="BackendResolver"/>),
-/// while a <see cref="WorkMeter"/> counts the work. Attach the routes that fit (<see cref="RouteLedger"/>).</item>
+/// <item>Validate the rules (<see cref="RuleReader"/>) and resolve their backends (<see cref="BackendResolver"/>).
+/// </item>
 /// <item>Collect the ports, endpoints and certificates into a <see cref="RoutingSnapshot"/>, and build the statuses.
 /// </item>
 /// </list>
@@ -57,7 +57,7 @@ public sealed class Translator
     /// </summary>
     /// <param name="changes">
     /// All changes since the previous call, or null if they are unknown or include other resources. With changes, the
-    /// cost does not depend on the number of routes, except in a namespace that is over budget and when a route starts
+    /// cost does not depend on the number of routes, except in a namespace at its limit and when a route starts
     /// or stops shadowing other routes.
     /// </param>
     public TranslationResult Update(GatewayObjects objects, TranslationChanges? changes = null)
@@ -65,7 +65,7 @@ public sealed class Translator
         ArgumentNullException.ThrowIfNull(objects);
         if (translation is null || changes is null || NeedsFullTranslation(changes)
             || translation.AffectsVerdicts(changes, objects))
-            translation = new TranslationState(GatewayAdmission.Apply(objects), translation);
+            translation = new TranslationState(Admission.Apply(objects), translation);
         else
             translation.Apply(changes, objects);
         return translation.Result;

@@ -28,9 +28,10 @@ public sealed class FolderOrderTests
             [Root, "Distribution", "Matching", "Snapshots", "Patterns", "Paths", "Addresses", "Collections"],
         ["src/proxy/Clarion.Translation"] =
         [
-            Root, "Views", "Results", "Ingresses", "Ingresses/Building", "Ingresses/Linking", "Ingresses/Ordering",
+            Root, "Limits", "Views", "Results", "Ingresses",
+            "Ingresses/Building", "Ingresses/Linking", "Ingresses/Ordering",
             "Ingresses/Admission", "Ingresses/Classes", "Ingresses/Parsing", "Ingresses/Nginx", "Routes", "Gateways",
-            "Policies", "Backends", "Exposure", "Budgets", "Validation", "Inputs", "Reasons",
+            "Policies", "Backends", "Exposure", "Validation", "Inputs", "Reasons",
         ],
         ["src/cli/Clarion"] =
         [

@@ -43,6 +43,7 @@ public sealed class ChartTests
     [InlineData(
         "ingress.enabled=true,ingress.service.loadBalancerIPs={fd00::1}", "- --gateway-namespace=clarion-gateway")]
     [InlineData("speaker.failoverTime=500ms", "- --failover-time=500ms")]
+    [InlineData("ingress.enabled=true,multiTenancy.enabled=true,multiTenancy.maxPorts=8", "- --namespace-ports=8")]
     [InlineData("speaker.labels.rack=1", "rack: \"1\"")]
     [InlineData("prometheus.podMonitor.enabled=true,prometheus.podMonitor.interval=30", "interval: 30s")]
     [InlineData("controller.replicas=2", "replicas: 2")]

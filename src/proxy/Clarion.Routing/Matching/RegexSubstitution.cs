@@ -30,7 +30,7 @@ public sealed class RegexSubstitution
         this.template = template;
     }
 
-    /// <summary>The size of the compiled pattern, in the unit of the budget for regular expressions.</summary>
+    /// <summary>The size of the compiled pattern.</summary>
     public int InstructionCount => pattern.InstructionCount;
 
     /// <summary>Validates and compiles a rewrite.</summary>

@@ -10,7 +10,7 @@ internal readonly struct StringMatcher(string? type, string value)
 
     /// <summary>
     /// An internal match type for every value that starts with the given text. It stands in for an expression that is
-    /// not compiled because its route is over budget.
+    /// not compiled because its route exceeds a limit.
     /// </summary>
     public const string StartsWith = "StartsWith";
 

@@ -5,8 +5,8 @@ using System.Text.Json.Serialization;
 namespace Clarion.Routing.Snapshots;
 
 /// <summary>
-/// Serializes PEM text without escaping the Base64 character <c>+</c>. Budgets charge one byte for each character, so
-/// a crafted certificate could otherwise take six times its budget.
+/// Serializes PEM text without escaping the Base64 character <c>+</c>. A crafted certificate could otherwise take
+/// six times the size that counts toward its namespace's limit.
 /// </summary>
 internal sealed class PemConverter : JsonConverter<string>
 {

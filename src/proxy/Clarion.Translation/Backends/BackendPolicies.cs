@@ -1,5 +1,4 @@
 using Clarion.Api.Meta;
-using Clarion.Translation.Budgets;
 using Clarion.Translation.Inputs;
 
 namespace Clarion.Translation.Backends;
@@ -21,10 +20,7 @@ internal sealed class BackendPolicies
         [
             .. from policy in objects.BackendTlsPolicies
                orderby policy.Metadata.CreationTimestamp, policy.Metadata.Key
-               group policy by policy.Metadata.Key.Namespace into ns
-               let account = new BudgetAccount(ns.Key, objects.Budgets)
-               from policy in ns
-               select new PolicyState(policy, objects, account),
+               select new PolicyState(policy, objects),
         ];
         policiesByTarget = states.SelectMany(state => state.Targets, (state, target) => (state, target))
             .ToLookup(entry => entry.target, entry => entry.state);

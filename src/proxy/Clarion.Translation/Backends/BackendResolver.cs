@@ -4,7 +4,6 @@ using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Routing.Addresses;
 using Clarion.Routing.Snapshots;
-using Clarion.Translation.Budgets;
 using Clarion.Translation.Exposure;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Reasons;
@@ -45,18 +44,14 @@ internal sealed class BackendResolver
 
     public ControlPlane ControlPlane { get; }
 
-    /// <summary>Returns the number of endpoints. An empty slice counts as one, because it is also read.</summary>
-    public static long CountEndpoints(IEnumerable<EndpointSlice> slices) =>
-        slices.Sum(slice => Math.Max(slice.Endpoints?.Count ?? 0, 1L));
-
     /// <summary>Returns whether a Service's new endpoints change what <see cref="ControlPlane"/> blocks.</summary>
     public bool AffectsBlockedPorts(GatewayObjects currentObjects, ObjectKey service) => ControlPlane.Blocks(service)
         || (slicesByService.TryGetValue(service, out var before) && !before.BlockedPorts.SetEquals(
             ControlPlane.FindBlockedPorts(currentObjects.GetEndpointSlices(service))));
 
-    /// <summary>Reloads the EndpointSlices of some Services, and updates the charges for their endpoints.</summary>
+    /// <summary>Reloads the EndpointSlices of some Services.</summary>
     /// <returns>The names of the resolved backends of those Services.</returns>
-    public List<string> Refresh(GatewayObjects currentObjects, IEnumerable<ObjectKey> services, RouteLedger ledger)
+    public List<string> Refresh(GatewayObjects currentObjects, IEnumerable<ObjectKey> services)
     {
         objects = currentObjects;
         var names = new List<string>();
@@ -73,7 +68,6 @@ internal sealed class BackendResolver
             {
                 sourcesByName[name] = (after, sourcesByName[name].PortName);
                 endpointsByName.Remove(name);
-                ledger.SetEndpointCount(name, before.EndpointCount, after.EndpointCount);
                 names.Add(name);
             }
         }
@@ -97,24 +91,6 @@ internal sealed class BackendResolver
         }
 
         return endpoints.Endpoints;
-    }
-
-    /// <summary>Returns what an object's namespace is charged for a reference to a resolved backend.</summary>
-    public IEnumerable<Charge> GetCharges(Backend backend)
-    {
-        // The status of each BackendTLSPolicy depends on the object.
-        if (backend.Policies.Count > 0)
-            yield return new Charge(Budget.TranslationSteps, backend.Policies.Count * WorkMeter.StepsPerItem);
-        if (backend.Name is not { } name)
-            yield break;
-        yield return externalEndpoints.ContainsKey(name)
-            ? new Charge(Budget.DnsNames, 1, name)
-            : new Charge(Budget.Endpoints, sourcesByName[name].Slices.EndpointCount, name);
-        if (backend.Tls is { } tls)
-        {
-            var bytes = tls.Hostname.Length + tls.SubjectAltNames.Length + (tls.CaCertificates?.Length ?? 0);
-            yield return new Charge(Budget.ConfigBytes, bytes, name);
-        }
     }
 
     /// <summary>Resolves a backend reference, and checks the ReferenceGrants if it crosses namespaces.</summary>
@@ -309,8 +285,6 @@ internal sealed class BackendResolver
         public List<string> Backends { get; init; } = [];
 
         public bool HasProxySlice { get; } = Items.Exists(ProxyEndpointSlices.IsProxySlice);
-
-        public long EndpointCount { get; } = CountEndpoints(Items);
     }
 
     /// <summary>The endpoints of a backend, with the EndpointSlices that they were computed from.</summary>

@@ -4,7 +4,6 @@ using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
 using Clarion.Routing.Snapshots;
-using Clarion.Translation.Budgets;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Reasons;
 using Clarion.Translation.Validation;
@@ -33,22 +32,14 @@ internal sealed class PolicyState
     private readonly Dictionary<(ObjectKey Gateway, PortProtocol Protocol), int> bypasses = [];
     private readonly List<Diagnostic> missingServices = [];
     private readonly List<Diagnostic> referenceErrors = [];
-    private readonly Diagnostic? budgetError;
+    private readonly Diagnostic? limitError;
 
-    /// <param name="account">The account of the older policies in the same namespace.</param>
-    public PolicyState(BackendTlsPolicy policy, GatewayObjects objects, BudgetAccount account)
+    public PolicyState(BackendTlsPolicy policy, GatewayObjects objects)
     {
         this.policy = policy;
         var validation = policy.Spec.Validation;
-        budgetError = account.TryAdd("BackendTLSPolicy", meter =>
-        {
-            foreach (var reference in meter.Visit(validation.CaCertificateRefs ?? []))
-            {
-                meter.Add(CertificateCharges.ForCaBundle(
-                    ("BackendTLSPolicy", Key.Namespace), reference with { Namespace = null }, objects));
-            }
-        });
-        if (budgetError is not null)
+        limitError = objects.FindRejection(Kinds.BackendTlsPolicy.Kind, Key)?.Error;
+        if (limitError is not null)
             return;
 
         var caCertificates = new List<string>();
@@ -91,7 +82,7 @@ internal sealed class PolicyState
     /// <summary>The targets that name a port which their Service does not have.</summary>
     public IReadOnlyList<(ObjectKey Service, string? Port)> MissingPorts { get; } = [];
 
-    /// <summary>The TLS settings, or null if the policy is over budget or has no usable CA certificate.</summary>
+    /// <summary>The TLS settings, or null if the policy exceeds a limit or has no usable CA certificate.</summary>
     public BackendTlsSettings? Settings { get; }
 
     /// <summary>An older policy that has the same target and takes precedence, or null if there is none.</summary>
@@ -204,9 +195,9 @@ internal sealed class PolicyState
                 $"The older BackendTLSPolicy {older} has the same target and takes precedence.");
         }
 
-        if (budgetError is not null)
+        if (limitError is not null)
         {
-            yield return budgetError;
+            yield return limitError;
         }
         else if (Settings is null)
         {

@@ -31,14 +31,14 @@ internal sealed class GatewayPolicies
         if (new RequestedAddresses(gateway).NeedsLoadBalancer)
             features |= TargetFeatures.Service;
 
-        // A Gateway that is over budget has lost its listeners.
-        own = objects.BudgetErrors?.ContainsKey(("Gateway", gateway.Metadata.Key)) == true
+        // A Gateway that exceeds a limit has lost its listeners.
+        own = objects.FindRejection("Gateway", gateway.Metadata.Key) is not null
             ? TargetPolicies.None
             : binder.Bind("Gateway", gateway.Metadata.Key, features, FindListenerFeatures);
         own = binder.Foreign.Bind("Gateway", gateway.Metadata, gateway.Spec.Listeners, own);
         foreach (var (set, isAllowed) in ListenerSetAttachment.GetListenerSets(gateway, objects))
         {
-            if (isAllowed && objects.BudgetErrors?.ContainsKey(("ListenerSet", set.Metadata.Key)) != true)
+            if (isAllowed && objects.FindRejection("ListenerSet", set.Metadata.Key) is null)
                 sets.Add(set.Metadata.Key, BindListenerSet(set, binder));
         }
 

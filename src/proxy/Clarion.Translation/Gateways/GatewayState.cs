@@ -15,7 +15,7 @@ internal sealed class GatewayState
     private const string BackendCertificateField = "spec.tls.backend.clientCertificateRef";
 
     private readonly Gateway gateway;
-    private readonly Diagnostic? budgetError;
+    private readonly Diagnostic? limitError;
     private readonly Diagnostic? settingsError;
     private readonly Diagnostic? classError;
     private readonly GatewayPolicies policies;
@@ -34,7 +34,7 @@ internal sealed class GatewayState
     public GatewayState(Gateway gateway, GatewayObjects objects, BackendResolver backends, PolicyBinder binder)
     {
         this.gateway = gateway;
-        budgetError = objects.BudgetErrors?.GetValueOrDefault(("Gateway", Key));
+        limitError = objects.FindRejection("Gateway", Key)?.Error;
         findProxyPort = objects.FindProxyPort;
         requestedAddresses = new RequestedAddresses(gateway);
         var gatewayClass = objects.Classes.First(candidate => candidate.Metadata.Name == gateway.Spec.GatewayClassName);
@@ -187,7 +187,7 @@ internal sealed class GatewayState
         "Gateway",
         Key,
         [
-            budgetError, settingsError, classError, requestedAddresses.Validate(),
+            limitError, settingsError, classError, requestedAddresses.Validate(),
             FindAcceptanceError() ?? FindMissingResource(),
             backendClientCertificateError?.AtField(BackendCertificateField),
             backendClientCertificateWarning?.AtField(BackendCertificateField),
@@ -248,7 +248,7 @@ internal sealed class GatewayState
     /// <summary>Returns the error that disables the whole Gateway, or null if the Gateway is accepted.</summary>
     private Diagnostic? FindAcceptanceError()
     {
-        if ((budgetError ?? settingsError ?? classError ?? requestedAddresses.Validate()) is { } error)
+        if ((limitError ?? settingsError ?? classError ?? requestedAddresses.Validate()) is { } error)
             return error;
         return AllListeners.All(listener => listener.Error is not null) ? CreateInvalidListenersError() : null;
     }
@@ -301,9 +301,9 @@ internal sealed class GatewayState
         List<Listener> earlierListeners = [.. gateway.Spec.Listeners];
         foreach (var (set, isAllowed) in ListenerSetAttachment.GetListenerSets(gateway, objects))
         {
-            // The listeners of a rejected set serve nothing and are charged to no budget, so they must not get copies
+            // The listeners of a rejected set serve nothing and count toward no limit, so they must not get copies
             // of the Gateway's CA bundles.
-            var setError = objects.BudgetErrors?.GetValueOrDefault(("ListenerSet", set.Metadata.Key));
+            var setError = objects.FindRejection("ListenerSet", set.Metadata.Key)?.Error;
             var parent = setError is null ? gateway : gateway with { Spec = gateway.Spec with { Tls = null } };
             var listeners = ImmutableArray.CreateBuilder<ListenerState>();
             foreach (var listener in isAllowed ? set.Spec.Listeners : [])
@@ -312,7 +312,7 @@ internal sealed class GatewayState
                 var listenerPolicies = policies.GetForListener(listener, set);
                 listeners.Add(new ListenerState(listener, parent, set, conflict, objects, backends, listenerPolicies)
                 {
-                    IsOverBudget = setError is not null,
+                    IsOverLimit = setError is not null,
                 });
                 if (conflict is null && listeners[^1].HasAssignedHostname)
                     earlierListeners.Add(listener);

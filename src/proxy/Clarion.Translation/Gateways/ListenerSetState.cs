@@ -8,9 +8,9 @@ namespace Clarion.Translation.Gateways;
 /// <summary>Holds the state of a ListenerSet during one translation.</summary>
 /// <param name="isAllowed">Whether the Gateway's <c>allowedListeners</c> allows the ListenerSet.</param>
 /// <param name="listeners">The set's listeners. Empty if the set is not allowed.</param>
-/// <param name="budgetError">The error if the set is over budget. Its listeners then only block traffic.</param>
+/// <param name="limitError">The error if the set exceeds a limit. Its listeners then only block traffic.</param>
 internal sealed class ListenerSetState(
-    ListenerSet set, bool isAllowed, ImmutableArray<ListenerState> listeners, Diagnostic? budgetError)
+    ListenerSet set, bool isAllowed, ImmutableArray<ListenerState> listeners, Diagnostic? limitError)
 {
     public ObjectKey Key => set.Metadata.Key;
 
@@ -20,7 +20,7 @@ internal sealed class ListenerSetState(
     public IReadOnlyList<Diagnostic> ForeignDiagnostics { get; init; } = [];
 
     /// <summary>Whether the set adds at least one usable listener to the Gateway.</summary>
-    public bool IsAttached => budgetError is null && listeners.Any(listener => listener.CanServe);
+    public bool IsAttached => limitError is null && listeners.Any(listener => listener.CanServe);
 
     /// <param name="missingResource">The address or proxy port that the Gateway still lacks, or null.</param>
     public ListenerSetStatus CreateStatus(ObjectKey gateway, bool isGatewayAccepted, Diagnostic? missingResource)
@@ -28,7 +28,7 @@ internal sealed class ListenerSetState(
         var generation = set.Metadata.Generation;
         var acceptanceError = FindAcceptanceError(gateway, isGatewayAccepted);
         var programmingError = acceptanceError ?? missingResource;
-        var reportedListeners = budgetError is null ? listeners : [];
+        var reportedListeners = limitError is null ? listeners : [];
         return new ListenerSetStatus(
             [
                 StatusConditions.Create("Accepted", generation, acceptanceError),
@@ -48,7 +48,7 @@ internal sealed class ListenerSetState(
             FindAcceptanceError(gateway, isGatewayAccepted) ?? missingResource,
             .. FindIgnoredSettings(),
             .. ForeignDiagnostics,
-            .. ListenerState.GetDiagnostics(budgetError is null ? listeners : []),
+            .. ListenerState.GetDiagnostics(limitError is null ? listeners : []),
         ]);
 
     private List<Diagnostic> FindIgnoredSettings() => [.. IgnoredAnnotations.Find("ListenerSet", set.Metadata)];
@@ -61,8 +61,8 @@ internal sealed class ListenerSetState(
                 $"Gateway {gateway} does not allow ListenerSets from namespace {Key.Namespace}.");
         }
 
-        if (budgetError is not null)
-            return budgetError;
+        if (limitError is not null)
+            return limitError;
         if (!isGatewayAccepted)
             return RoutingReason.ParentNotAccepted.ToDiagnostic($"Parent Gateway {gateway} is not accepted.");
         if (!IsAttached)

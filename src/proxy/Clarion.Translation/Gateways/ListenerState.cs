@@ -128,8 +128,8 @@ internal sealed class ListenerState
     /// </summary>
     public bool NeedsGuard { get; }
 
-    /// <summary>Whether the listener's ListenerSet is over budget. The listener is then served as a guard.</summary>
-    public bool IsOverBudget { get; init; }
+    /// <summary>Whether the listener's ListenerSet exceeds a limit. The listener is then served as a guard.</summary>
+    public bool IsOverLimit { get; init; }
 
     /// <summary>Whether the listener is accepted and has a certificate if it terminates TLS.</summary>
     public bool CanServe => Error is null && (!IsTls || IsPassthrough || Certificates.Count > 0);
@@ -182,7 +182,7 @@ internal sealed class ListenerState
         Certificates = Certificates.Count > 0 ? [.. Certificates.Select(certificate => certificate.Name)] : null,
         Streams = listener.Protocol is "HTTP" or "HTTPS" ? null : [],
         IsPassthrough = IsPassthrough,
-        IsGuard = IsOverBudget,
+        IsGuard = IsOverLimit,
         ClientValidation = clientValidation,
         AuthServers = Auth.Servers.Count > 0 ? Auth.Servers : null,
         Tls = IsTls && !IsPassthrough ? Policies.FindTlsSettings() : null,

@@ -1,7 +1,6 @@
 using Clarion.Api.Meta;
 using Clarion.Routing.Distribution;
 using Clarion.Translation.Backends;
-using Clarion.Translation.Budgets;
 using Clarion.Translation.Ingresses.Admission;
 using Clarion.Translation.Ingresses.Building;
 using Clarion.Translation.Ingresses.Classes;
@@ -15,7 +14,7 @@ namespace Clarion.Translation.Ingresses;
 /// <summary>Takes the hosts that a change affects through the stages that follow the admission of Ingresses.</summary>
 /// <param name="changedParts">Receives the parts to set, and null for each part to remove.</param>
 internal sealed class IngressHosts(
-    IReadOnlyDictionary<string, IngressClassState> classes, UsedBackends usedBackends, NamespaceBudgets budgets,
+    IReadOnlyDictionary<string, IngressClassState> classes, UsedBackends usedBackends,
     Dictionary<PartKey, SnapshotPart?> changedParts)
 {
     private readonly IngressIndex<HostKey> bySpec = new();
@@ -24,17 +23,11 @@ internal sealed class IngressHosts(
     /// <summary>The Ingresses whose hosts depend on a hostname in any class, as with an <c>auth-url</c>.</summary>
     private readonly IngressIndex<string> byDependency = new();
 
-    /// <summary>
-    /// The ledger for <see cref="HostLinks"/>. It is separate, because that work depends on the verdicts on Ingresses.
-    /// </summary>
-    private readonly RouteLedger ledger = new(budgets);
-
     private readonly Dictionary<HostKey, HostEntry> hosts = [];
-    private readonly Dictionary<RouteId, HostKey> keysByLedgerId = [];
     private readonly Dictionary<HostKey, ILookup<ObjectKey, Diagnostic>> problems = [];
     private HashSet<HostKey> changed = [];
 
-    /// <summary>Adds an Ingress, which must not get another verdict before it is removed.</summary>
+    /// <summary>Adds an Ingress, unless it is omitted.</summary>
     public void Add(IngressState ingress)
     {
         if (ingress.Mode == IngressMode.Omitted)
@@ -78,13 +71,6 @@ internal sealed class IngressHosts(
             Merge(key);
         }
 
-        // The ledger links the merged hosts, which can move other hosts into or out of the budgets.
-        foreach (var id in ledger.UpdateVerdicts())
-        {
-            if (keysByLedgerId.TryGetValue(id, out var key) && changed.Add(key))
-                Release(key, healthChecks);
-        }
-
         foreach (var key in changed.Where(hosts.ContainsKey))
             Build(key, healthChecks);
 
@@ -122,28 +108,11 @@ internal sealed class IngressHosts(
 
     private void Merge(HostKey key)
     {
-        if (hosts.Remove(key, out var previous))
-        {
-            ledger.Remove(previous.LedgerId);
-            keysByLedgerId.Remove(previous.LedgerId);
-        }
-
+        hosts.Remove(key);
         var ingresses = SortByAge(bySpec[key]).Where(ingress => key.Host.Length > 0 || ServesUnknownHosts(ingress));
         var host = new MergedHost(key.Host, ingresses);
-        if (host.All is not [var oldest, ..])
-            return;
-
-        // Namespaces that share a host have a joint account, so that neither can use up the steps of the other.
-        var namespaces = host.All.Select(ingress => ingress.Key.Namespace).Distinct().Order(StringComparer.Ordinal);
-        var id = new RouteId("host", new ObjectKey(string.Join('+', namespaces), $"{key.ClassName} {key.Host}"));
-        var entry = new HostEntry(host, id);
-        hosts.Add(key, entry);
-        keysByLedgerId.Add(id, key);
-        ledger.Set(
-            id,
-            oldest.Ingress.Metadata,
-            meter => entry.Links = HostLinks.Resolve(host, name => FindInAllClasses(key with { Host = name }), meter),
-            readGuard: null);
+        if (host.All.Count > 0)
+            hosts.Add(key, new HostEntry(host));
     }
 
     /// <summary>A client must not avoid the protection of a default backend's hosts by naming another host.</summary>
@@ -182,9 +151,7 @@ internal sealed class IngressHosts(
     private void Build(HostKey key, HealthCheckCounter healthChecks)
     {
         var entry = hosts[key];
-        var links = ledger.FindRejection(entry.LedgerId) is { } rejection
-            ? HostLinks.CreateRejected(entry.Merged, rejection.Error)
-            : entry.Links!;
+        var links = HostLinks.Resolve(entry.Merged, name => FindInAllClasses(key with { Host = name }));
         var wildcard = hosts.GetValueOrDefault(key with { Host = HostKey.GetWildcard(key.Host) })?.Merged;
         entry.Built = new IngressHost(classes[key.ClassName], entry.Merged, links, wildcard);
         foreach (var backend in entry.Built.Backends)
@@ -223,10 +190,8 @@ internal sealed class IngressHosts(
     }
 
     /// <summary>The result of each stage for one host.</summary>
-    private sealed record HostEntry(MergedHost Merged, RouteId LedgerId)
+    private sealed record HostEntry(MergedHost Merged)
     {
-        public HostLinks? Links { get; set; }
-
         public IngressHost? Built { get; set; }
     }
 }

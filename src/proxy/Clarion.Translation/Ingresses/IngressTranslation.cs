@@ -3,7 +3,6 @@ using Clarion.Api.Networking;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Backends;
-using Clarion.Translation.Budgets;
 using Clarion.Translation.Ingresses.Admission;
 using Clarion.Translation.Ingresses.Building;
 using Clarion.Translation.Ingresses.Classes;
@@ -18,21 +17,21 @@ using Clarion.Translation.Routes;
 namespace Clarion.Translation.Ingresses;
 
 /// <summary>
-/// Translates Ingresses for a fixed set of IngressClasses. It shares the backends and the budgets of a
+/// Translates Ingresses for a fixed set of IngressClasses. It shares the backends of a
 /// <c>TranslationState</c> with the routes.
 /// </summary>
 /// <remarks>
 /// Each stage has a folder, and uses only the results of the earlier stages:
 /// <list type="number">
 /// <item><c>Parsing</c> turns an Ingress into hosts, paths and settings (<see cref="ParsedIngress"/>).</item>
-/// <item><c>Admission</c> applies multi-tenancy and the budgets to it, and resolves its references
+/// <item><c>Admission</c> applies multi-tenancy to it, and resolves its references
 /// (<see cref="IngressState"/>).</item>
 /// <item><c>Ordering</c> merges the Ingresses of a host into ordered locations (<see cref="LocationOrder"/>).</item>
 /// <item><c>Linking</c> searches those for authorization servers and canaries (<see cref="HostLinks"/>).</item>
 /// <item><c>Building</c> creates the rules and listeners of the host (<see cref="IngressHost"/>).</item>
 /// </list>
-/// The caller calls <see cref="ReadAll"/> or <see cref="Read"/>, updates the verdicts of the ledger, calls
-/// <see cref="Attach"/>, attaches the routes, and calls <see cref="UpdateResult"/>.
+/// The caller calls <see cref="AddAll"/> or <see cref="Apply"/>, attaches the routes, and then calls
+/// <see cref="UpdateResult"/>.
 /// The cost of a change depends on the Ingresses that share or refer to its hosts, and not on any others.
 /// </remarks>
 internal sealed class IngressTranslation
@@ -41,7 +40,6 @@ internal sealed class IngressTranslation
     private readonly UsedBackends usedBackends;
     private readonly PolicyBinder binder;
     private readonly UsedPolicies usedPolicies;
-    private readonly RouteLedger ledger;
     private readonly Dictionary<PartKey, SnapshotPart?> changedParts;
     private readonly IngressClassSelector selector;
     private readonly Dictionary<string, IngressClassState> classes;
@@ -50,9 +48,6 @@ internal sealed class IngressTranslation
     private readonly IngressIndex<ObjectKey> secretUsers = new();
     private readonly IngressIndex<ObjectKey> certificateUsers = new();
     private readonly IngressHosts hosts;
-
-    /// <summary>The latest input. The ledger can have an Ingress read long after it was added.</summary>
-    private GatewayObjects currentObjects;
 
     // What has changed since the last result.
     private HashSet<ObjectKey> changedIngresses = [];
@@ -64,21 +59,18 @@ internal sealed class IngressTranslation
         UsedBackends usedBackends,
         PolicyBinder binder,
         UsedPolicies usedPolicies,
-        RouteLedger ledger,
         Dictionary<PartKey, SnapshotPart?> changedParts)
     {
-        currentObjects = objects;
         this.backends = backends;
         this.usedBackends = usedBackends;
         this.binder = binder;
         this.usedPolicies = usedPolicies;
-        this.ledger = ledger;
         this.changedParts = changedParts;
         selector = new IngressClassSelector(objects.Ingress.Classes);
         classes = IngressClassService.CreateAll(objects)
             .Select(service => new IngressClassState(service, selector, objects, binder))
             .ToDictionary(state => state.Name, StringComparer.Ordinal);
-        hosts = new IngressHosts(classes, usedBackends, objects.Budgets, changedParts);
+        hosts = new IngressHosts(classes, usedBackends, changedParts);
         Result = IngressResults.Empty with
         {
             Classes = classes.ToImmutableDictionary(entry => entry.Key, entry => entry.Value.Result),
@@ -108,46 +100,30 @@ internal sealed class IngressTranslation
 
     /// <summary>Adds all Ingresses to a new instance.</summary>
     /// <param name="previous">The previous translation, or null. Its Ingresses are not parsed again.</param>
-    public void ReadAll(IngressTranslation? previous)
+    public void AddAll(GatewayObjects objects, IngressTranslation? previous, HealthCheckCounter healthChecks)
     {
-        foreach (var ingress in currentObjects.Ingress.Ingresses)
-            Add(ingress, previous?.ingresses.GetValueOrDefault(ingress.Metadata.Key));
+        foreach (var ingress in objects.Ingress.Ingresses)
+            Add(ingress, previous?.ingresses.GetValueOrDefault(ingress.Metadata.Key), objects);
+        changedIngresses.UnionWith(hosts.Update(healthChecks));
     }
 
     /// <summary>Replaces the Ingresses that have changed or whose references have changed.</summary>
-    public void Read(IngressChanges changes, GatewayObjects objects)
+    public void Apply(IngressChanges changes, GatewayObjects objects, HealthCheckCounter healthChecks)
     {
-        currentObjects = objects;
         var versions = new Dictionary<ObjectKey, Ingress?>(changes.Ingresses);
         var dependents = changes.Services.SelectMany(key => serviceUsers[key])
             .Concat(changes.Secrets.SelectMany(key => secretUsers[key]));
         foreach (var state in dependents)
             versions.TryAdd(state.Key, state.Ingress);
         var replaced = versions.Keys.ToDictionary(key => key, ingresses.GetValueOrDefault);
-
-        // A shared Secret can have only one size in the ledger, so all old demands are removed first.
         foreach (var key in versions.Keys)
             Remove(key);
         foreach (var ingress in versions.Values.OfType<Ingress>())
-            Add(ingress, replaced[ingress.Metadata.Key]);
-    }
-
-    /// <summary>Attaches the Ingresses that were read.</summary>
-    /// <param name="changedVerdicts">The result of <see cref="RouteLedger.UpdateVerdicts"/>.</param>
-    public void Attach(IEnumerable<RouteId> changedVerdicts, GatewayObjects objects, HealthCheckCounter healthChecks)
-    {
-        foreach (var id in changedVerdicts.Where(id => id.Kind == IngressNames.Kind))
-        {
-            if (changedIngresses.Add(id.Key))
-                DetachIngress(ingresses[id.Key]);
-        }
-
-        foreach (var key in changedIngresses.Where(ingresses.ContainsKey))
-            AttachIngress(ingresses[key], objects);
+            Add(ingress, replaced[ingress.Metadata.Key], objects);
         changedIngresses.UnionWith(hosts.Update(healthChecks));
     }
 
-    /// <summary>Updates <see cref="Result"/> after <see cref="Attach"/>.</summary>
+    /// <summary>Updates <see cref="Result"/>.</summary>
     /// <param name="changedWarnings">The Ingresses whose warning about health checks may have changed.</param>
     public void UpdateResult(IEnumerable<ObjectKey> changedWarnings, HealthCheckCounter healthChecks)
     {
@@ -193,19 +169,19 @@ internal sealed class IngressTranslation
         new(PartKind.Certificate, IngressNames.GetName(secret));
 
     /// <param name="previous">The state that the Ingress had before, or null.</param>
-    private void Add(Ingress ingress, IngressState? previous)
+    private void Add(Ingress ingress, IngressState? previous, GatewayObjects objects)
     {
         var requestedClass = selector.GetRequestedName(ingress);
         if (selector.Find(requestedClass) is not { } ingressClass)
             return;
         var parsed = ReferenceEquals(previous?.Ingress, ingress) ? previous!.Parsed : new ParsedIngress(ingress);
-        var state = new IngressState(parsed, classes[ingressClass.Metadata.Name], requestedClass!, backends, binder);
+        var state = new IngressState(
+            parsed, classes[ingressClass.Metadata.Name], requestedClass!, objects, backends, binder);
         ingresses.Add(state.Key, state);
         changedIngresses.Add(state.Key);
         serviceUsers.Add(state.Services, state);
         secretUsers.Add(state.Secrets, state);
-        Action<WorkMeter>? readGuard = state.NeedsGuard ? state.ReadGuard : null;
-        ledger.Set(state.Id, ingress.Metadata, meter => state.Read(meter, currentObjects), readGuard);
+        AttachIngress(state, objects);
     }
 
     private void Remove(ObjectKey key)
@@ -216,13 +192,11 @@ internal sealed class IngressTranslation
         changedIngresses.Add(key);
         serviceUsers.Remove(state.Services, state);
         secretUsers.Remove(state.Secrets, state);
-        ledger.Remove(state.Id);
         binder.Unbind(IngressNames.Kind, key);
     }
 
     private void AttachIngress(IngressState state, GatewayObjects objects)
     {
-        state.ApplyVerdict(ledger.FindRejection(state.Id), objects);
         hosts.Add(state);
         foreach (var policy in state.PolicyParts)
             usedPolicies.AddUser(policy);

@@ -146,7 +146,7 @@ public sealed record GatewayObjects
     public Tenancy Tenancy { get; init; } = Tenancy.Off;
 
     /// <summary>The limits of each namespace.</summary>
-    public NamespaceBudgets Budgets { get; init; } = NamespaceBudgets.Default;
+    public NamespaceLimits Limits { get; init; } = NamespaceLimits.None;
 
     /// <summary>
     /// Returns the size of a TLS Secret's chain and key in bytes, without parsing them, or 0 if it does not exist.
@@ -156,15 +156,16 @@ public sealed record GatewayObjects
     /// <summary>Returns the text that <see cref="FindCaCertificates"/> would parse, or null if there is none.</summary>
     public Func<ObjectKey, string?> FindCaBundleText { get; init; } = _ => null;
 
-    /// <summary>
-    /// The errors of the Gateways and ListenerSets that are over budget. Null before <c>GatewayAdmission</c>.
-    /// </summary>
-    internal IReadOnlyDictionary<(string Kind, ObjectKey Key), Diagnostic>? BudgetErrors { get; init; }
+    /// <summary>The objects of any kind that exceed a limit. Null before <c>Admission</c>.</summary>
+    internal IReadOnlyDictionary<RouteId, Rejection>? Rejections { get; init; }
 
-    /// <summary>The index of <see cref="ReferenceGrants"/>. Null before <c>GatewayAdmission</c>.</summary>
+    /// <summary>The usage of each namespace. Null before <c>Admission</c>.</summary>
+    internal Dictionary<string, NamespaceUsage>? Usage { get; init; }
+
+    /// <summary>The index of <see cref="ReferenceGrants"/>. Null before <c>Admission</c>.</summary>
     internal GrantIndex? Grants { get; init; }
 
-    /// <summary>The ListenerSets of each Gateway. Null before <c>GatewayAdmission</c>.</summary>
+    /// <summary>The ListenerSets of each Gateway. Null before <c>Admission</c>.</summary>
     internal ILookup<ObjectKey?, ListenerSet>? ListenerSetsByParent { get; init; }
 
     /// <summary>Returns the Gateways whose class Clarion manages.</summary>
@@ -173,6 +174,12 @@ public sealed record GatewayObjects
         var classNames = GetManagedClasses().Select(entry => entry.Metadata.Name).ToHashSet(StringComparer.Ordinal);
         return Gateways.Where(gateway => classNames.Contains(gateway.Spec.GatewayClassName));
     }
+
+    internal Rejection? FindRejection(string kind, ObjectKey key) =>
+        Rejections?.GetValueOrDefault(new RouteId(kind, key));
+
+    internal NamespaceUsage GetUsage(string ns) =>
+        Usage!.TryGetValue(ns, out var usage) ? usage : Usage[ns] = new NamespaceUsage(ns, Limits);
 
     internal ImmutableArray<GatewayClass> GetManagedClasses() =>
         [.. Classes.Where(entry => entry.Spec.ControllerName == ControllerNames.Gateway)];

@@ -5,7 +5,7 @@ namespace Clarion.Translation.Inputs;
 
 /// <summary>
 /// Indexes ReferenceGrants, so that the time for checking a reference does not depend on their number. The references
-/// of rejected routes are checked too, and no budget limits the grants. An instance is not thread-safe.
+/// of rejected routes are checked too. An instance is not thread-safe.
 /// </summary>
 internal sealed class GrantIndex(IEnumerable<ReferenceGrant> grants)
 {

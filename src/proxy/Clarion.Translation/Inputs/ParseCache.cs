@@ -21,7 +21,7 @@ internal sealed class ParseCache<TContent, TResult>(
     private readonly Dictionary<string, long> parsedBytesByNamespace = new(StringComparer.Ordinal);
     private readonly HashSet<ObjectKey> deferred = [];
 
-    // Only the objects that the current or the previous translation used are kept, so the budgets bound the cache.
+    // Only the objects that the current or the previous translation used are kept.
     private Dictionary<ObjectKey, Entry> current = [];
     private Dictionary<ObjectKey, Entry> previous = [];
     private long translationCount;

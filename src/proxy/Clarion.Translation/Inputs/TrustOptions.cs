@@ -7,11 +7,15 @@ public sealed record TrustOptions(Tenancy Tenancy, bool AllowsExternalNames, boo
 {
     public const string MultiTenancyOption = "--multi-tenancy";
     public const string DomainsOption = "--domains";
+    public const string MebibytesOption = "--namespace-mebibytes";
+    public const string PortsOption = "--namespace-ports";
     public const string ExternalNamesOption = "--allow-external-names";
     public const string ControlPlaneOption = "--allow-control-plane-backends";
 
     public static TrustOptions Default { get; } =
         new(Tenancy.Off, AllowsExternalNames: false, AllowsControlPlaneBackends: false);
+
+    public NamespaceLimits Limits { get; init; } = NamespaceLimits.None;
 
     /// <summary>Reads a container's arguments. Returns null if a controller would not start with them.</summary>
     public static TrustOptions? Read(IEnumerable<string> arguments)
@@ -20,7 +24,13 @@ public sealed record TrustOptions(Tenancy Tenancy, bool AllowsExternalNames, boo
         try
         {
             var tenancy = IsSet(MultiTenancyOption) ? ParseDomains(GetNextWord(DomainsOption)) : Tenancy.Off;
-            return new TrustOptions(tenancy, IsSet(ExternalNamesOption), IsSet(ControlPlaneOption));
+            var limits = NamespaceLimits.FromMebibytes(
+                GetNumber(MebibytesOption) ?? NamespaceLimits.DefaultMebibytes,
+                GetNumber(PortsOption) ?? NamespaceLimits.DefaultPorts);
+            return new TrustOptions(tenancy, IsSet(ExternalNamesOption), IsSet(ControlPlaneOption))
+            {
+                Limits = tenancy.IsEnabled ? limits : NamespaceLimits.None,
+            };
         }
         catch (FormatException)
         {
@@ -29,6 +39,8 @@ public sealed record TrustOptions(Tenancy Tenancy, bool AllowsExternalNames, boo
         }
 
         string GetNextWord(string option) => words.SkipWhile(word => word != option).ElementAtOrDefault(1) ?? "";
+
+        int? GetNumber(string option) => int.TryParse(GetNextWord(option), out var number) ? number : null;
 
         bool IsSet(string option) =>
             words.Contains(option) && !GetNextWord(option).Equals("false", StringComparison.OrdinalIgnoreCase);
@@ -59,6 +71,7 @@ public sealed record TrustOptions(Tenancy Tenancy, bool AllowsExternalNames, boo
     public GatewayObjects ApplyTo(GatewayObjects objects) => objects with
     {
         Tenancy = Tenancy,
+        Limits = Limits,
         AllowsExternalNames = AllowsExternalNames,
         AllowsControlPlaneBackends = AllowsControlPlaneBackends,
     };

@@ -4,7 +4,6 @@ using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Backends;
-using Clarion.Translation.Budgets;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Policies.Foreign;
 
@@ -30,7 +29,6 @@ internal sealed class PolicyBinder
         index = new PolicyIndex(objects);
         Foreign = new ForeignPolicyBinder(objects);
         FindServedObjects(objects);
-        var accounts = new Dictionary<string, BudgetAccount>(StringComparer.Ordinal);
         foreach (var (age, policy) in index.Policies.Index())
         {
             var targets = index.GetTargets(policy).ToList();
@@ -40,20 +38,13 @@ internal sealed class PolicyBinder
 
             // Secrets and ConfigMaps are read only for served objects. Other policies are read in advance, so that
             // adding their target needs no full translation.
-            if (state.NamesObjects && !targets.Exists(target => servedObjects.Contains((target.Kind, target.Key))))
-                continue;
-            var ns = state.Key.Namespace;
-            accounts.TryAdd(ns, new BudgetAccount(ns, objects.Budgets));
-            state.Read(objects, backends, accounts[ns]);
+            if (!state.NamesObjects || targets.Exists(target => servedObjects.Contains((target.Kind, target.Key))))
+                state.Read(objects, backends);
         }
 
         foreach (var metadata in objects.GetManagedClasses().Select(entry => entry.Metadata))
             classDefaults[metadata.Name] = Bind("GatewayClass", metadata.Key, TargetFeatures.All, _ => null);
-        Endpoints = new PolicyEndpoints(
-            index.Policies.Where(policy => states[policy.Metadata.Key].HasResolvedReferences), objects);
     }
-
-    public PolicyEndpoints Endpoints { get; }
 
     /// <summary>Adds the effects of other products' policies to the results of this class.</summary>
     public ForeignPolicyBinder Foreign { get; }

@@ -11,7 +11,7 @@ internal sealed class TargetPolicies
     /// <param name="bindings">The bindings to the object and its sections, in any order.</param>
     public TargetPolicies(IReadOnlyList<PolicyBinding> bindings)
     {
-        // One policy that denies all traffic is enough, which bounds the lists even for policies that are over budget.
+        // One policy that denies all traffic is enough, which bounds the lists even for rejected policies.
         var deniedSections = new HashSet<string?>(StringComparer.Ordinal);
         var effective = bindings.Where(binding => binding.Part is not null).OrderBy(binding => binding.Policy.Age)
             .Where(binding => !binding.DeniesAll || deniedSections.Add(binding.Scope.Section)).ToList();

@@ -5,7 +5,6 @@ using Clarion.Api.Policies;
 using Clarion.Api.Vocabulary;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Backends;
-using Clarion.Translation.Budgets;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Policies.Reading;
 using Clarion.Translation.Reasons;
@@ -30,7 +29,7 @@ internal sealed class TrafficPolicyState
         Age = age;
         Fields = [.. PolicyField.All.Where(entry => entry.GetValue(policy.Spec) is not null)];
         FallbackProtection = PolicyField.GetFallbackProtection(policy);
-        NamesObjects = PolicyCharges.NamesObjects(policy.Spec);
+        NamesObjects = CountNamedEntries(policy.Spec) > 0 || policy.Spec.Tls?.DefaultCertificateRef is not null;
         Errors = [RoutingReason.TargetNotFound.ToDiagnostic($"TrafficPolicy {Key} has no target that is served.")];
     }
 
@@ -52,9 +51,6 @@ internal sealed class TrafficPolicyState
     /// <summary>Whether the policy references a Secret or ConfigMap.</summary>
     public bool NamesObjects { get; }
 
-    /// <summary>Whether <see cref="Read"/> has looked up the references to charge them.</summary>
-    public bool HasResolvedReferences { get; private set; }
-
     /// <summary>The reasons why the policy cannot apply to any target. Empty after a successful read.</summary>
     public IReadOnlyList<Diagnostic> Errors { get; private set; }
 
@@ -67,22 +63,21 @@ internal sealed class TrafficPolicyState
     /// <summary>The result for each target that exists and belongs to Clarion.</summary>
     public Dictionary<PolicyTarget, PolicyBinding> Bindings { get; } = [];
 
-    /// <summary>Charges the policy to its namespace, validates it and resolves its references.</summary>
-    /// <param name="account">The account of the older policies in the same namespace.</param>
-    public void Read(GatewayObjects objects, BackendResolver backends, BudgetAccount account)
+    /// <summary>Returns the number of entries of Secrets and ConfigMaps that a policy copies.</summary>
+    public static int CountNamedEntries(TrafficPolicySpec spec) => (spec.ErrorPages ?? []).Select(page => page.Body)
+        .Append(spec.DirectResponse?.Body).Select(object? (body) => body?.ConfigMapRef)
+        .Append(spec.Jwt?.Jwks?.ConfigMapRef).Append(spec.BasicAuth).Count(reference => reference is not null);
+
+    /// <summary>Validates the policy and resolves its references.</summary>
+    public void Read(GatewayObjects objects, BackendResolver backends)
     {
-        // The first charges bound the number of objects that are looked up for the second. They are kept even if the
-        // content does not fit, because the controller continues to watch those objects.
-        var context = new PolicyContext(Kinds.TrafficPolicy.Kind, policy.Metadata, objects, backends);
-        var budgetError = account.TryAdd(context.Kind, meter => PolicyCharges.AddSpec(meter, policy));
-        HasResolvedReferences = budgetError is null;
-        budgetError ??= account.TryAdd(context.Kind, meter => PolicyCharges.AddReferences(meter, policy.Spec, context));
-        if (budgetError is not null)
+        if (objects.FindRejection(Kinds.TrafficPolicy.Kind, Key) is { } rejection)
         {
-            Errors = [budgetError];
+            Errors = [rejection.Error];
             return;
         }
 
+        var context = new PolicyContext(Kinds.TrafficPolicy.Kind, policy.Metadata, objects, backends);
         if (policy.Metadata.Unreadable is { } path)
             context.Reject(path, "cannot be read", "Correct the type of the value.");
         var proxyPolicy = PolicyReader.Read(policy.Spec, context);

@@ -41,7 +41,7 @@ public enum RoutingReason
     UnsupportedPolicy,
     ForeignPolicyBlocksTraffic,
     ForeignPolicyIgnored,
-    BudgetExceeded,
+    LimitExceeded,
     RouteShadowed,
     PathNotServed,
     ProtectedPathHidden,
@@ -133,9 +133,9 @@ public static class RoutingReasons
 
     private static (string Sentence, string Remedy) GetGatewayText(RoutingReason reason) => reason switch
     {
-        RoutingReason.BudgetExceeded => (
-            "The object is not served because it does not fit into a budget of its namespace.",
-            "Delete or shrink objects in the namespace, or ask the cluster operator to raise the budget."),
+        RoutingReason.LimitExceeded => (
+            "The object is not served because it is too large, or because its namespace has reached a limit.",
+            "Delete or shrink objects in the namespace, or ask the cluster operator to raise the limit."),
         RoutingReason.PathNotServed => (
             "A path or the default backend of an Ingress receives no requests, because another one takes precedence.",
             "Remove one of the two, or use another host."),

@@ -8,7 +8,7 @@ using Clarion.Translation.Validation;
 namespace Clarion.Translation.Routes;
 
 /// <summary>
-/// Creates the guard of a route that is over budget: rules without backends that take the place of its rules with
+/// Creates the guard of a route that exceeds a limit: rules without backends that take the place of its rules with
 /// access controls. Without them, the protected requests would fall through to a less specific, unprotected rule.
 /// </summary>
 /// <remarks>
@@ -23,12 +23,8 @@ internal static class RouteGuard
     /// <summary>The number of instructions of the largest expression that is kept as it is.</summary>
     private const int MaxPatternSize = 100;
 
-    /// <summary>Returns whether a route has an access control.</summary>
-    public static bool IsNeeded(IRoute route, TargetPolicies policies) =>
-        CreateStreamRules(route, policies).Count > 0 || route.GetHttpRules().Any(rule => IsNeeded(rule, policies));
-
     /// <summary>Returns whether a rule has an access control.</summary>
-    public static bool IsNeeded(HttpRouteRule rule, TargetPolicies policies) =>
+    private static bool IsNeeded(HttpRouteRule rule, TargetPolicies policies) =>
         !policies.GetProtection(rule.Name).IsOpen || HasAccessFilter(rule);
 
     public static IReadOnlyList<HttpRule> CreateHttpRules(IRoute route, TargetPolicies policies) =>
@@ -48,6 +44,10 @@ internal static class RouteGuard
         route is StreamRoute && policies.All.Any(entry => !entry.Protection.IsOpen)
             ? [new StreamRule(route.Metadata.Key.ToString(), [], [])]
             : [];
+
+    /// <summary>Returns whether a guard keeps an expression as it is.</summary>
+    public static bool IsCheap(ParsedExpression expression) =>
+        expression is { Length: <= MaxValueLength, InstructionCount: <= MaxPatternSize };
 
     /// <summary>An extension counts as an access control, because its purpose is unknown.</summary>
     private static bool HasAccessFilter(HttpRouteRule rule) => rule.Filters
@@ -74,7 +74,7 @@ internal static class RouteGuard
     private static HttpValueMatch Simplify(HttpValueMatch match)
     {
         var pattern = match.Type == StringMatcher.RegularExpression ? ParsedExpression.Get(match.Value) : null;
-        if (match.Value.Length <= MaxValueLength && pattern is not { InstructionCount: > MaxPatternSize })
+        if (pattern is null ? match.Value.Length <= MaxValueLength : IsCheap(pattern))
             return match;
 
         // Half of a surrogate pair cannot be serialized.

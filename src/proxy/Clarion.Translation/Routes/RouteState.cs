@@ -5,7 +5,6 @@ using Clarion.Api.Vocabulary;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Patterns;
 using Clarion.Translation.Backends;
-using Clarion.Translation.Budgets;
 using Clarion.Translation.Gateways;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Policies;
@@ -18,11 +17,6 @@ namespace Clarion.Translation.Routes;
 /// Attaches a route of any kind to each referenced listener that allows the route. An instance caches its results and
 /// is reused until the route or its backends change.
 /// </summary>
-/// <remarks>
-/// The work has two phases, so that nothing expensive is done for a route that may not attach or is over budget.
-/// <see cref="FindListeners"/> adds the route to the ledger, which has the rules read if steps are left.
-/// <see cref="Attach"/> then applies the verdict.
-/// </remarks>
 internal sealed class RouteState
 {
     /// <summary>The limit for the unassigned hostnames that are reported for one parent.</summary>
@@ -30,7 +24,6 @@ internal sealed class RouteState
 
     private readonly IRoute route;
     private readonly IReadOnlyList<string> hostnames;
-    private readonly MeteredRoute metered;
 
     /// <summary>The backend references, which are checked for every route.</summary>
     private readonly TranslatedRules references;
@@ -60,7 +53,7 @@ internal sealed class RouteState
     private TranslatedRules rules;
 
     /// <summary>The verdict for which <see cref="rules"/> was read.</summary>
-    private (bool IsAttached, BudgetRejection? Rejection) verdict;
+    private (bool IsAttached, Rejection? Rejection) verdict;
 
     /// <summary>The status for each parent. It is the default value while it has to be rebuilt.</summary>
     private ImmutableArray<RouteParentStatus> statuses;
@@ -73,7 +66,6 @@ internal sealed class RouteState
         this.backends = backends;
         Id = new RouteId(kind, route.Metadata.Key);
         hostnames = HostnameMatcher.Normalize(route.Hostnames);
-        metered = new MeteredRoute(route, hostnames);
         outcomes = new ParentOutcome[route.ParentRefs.Count];
         references = RouteReferences.Read(kind, route, backends);
         rules = references;
@@ -90,7 +82,7 @@ internal sealed class RouteState
     /// <summary>The route's part of the snapshot, or null if the route has no rules on any listener.</summary>
     public SnapshotPart? Part { get; private set; }
 
-    /// <summary>The listeners that <see cref="FindListeners"/> has found.</summary>
+    /// <summary>The listeners that <see cref="Attach"/> has found.</summary>
     public IReadOnlyCollection<ListenerState> Listeners => attachedListeners;
 
     /// <summary>The Clarion Gateways that the route references, once for each parentRef.</summary>
@@ -128,8 +120,8 @@ internal sealed class RouteState
         return true;
     }
 
-    /// <summary>Finds the listeners that allow the route, and adds the route to the ledger.</summary>
-    public void FindListeners(RouteParents parents, GatewayObjects objects, RouteLedger ledger)
+    /// <summary>Attaches the route to the listeners that allow it.</summary>
+    public void Attach(RouteParents parents, GatewayObjects objects)
     {
         attachedListeners.Clear();
         for (var i = 0; i < route.ParentRefs.Count; i++)
@@ -140,25 +132,8 @@ internal sealed class RouteState
             outcomes[i] = outcome;
         }
 
-        if (attachedListeners.Count == 0)
-            return;
-        var maxBytes = ledger.Budgets.GetLimit(Id.Key.Namespace, Budget.RouteBytes);
-        ledger.Set(Id, route.Metadata, Read, RouteGuard.IsNeeded(route, trafficPolicies) ? ReadGuard : null);
-
-        void Read(WorkMeter meter)
-        {
-            metered.Read(meter, attachedListeners, maxBytes, new RuleReader(Id.Kind, route, backends, trafficPolicies));
-            meter.Add(meter.Visit(GetBackends(references)).Distinct().SelectMany(backends.GetCharges));
-        }
-
-        void ReadGuard(WorkMeter meter) => metered.ReadGuard(meter, attachedListeners, trafficPolicies);
-    }
-
-    /// <summary>Attaches the route to the listeners that were found.</summary>
-    /// <param name="rejection">The ledger's verdict, or null if the route is within budget.</param>
-    public void Attach(BudgetRejection? rejection)
-    {
         var isAttached = attachedListeners.Count > 0;
+        var rejection = isAttached ? objects.FindRejection(Id.Kind, Id.Key) : null;
         if (verdict != (isAttached, rejection))
         {
             verdict = (isAttached, rejection);
@@ -167,7 +142,8 @@ internal sealed class RouteState
 
         PolicyParts = FindPolicyParts();
         CountUses(1);
-        Part = isAttached && rejection is not { HasGuard: false } ? CreatePart() : null;
+        var hasPart = rejection is null || rules.Http.Count + rules.Streams.Count > 0;
+        Part = isAttached && hasPart ? CreatePart() : null;
     }
 
     /// <summary>
@@ -254,15 +230,15 @@ internal sealed class RouteState
         {
             rules = references with
             {
-                Http = rejection.HasGuard ? RouteGuard.CreateHttpRules(route, trafficPolicies) : [],
-                Streams = rejection.HasGuard ? RouteGuard.CreateStreamRules(route, trafficPolicies) : [],
+                Http = rejection.AllowsGuard ? RouteGuard.CreateHttpRules(route, trafficPolicies) : [],
+                Streams = rejection.AllowsGuard ? RouteGuard.CreateStreamRules(route, trafficPolicies) : [],
                 DroppedRuleErrors = [rejection.Error],
                 HasNoUsableRules = true,
             };
         }
         else if (verdict.IsAttached)
         {
-            rules = metered.Rules!;
+            rules = new RuleReader(Id.Kind, route, backends, trafficPolicies).Read();
             Backends = [.. GetBackends(rules).Where(backend => backend.Name is not null)];
         }
         else

@@ -16,7 +16,12 @@ namespace Clarion.Translation.Validation;
 /// <param name="Prefix">The text with which every matching value starts, or null if it is unknown.</param>
 internal sealed record ParsedExpression(int Length, int InstructionCount, string? Error, string? Prefix = null)
 {
+    private const int BytesPerSymbol = 24;
+
     private static readonly ConditionalWeakTable<object, ParsedExpression> Cache = [];
+
+    /// <summary>The approximate memory that a proxy needs to parse and hold the expression.</summary>
+    public long Bytes => (long)(Length + InstructionCount) * BytesPerSymbol;
 
     public static ParsedExpression Get(string pattern) => Cache.GetValue(pattern, _ => Parse(pattern));
 

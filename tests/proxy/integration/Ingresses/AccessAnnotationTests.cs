@@ -123,9 +123,9 @@ public sealed class AccessAnnotationTests : AnnotationTest
     }
 
     [Fact]
-    public async Task Secret_of_an_Ingress_that_is_over_budget_is_not_read()
+    public async Task Secret_of_an_Ingress_that_is_over_the_limit_is_not_read()
     {
-        Cluster.Budgets = NamespaceBudgets.Parse("annotationSecrets=0");
+        Cluster.Limits = IngressCluster.RoomForOneIngress;
         PutSite("auth-type=basic", "auth-secret=users");
 
         Assert.Equal("500", await GetOutcomeAsync(Shop, LogIn));

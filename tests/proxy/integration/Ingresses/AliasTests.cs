@@ -48,9 +48,9 @@ public sealed class AliasTests : AnnotationTest
     }
 
     [Fact]
-    public async Task Alias_of_a_protected_Ingress_that_is_over_budget_does_not_reach_a_wildcard()
+    public async Task Alias_of_a_protected_Ingress_that_is_over_the_limit_does_not_reach_a_wildcard()
     {
-        Cluster.Budgets = NamespaceBudgets.Parse("aliases=0");
+        Cluster.Limits = IngressCluster.RoomForOneIngress;
         Cluster.PutIngress("a/all", $"rules: [{Rule("*.example", "Prefix / web")}]");
         PutSite(Alias, Private);
 
@@ -58,16 +58,16 @@ public sealed class AliasTests : AnnotationTest
     }
 
     [Fact]
-    public void Each_alias_is_charged_once()
+    public void Each_alias_counts_once()
     {
-        Cluster.Budgets = NamespaceBudgets.Parse("aliases=2");
+        Cluster.Limits = new NamespaceLimits(300_000);
         PutSite("server-alias=one,two");
         Put("a/api", "Prefix /api api", "server-alias=one,two");
         Assert.Empty(Cluster.GetProblems("a/site").Concat(Cluster.GetProblems("a/api")));
 
         Put("a/api", "Prefix /api api", "server-alias=three");
 
-        AssertProblem("a/api", "of the aliases budget");
+        AssertProblem("a/api", "LimitExceeded");
         Assert.Empty(Cluster.GetProblems("a/site"));
     }
 

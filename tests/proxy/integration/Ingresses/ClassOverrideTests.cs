@@ -70,7 +70,7 @@ public sealed class ClassOverrideTests : AnnotationTest
     [Fact]
     public async Task Rejected_Ingress_does_not_lose_its_path_to_an_override()
     {
-        Cluster.Budgets = NamespaceBudgets.Parse("endpoints=1");
+        Cluster.Limits = IngressCluster.RoomForOneIngress;
         PutClassPolicy(DefaultList);
         PutSite(Public);
         Put("a/admin", "Prefix /admin api");

@@ -56,21 +56,21 @@ public sealed class IncrementalIngressTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData(1, "")]
-    [InlineData(2, "endpoints=1")]
-    [InlineData(3, "certificates=1")]
-    [InlineData(4, "configBytes=2500")]
-    [InlineData(5, "aliases=1,annotationSecrets=1")]
-    [InlineData(6, "expressions=3")]
-    [InlineData(7, "translationSteps=28000")]
-    [InlineData(8, "")]
-    [InlineData(9, "rules=6")]
-    public void Incremental_translation_matches_a_full_translation_after_random_changes(int seed, string budgets)
+    [InlineData(1, null)]
+    [InlineData(2, null)]
+    [InlineData(3, null)]
+    [InlineData(4, 15_000)]
+    [InlineData(5, 150_000)]
+    [InlineData(6, 400_000)]
+    [InlineData(7, 1_000_000)]
+    [InlineData(8, null)]
+    [InlineData(9, 600_000)]
+    public void Incremental_translation_matches_a_full_translation_after_random_changes(int seed, int? maxBytes)
     {
         const int Steps = 150;
         var random = new Random(seed);
         TlsCertificate[] certificates = [authority.Issue("a.example"), authority.Issue("*.example"), new("x", "y")];
-        cluster.Budgets = NamespaceBudgets.Parse(budgets);
+        cluster.Limits = maxBytes is { } bytes ? new NamespaceLimits(bytes) : NamespaceLimits.None;
         cluster.PutClass("nginx");
         cluster.FindProxyPort = (owner, port) => port + owner.Name.Length;
         if (seed > 7)
@@ -251,7 +251,6 @@ public sealed class IncrementalIngressTests : IAsyncDisposable
         var objects = GatewayObjects.Empty with
         {
             Ingress = new IngressObjects([ingressClass], Enumerable.Range(0, count).Select(CreateSite), "edge"),
-            Budgets = NamespaceBudgets.Parse("certificates=10000"),
             FindService = _ => new Service { Spec = new ServiceSpec { Ports = [new ServicePort(Port: 80)] } },
             FindCertificate = key => new TlsCertificate(key.Name, key.Name),
             FindProxyPort = (_, port) => port,

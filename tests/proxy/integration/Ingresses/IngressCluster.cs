@@ -45,7 +45,10 @@ internal sealed class IngressCluster : IAsyncDisposable
 
     public GatewayInformers Informers { get; }
 
-    public NamespaceBudgets Budgets { get; set; } = NamespaceBudgets.Default;
+    /// <summary>Gets a limit that admits one Ingress with one path, but not two.</summary>
+    public static NamespaceLimits RoomForOneIngress { get; } = new(3_000);
+
+    public NamespaceLimits Limits { get; set; } = NamespaceLimits.None;
 
     /// <summary>Returns the proxy port for port 80 or 443 of a class.</summary>
     public Func<ObjectKey, int, int?> FindProxyPort { get; set; } = (_, port) => port;
@@ -207,7 +210,7 @@ internal sealed class IngressCluster : IAsyncDisposable
 
     private GatewayObjects Complete(GatewayObjects objects) => objects with
     {
-        Budgets = Budgets,
+        Limits = Limits,
         Tenancy = Tenancy,
         FindProxyPort = FindProxyPort,
         Now = DateTimeOffset.UnixEpoch.AddYears(50),

@@ -71,14 +71,15 @@ public sealed class IngressPolicyTests : AnnotationTest
     }
 
     [Theory]
-    [InlineData("basicAuth: {secretRef: {name: missing}}", "", "PolicyNotEnforceable")]
-    [InlineData($"basicAuth: {{secretRef: {{name: x}}}}, errorPages: [{MissingPage}]", "", "PolicyNotEnforceable")]
-    [InlineData("externalAuth: {backendRef: {name: missing, port: 80}}", "", "PolicyNotEnforceable")]
-    [InlineData("jwt: {issuer: a, jwks: {configMapRef: {name: missing, key: a}}}", "", "PolicyNotEnforceable")]
-    [InlineData("sourceRanges: {allow: [127.0.0.0/8]}", "endpoints=1", "BudgetExceeded")]
-    public async Task Ingress_with_an_unusable_access_control_keeps_its_path(string spec, string budgets, string cause)
+    [InlineData("basicAuth: {secretRef: {name: missing}}", "PolicyNotEnforceable")]
+    [InlineData($"basicAuth: {{secretRef: {{name: x}}}}, errorPages: [{MissingPage}]", "PolicyNotEnforceable")]
+    [InlineData("externalAuth: {backendRef: {name: missing, port: 80}}", "PolicyNotEnforceable")]
+    [InlineData("jwt: {issuer: a, jwks: {configMapRef: {name: missing, key: a}}}", "PolicyNotEnforceable")]
+    [InlineData("sourceRanges: {allow: [127.0.0.0/8]}", "LimitExceeded")]
+    public async Task Ingress_with_an_unusable_access_control_keeps_its_path(string spec, string cause)
     {
-        Cluster.Budgets = NamespaceBudgets.Parse(budgets);
+        if (cause == "LimitExceeded")
+            Cluster.Limits = IngressCluster.RoomForOneIngress;
         PutSite();
         Put("a/admin", "Prefix /admin api");
         Cluster.PutPolicy("a/admin", "admin", spec);

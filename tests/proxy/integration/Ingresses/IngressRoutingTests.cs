@@ -149,14 +149,14 @@ public sealed class IngressRoutingTests : IngressProxyTest
     [InlineData("haproxy.router.openshift.io/ip_whitelist: 10.0.0.0/8", "500")]
     [InlineData("clarion-lb.dev/source-ranges: 10.0.0.0/8", "500")]
     [InlineData("example.com/note: x", "a/web")]
-    public async Task Ingress_over_budget_keeps_a_guard_if_it_may_have_access_controls(string note, string expected)
+    public async Task Ingress_over_the_limit_keeps_a_guard_if_it_may_have_access_controls(string note, string expected)
     {
-        Cluster.Budgets = NamespaceBudgets.Parse("endpoints=1");
+        Cluster.Limits = IngressCluster.RoomForOneIngress;
         Cluster.PutIngress("a/site", $"rules: [{Rule("shop", "Prefix / web")}]");
         Cluster.PutIngress("a/admin", $"rules: [{Rule("shop", "Prefix /admin api")}]", note);
 
         await AssertOutcomesAsync($"http://shop/admin -> {expected}", "http://shop/ -> a/web");
-        Assert.StartsWith("BudgetExceeded:", Assert.Single(Cluster.GetProblems("a/admin")), StringComparison.Ordinal);
+        Assert.StartsWith("LimitExceeded:", Assert.Single(Cluster.GetProblems("a/admin")), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -119,11 +119,11 @@ public sealed class RoutingAnnotationTests : AnnotationTest
     }
 
     [Theory]
-    [InlineData("/admin/(?!x)", "", "RE2")]
-    [InlineData("/admin/[a-z]{50}", "regexMatchCost=40", "BudgetExceeded")]
-    public async Task Protected_regex_that_cannot_be_served_blocks_its_prefix(string path, string budget, string cause)
+    [InlineData("/admin/(?!x)", "RE2")]
+    [InlineData("/admin/[a-z]{500}", "LimitExceeded")]
+    public async Task Protected_regex_that_cannot_be_served_blocks_its_prefix(string path, string cause)
     {
-        Cluster.Budgets = NamespaceBudgets.Parse(budget);
+        Cluster.Limits = new NamespaceLimits(10_000);
         PutSite();
         Put("a/admin", $"ImplementationSpecific {path} api", "use-regex=true", "allowlist-source-range=127.0.0.1");
 

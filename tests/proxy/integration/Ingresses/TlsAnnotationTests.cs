@@ -241,21 +241,19 @@ public sealed class TlsAnnotationTests : AnnotationTest
     }
 
     [Theory]
-    [InlineData("proxy-ssl-verify=on", 1, false)]
-    [InlineData("proxy-ssl-verify=on", 10, true)]
-    [InlineData("proxy-ssl-verify=on canary=true", 10, false)]
-    [InlineData("proxy-ssl-verify=off", 10, false)]
-    public void Backend_CA_is_charged_for_each_backend_that_can_have_a_copy(string settings, int count, bool isRejected)
+    [InlineData(1, false)]
+    [InlineData(10, true)]
+    public void Backend_CA_counts_for_each_backend_that_can_have_a_copy(int count, bool isRejected)
     {
-        Cluster.Budgets = NamespaceBudgets.Parse("annotationSecrets=4");
+        Cluster.Limits = new NamespaceLimits(300_000);
         var paths = Enumerable.Range(0, count).Select(index => $"Prefix /p{index} web");
 
         Cluster.PutIngress(
             "a/site", $"rules: [{Rule("shop", [.. paths])}]",
-            Nginx(["backend-protocol=HTTPS", "proxy-ssl-secret=ca", .. settings.Split(' ')]));
+            Nginx(["backend-protocol=HTTPS", "proxy-ssl-secret=ca", "proxy-ssl-verify=on"]));
 
         var problems = Cluster.GetProblems("a/site");
-        Assert.Equal(isRejected, problems.Any(text => text.StartsWith("BudgetExceeded", StringComparison.Ordinal)));
+        Assert.Equal(isRejected, problems.Any(text => text.StartsWith("LimitExceeded", StringComparison.Ordinal)));
     }
 
     /// <summary>Starts a/secure, which uses TLS 1.2 and responds with the protocol and the client's subject.</summary>

@@ -9,8 +9,8 @@ using Clarion.Translation.Inputs;
 namespace Clarion.Tests.Integration.Proxy.Ingresses;
 
 /// <summary>
-/// Tests the limits on the work for a namespace. Allocated bytes stand in for CPU time, because they depend neither on
-/// the load of the machine nor on the meter.
+/// Tests the limits on Ingresses, and the reuse of parsed ones. Allocated bytes stand in for CPU time, because they do
+/// not depend on the load of the machine.
 /// </summary>
 public sealed class TranslationWorkTests : IAsyncDisposable
 {
@@ -57,102 +57,51 @@ public sealed class TranslationWorkTests : IAsyncDisposable
     }
 
     [Fact]
-    public void Rejected_Ingresses_use_up_the_steps_and_later_ones_are_guarded_without_being_parsed()
+    public void Many_Ingresses_can_use_one_password_Secret_without_multi_tenancy()
     {
-        cluster.Budgets = NamespaceBudgets.Parse("translationSteps=1000000");
-        foreach (var name in Names("first", 5))
-            Put($"a/{name}", [name], SlowToParse(20));
-        var few = Measure(() => cluster.TranslateFromScratch());
+        cluster.PutNamedSecret("a/users", ("auth", $"u:{{SHA}}{new string('a', 27)}="));
+        foreach (var name in Names("preview", 600))
+            Put($"a/{name}", [name], ["/"], "auth-type=basic", "auth-secret=users");
 
-        foreach (var name in Names("more", 45))
-            Put($"a/{name}", [name], SlowToParse(20));
-        Put("a/admin", ["admin"], ["/"], Private);
-        Put("b/site", ["shop"], ["/"]);
-
-        Assert.InRange(Measure(() => cluster.TranslateFromScratch()), 1, 2 * few);
-        AssertOverBudget("a/admin", "translationSteps");
-        AssertDenied("a/admin");
-        Assert.Empty(cluster.GetProblems("b/site"));
+        Assert.Empty(cluster.Translate().Ingresses.WithProblems);
     }
 
     [Fact]
-    public void One_expensive_Ingress_leaves_steps_for_newer_ones_and_is_served_with_a_larger_budget()
+    public void Oversized_Ingress_is_guarded_and_leaves_room_for_newer_ones()
     {
-        cluster.Budgets = NamespaceBudgets.Parse("translationSteps=300000,b/translationSteps=3000000");
-        Put("a/large", ["one"], SlowToParse(30), Regex);
-        Put("b/large", ["two"], SlowToParse(30), Regex);
+        Put("a/large", ["one"], Names("/.{1000}.{1000}.{1000}", 500), Regex);
         Put("a/site", ["shop"], ["/"]);
 
-        AssertOverBudget("a/large", "translationSteps");
-        Assert.Empty(cluster.GetProblems("a/site").Concat(cluster.GetProblems("b/large")));
+        Assert.Matches("^LimitExceeded: .* limit for one object", Assert.Single(cluster.GetProblems("a/large")));
+        AssertDenied("a/large");
+        Assert.Empty(cluster.GetProblems("a/site"));
     }
 
     [Fact]
-    public void Searches_are_charged_to_the_namespace_of_the_auth_url_and_fail_closed_beyond_its_budget()
+    public void Search_for_an_authorization_server_fails_closed_at_its_limit()
     {
-        cluster.Budgets = NamespaceBudgets.Parse("translationSteps=400000");
-        Put("b/auth", ["login"], [.. SlowToMatch(3), "/check"], Regex);
-        foreach (var name in Names("site", 20))
-            Put($"a/{name}", [name], ["/"], LongLogin);
-        Put("b/site", ["shop"], ["/"], LongLogin);
+        Put("a/auth", ["login"], [.. SlowToMatch(500), "/check"], Regex);
+        Put("a/site", ["shop"], ["/"], LongLogin);
 
-        Assert.Empty(cluster.GetProblems("a/site0").Concat(cluster.GetProblems("b/site")));
-        AssertOverBudget("a/site19", "translationSteps");
-        AssertDenied("a/site19");
-
-        foreach (var name in Names("a/site", 19))
-        {
-            IngressCluster.Delete(cluster.Informers.Ingress.Ingresses, name);
-            Assert.Equal(cluster.TranslateFromScratch().Parts.Version, cluster.Translate().Parts.Version);
-        }
-
-        Assert.Empty(cluster.GetProblems("a/site19"));
-    }
-
-    [Fact]
-    public void Searches_on_shared_hosts_do_not_use_the_steps_of_a_private_host()
-    {
-        cluster.Budgets = NamespaceBudgets.Parse("translationSteps=400000");
-        Put("a/shared", Names("h", 20), ["/"]);
-        Put("b/auth", ["login"], [.. SlowToMatch(3), "/check"], Regex);
-        Put("b/site", Names("h", 20), ["/b"], LongLogin);
-        Put("a/private", ["private"], ["/"], Login);
-
-        AssertOverBudget("b/site", "translationSteps");
-        Assert.Empty(cluster.GetProblems("a/private").Concat(cluster.GetProblems("a/shared")));
+        Assert.Contains("takes too long", Assert.Single(cluster.GetProblems("a/site")), StringComparison.Ordinal);
+        AssertDenied("a/site");
     }
 
     [Theory]
-    [InlineData(40, "a/canary")]
-    [InlineData(80, "a/site")]
-    public void Rules_are_charged_with_their_length_in_the_snapshot(int pathCount, string rejected)
+    [InlineData(40, false)]
+    [InlineData(80, true)]
+    public void Annotations_count_for_each_rule_that_repeats_them(int pathCount, bool isRejected)
     {
         const int Limit = 150_000;
-        cluster.Budgets = NamespaceBudgets.Parse($"configBytes={Limit}");
+        cluster.Limits = new NamespaceLimits(Limit);
         var headers = string.Join(',', Names(new string('a', 50), 30));
         Put("a/site", ["shop"], Names("/p", pathCount), "enable-cors=true", $"cors-allow-headers={headers}");
-        string[] canary = ["canary=true", "canary-by-header=h", "canary-by-cookie=c"];
-        Put("a/canary", ["shop"], Names("/p", pathCount / 2), canary);
 
         var parts = cluster.Translate().Parts.FullUpdate;
 
         var json = JsonSerializer.SerializeToUtf8Bytes(parts, SnapshotJson.Default.SnapshotChange);
         Assert.InRange(json.Length, 1, Limit);
-        AssertOverBudget(rejected, "configBytes");
-    }
-
-    [Theory]
-    [InlineData("hosts", 2)]
-    [InlineData("rules", 6)]
-    [InlineData("expressions", 4)]
-    public void Limit_counts_what_the_Ingress_lists(string budget, int count)
-    {
-        cluster.Budgets = NamespaceBudgets.Parse($"a/{budget}={count},b/{budget}={count - 1}");
-        Put("a/site", Names("a", 2), ["/", "/a+", "/b+"], Regex);
-        Put("b/site", Names("b", 2), ["/", "/a+", "/b+"], Regex);
-
-        Assert.Empty(cluster.GetProblems("a/site"));
-        AssertOverBudget("b/site", budget);
+        Assert.Equal(isRejected, cluster.GetProblems("a/site").Count > 0);
     }
 
     private static string[] Names(string prefix, int count) =>
@@ -171,13 +120,10 @@ public sealed class TranslationWorkTests : IAsyncDisposable
         return GC.GetAllocatedBytesForCurrentThread() - before;
     }
 
-    private void AssertOverBudget(string name, string budget) =>
-        Assert.Matches($"^BudgetExceeded: .* {budget} budget", Assert.Single(cluster.GetProblems(name)));
-
     private void AssertDenied(string name)
     {
         var policies = cluster.Translate().Snapshot.Policies;
-        Assert.Contains(Assert.Single(FindRules(name)).Policies!, policy => policies[policy].DeniesAll);
+        Assert.Contains(FindRules(name)[0].Policies!, policy => policies[policy].DeniesAll);
     }
 
     private List<HttpRule> FindRules(string name) =>

@@ -134,17 +134,6 @@ public sealed class ExternalNameTests
     }
 
     [Fact]
-    public void Budget_limits_the_names_of_a_namespace()
-    {
-        AddService("web", "one.example.com");
-        AddService("other", "two.example.com");
-        cluster.AddRoute("newer", "front", [], RoutingTestCluster.CreateBackendRule("other"), ageDays: -1);
-        cluster.Budgets = NamespaceBudgets.Parse("dnsNames=1");
-
-        Assert.Equal(["a/web:80"], cluster.Translate().Snapshot.Endpoints.Keys);
-    }
-
-    [Fact]
     public void Bare_hostname_follows_the_same_rules()
     {
         var enabled = new BackendResolver(GatewayObjects.Empty, null);

@@ -193,9 +193,9 @@ public sealed class ForeignPolicyTests
     }
 
     [Fact]
-    public void Blocked_route_that_is_over_budget_keeps_a_guard()
+    public void Blocked_route_that_is_over_the_limit_keeps_a_guard()
     {
-        cluster.Budgets = NamespaceBudgets.Parse("routeBytes=10");
+        cluster.Limits = new NamespaceLimits(cluster.FillNamespace().Limits.Bytes - 1);
 
         var result = cluster.AddForeignPolicy(Security, "login", $"{OnRoute}, {Login}").Translate();
 

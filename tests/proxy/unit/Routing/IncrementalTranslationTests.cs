@@ -22,15 +22,15 @@ public sealed class IncrementalTranslationTests
     private static readonly string[] Hostnames = ["", "a.example", "b.example", "*.example", "c.test"];
 
     [Theory]
-    [InlineData("")]
-    [InlineData("endpoints=5")]
-    [InlineData("configBytes=1500")]
-    [InlineData("translationSteps=5000")]
-    public void Incremental_translation_matches_a_full_translation(string budgets) =>
+    [InlineData(null)]
+    [InlineData(7_000)]
+    [InlineData(12_000)]
+    [InlineData(25_000)]
+    public void Incremental_translation_matches_a_full_translation(int? maxBytes) =>
         Prop.ForAll(Arb.From(Gen.Choose(0, int.MaxValue)), seed =>
         {
             var random = new Random(seed);
-            var cluster = new RoutingTestCluster { Budgets = NamespaceBudgets.Parse(budgets) };
+            var cluster = new RoutingTestCluster { Limits = maxBytes is { } bytes ? new(bytes) : NamespaceLimits.None };
             cluster.AddGateway("g0", "80").CaCertificates[new("a", "ca")] = "PEM";
             for (var i = 1; i < NameCount; i++)
                 cluster.AddService($"n{i}", "10.0.0.1");

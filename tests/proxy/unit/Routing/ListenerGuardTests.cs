@@ -25,14 +25,13 @@ public sealed class ListenerGuardTests
         .AddRoute("open", "front", [], RoutingTestCluster.CreateBackendRule("web"));
 
     [Theory]
-    [InlineData("")]
-    [InlineData("b/listeners=0")]
-    public void Rejected_listener_of_a_ListenerSet_blocks_its_hostname(string budgets)
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Rejected_listener_of_a_ListenerSet_blocks_its_hostname(bool isOversized)
     {
-        cluster.Budgets = NamespaceBudgets.Parse(budgets);
         var passthrough = Admin with { Protocol = "TLS", Tls = new ListenerTls("Passthrough") };
         cluster.ModifyGateway(spec => spec with { Listeners = [passthrough with { Name = "any", Hostname = null }] });
-        AddListenerSet("b", passthrough with { Filters = new([Auth]) });
+        AddListenerSet("b", passthrough with { Filters = new([Auth]) }, isOversized);
 
         var table = new RouteTable(Assert.Single(cluster.Translate().Snapshot.Ports));
 
@@ -43,22 +42,20 @@ public sealed class ListenerGuardTests
     [Theory]
     [InlineData("ListenerSet/set")]
     [InlineData("ListenerSet/set/renamed")]
-    public void ListenerSet_over_budget_blocks_its_hostname_if_a_policy_protects_it(string target)
+    public void ListenerSet_over_the_limit_blocks_its_hostname_if_a_policy_protects_it(string target)
     {
-        cluster.Budgets = NamespaceBudgets.Parse("listeners=1");
-        AddListenerSet("a", Admin);
+        AddListenerSet("a", Admin, isOversized: true);
         cluster.AddTrafficPolicy("p", "'sourceRanges': {'allow': ['10.0.0.0/8']}", target);
 
         Assert.True(new RouteTable(Assert.Single(cluster.Translate().Snapshot.Ports)).FindListener(Host)!.IsGuard);
     }
 
     [Fact]
-    public void ListenerSet_over_budget_blocks_its_hostname_on_the_port_of_another_ListenerSet()
+    public void ListenerSet_over_the_limit_blocks_its_hostname_on_the_port_of_another_ListenerSet()
     {
-        cluster.Budgets = NamespaceBudgets.Parse("b/listeners=0");
         AddListenerSet("a", Admin with { Port = 81, Hostname = null });
         AddListenerSetRoute("a");
-        AddListenerSet("b", Admin with { Port = 81, Filters = new([Auth]) });
+        AddListenerSet("b", Admin with { Port = 81, Filters = new([Auth]) }, isOversized: true);
 
         var table = new RouteTable(cluster.Translate().Snapshot.Ports.Single(port => port.Port == 81));
 
@@ -108,16 +105,20 @@ public sealed class ListenerGuardTests
         Assert.Equal("l0", Assert.Single(port.Listeners).Name);
     }
 
-    private void AddListenerSet(string ns, Listener listener) =>
+    private void AddListenerSet(string ns, Listener listener, bool isOversized = false)
+    {
+        cluster.Limits = new NamespaceLimits(50_000);
+        var padding = Enumerable.Range(1, isOversized ? 20 : 0).Select(port => Admin with { Name = "x", Port = port });
         cluster.ListenerSets.Add(new ListenerSet
         {
             Metadata = new ObjectMeta { Namespace = ns, Name = "set" },
             Spec = new ListenerSetSpec
             {
                 ParentRef = new ParentReference("front", Namespace: "a"),
-                Listeners = [listener],
+                Listeners = [listener, .. padding],
             },
         });
+    }
 
     private void AddListenerSetRoute(string ns)
     {

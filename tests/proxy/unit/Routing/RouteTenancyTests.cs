@@ -67,10 +67,11 @@ public sealed class RouteTenancyTests
         AddRoute("bank", "/", "bank.example");
         var rule = RoutingTestCluster.CreateBackendRule("web", "/admin") with
         {
+            Name = new string('a', 8_000),
             Filters = [new HttpRouteFilter("ExtensionRef")],
         };
         cluster.AddRoute("site", "front", ["bank.example", "www.example"], rule, ns);
-        cluster.Budgets = NamespaceBudgets.Parse($"{ns}/rules=0");
+        cluster.Limits = new NamespaceLimits(8_000);
 
         Assert.Equal(expected, FindRoute("bank.example", "/admin"));
     }

@@ -66,7 +66,7 @@ internal sealed class RoutingTestCluster
     /// <summary>Gets the TLS certificates, keyed by the Secret that contains them.</summary>
     public Dictionary<ObjectKey, TlsCertificate> Certificates { get; } = [];
 
-    public NamespaceBudgets Budgets { get; set; } = NamespaceBudgets.Default;
+    public NamespaceLimits Limits { get; set; } = NamespaceLimits.None;
 
     public DateTimeOffset Now { get; set; }
 
@@ -81,6 +81,14 @@ internal sealed class RoutingTestCluster
     /// <param name="changes">The changes since its last call, or null for a full translation.</param>
     public TranslationResult Translate(Translator? translator = null, TranslationChanges? changes = null) =>
         (translator ?? new Translator()).Update(CreateGatewayObjects(), changes);
+
+    /// <summary>Sets the limit of all namespaces to the size of the current objects in namespace <c>a</c>.</summary>
+    public RoutingTestCluster FillNamespace()
+    {
+        var counted = Translation.Limits.Admission.Apply(CreateGatewayObjects() with { Limits = new(int.MaxValue) });
+        Limits = new NamespaceLimits(counted.GetUsage("a").Bytes);
+        return this;
+    }
 
     public GatewayObjects CreateGatewayObjects() => new()
     {
@@ -105,7 +113,7 @@ internal sealed class RoutingTestCluster
         FindCertificate = Certificates.GetValueOrDefault,
         FindCaCertificates = CaCertificates.GetValueOrDefault,
         FindProxyPort = (_, port) => 20_000 + port,
-        Budgets = Budgets,
+        Limits = Limits,
         Now = Now,
         Tenancy = Tenancy,
         AllowsExternalNames = AllowsExternalNames,

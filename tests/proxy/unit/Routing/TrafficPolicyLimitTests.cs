@@ -38,19 +38,6 @@ public sealed class TrafficPolicyLimitTests
         Assert.Equal(reason, GetAcceptedReason(cluster.AddTrafficPolicy("p", spec, Route).Translate()));
 
     [Theory]
-    [InlineData(0, "Accepted")]
-    [InlineData(-1, "BudgetExceeded")]
-    public void Rewrite_is_charged_with_its_capture_groups(int spare, string reason)
-    {
-        var size = RegexSubstitution.Create(new RegexRewriteRule("(a)(b)", "/$1$2")).Substitution!.InstructionCount;
-        cluster.Budgets = NamespaceBudgets.Parse($"regexMatchCost={size + spare}");
-
-        cluster.AddTrafficPolicy("p", "'regexRewrite': {'pattern': '(a)(b)', 'replacement': '/$1$2'}", Route);
-
-        Assert.Equal(reason, GetAcceptedReason(cluster.Translate()));
-    }
-
-    [Theory]
     [InlineData(2047, 1, "InvalidReference")]
     [InlineData(2048, 1, "Accepted")]
     [InlineData(8192, 64, "Accepted")]
@@ -123,8 +110,7 @@ public sealed class TrafficPolicyLimitTests
     /// <summary>Returns the bytes that are allocated for a full translation and for changes to 10 routes.</summary>
     private static (long Full, long Change) Measure(int routeCount)
     {
-        var unlimited = string.Join(',', Budget.All.Select(budget => $"{budget}={int.MaxValue}"));
-        var large = new RoutingTestCluster { Budgets = NamespaceBudgets.Parse(unlimited) };
+        var large = new RoutingTestCluster();
         large.AddService("web", "10.0.0.1").AddGateway("front", "80");
         for (var i = 0; i < routeCount; i++)
             large.AddRoute($"r{i}", "front", [$"{i}.example"], CreateBackendRule("web"));

@@ -96,13 +96,13 @@ public sealed class TrafficPolicyTests
     }
 
     [Theory]
-    [InlineData("""{"keys": [{"kty": "EC", "crv": "P-256", "x": "AAAA", "y": "AAAA"}]}""", "", "InvalidReference")]
-    [InlineData("""{"keys": [{"kty": "oct", "k": "AAAA"}]}""", "", "InvalidReference")]
-    [InlineData("{", "", "InvalidReference")]
-    [InlineData("{", "policyObjects=0", "BudgetExceeded")]
-    public void Key_set_is_charged_and_validated(string json, string budgets, string reason)
+    [InlineData("""{"keys": [{"kty": "EC", "crv": "P-256", "x": "AAAA", "y": "AAAA"}]}""", 1, "InvalidReference")]
+    [InlineData("""{"keys": [{"kty": "oct", "k": "AAAA"}]}""", 1, "InvalidReference")]
+    [InlineData("{", 1, "InvalidReference")]
+    [InlineData("{", 0.1, "LimitExceeded")]
+    public void Key_set_is_counted_and_validated(string json, double megabytes, string reason)
     {
-        cluster.Budgets = NamespaceBudgets.Parse(budgets);
+        cluster.Limits = new NamespaceLimits((long)(megabytes * 1_000_000));
 
         var result = TranslateKeySet(json);
 
@@ -184,26 +184,6 @@ public sealed class TrafficPolicyTests
         id = id with { Key = later.Metadata.Key };
         cluster.Translate(translator, new TranslationChanges { Routes = { [id] = later } });
         Assert.Single(lookups);
-    }
-
-    [Fact]
-    public void Endpoint_changes_move_a_policy_out_of_its_budget_and_back()
-    {
-        cluster.Budgets = NamespaceBudgets.Parse("endpoints=2");
-        cluster.AddService("auth", "10.0.0.2")
-            .AddTrafficPolicy("p", "'externalAuth': {'backendRef': {'name': 'auth', 'port': 80}}", Route);
-        var translator = new Translator();
-        var first = cluster.Translate(translator);
-
-        TranslationResult Scale(int count)
-        {
-            cluster.ReplaceEndpoints("auth", [.. Enumerable.Range(1, count).Select(host => $"10.0.1.{host}")]);
-            return cluster.Translate(translator, new TranslationChanges { EndpointServices = { new("a", "auth") } });
-        }
-
-        Assert.Same(first.TrafficPolicies[new("a", "p")], Scale(2).TrafficPolicies[new("a", "p")]);
-        Assert.Equal("BudgetExceeded", GetConditions(Scale(3), "p")[0].Reason);
-        Assert.Equal("Accepted", GetConditions(Scale(1), "p")[0].Reason);
     }
 
     private static EffectivePolicy GetEffective(TranslationResult result)

@@ -25,16 +25,6 @@ internal sealed class GatewayControllerCommand : ComponentCommand
         + "value ingress.enabled adds.",
         false, OptionParsers.ParseFlag);
 
-    private readonly Setting<NamespaceBudgets> budgets = new(
-        "--budgets", null,
-        "Limits for each namespace, as a comma-separated list of BUDGET=LIMIT for all namespaces and "
-        + "NAMESPACE/BUDGET=LIMIT for one. Default: "
-        + $"{string.Join(", ", Budget.All.Select(budget => $"{budget}={budget.DefaultLimit}"))}.",
-        NamespaceBudgets.Default, NamespaceBudgets.Parse)
-    {
-        HelpName = "LIST",
-    };
-
     private readonly Option<bool> multiTenancy = new(TrustOptions.MultiTenancyOption)
     {
         Description = "Restrict Ingresses, and routes on another namespace's Gateway, to the hostnames that --domains "
@@ -48,6 +38,22 @@ internal sealed class GatewayControllerCommand : ComponentCommand
         TrustOptions.ParseDomains(""), TrustOptions.ParseDomains)
     {
         HelpName = "LIST",
+    };
+
+    private readonly Setting<int> mebibytes = new(
+        TrustOptions.MebibytesOption, null,
+        "Limit on the summed size of each namespace's objects, in MiB. Requires --multi-tenancy.",
+        NamespaceLimits.DefaultMebibytes, OptionParsers.CreateIntegerParser(1, 1024))
+    {
+        HelpName = "NUMBER",
+    };
+
+    private readonly Setting<int> ports = new(
+        TrustOptions.PortsOption, null,
+        "Limit on the ports of each namespace's Gateways and ListenerSets. Requires --multi-tenancy.",
+        NamespaceLimits.DefaultPorts, OptionParsers.CreateIntegerParser(0, ushort.MaxValue))
+    {
+        HelpName = "NUMBER",
     };
 
     private readonly Option<bool> allowExternalNames = new(TrustOptions.ExternalNamesOption)
@@ -78,16 +84,18 @@ internal sealed class GatewayControllerCommand : ComponentCommand
     {
         Add(proxyPort);
         Add(ingress);
-        Add(budgets);
         Add(multiTenancy);
         Add(domains);
+        Add(mebibytes);
+        Add(ports);
         Add(allowExternalNames);
         Add(allowControlPlane);
         Add(defaultClass);
         Validators.Add(result =>
         {
-            if (domains.IsSetIn(result) && !result.GetValue(multiTenancy))
-                result.AddError($"{domains.Name} has no effect without {multiTenancy.Name}. Set both or neither.");
+            Option[] dependents = result.GetValue(multiTenancy) ? [] : [domains, mebibytes, ports];
+            if (Array.Find(dependents, option => result.GetResult(option) is { Implicit: false }) is { } unused)
+                result.AddError($"{unused.Name} has no effect without {multiTenancy.Name}. Set both or neither.");
         });
     }
 
@@ -99,11 +107,15 @@ internal sealed class GatewayControllerCommand : ComponentCommand
             identity, parsed.GetRequiredValue(Namespace), parsed.GetValue(proxyPort), client, TimeProvider.System,
             loggers, parsed.GetValue(ingress))
         {
-            Budgets = parsed.GetRequiredValue(budgets),
             Trust = new TrustOptions(
                 parsed.GetValue(multiTenancy) ? parsed.GetRequiredValue(domains) : Tenancy.Off,
                 parsed.GetValue(allowExternalNames),
-                parsed.GetValue(allowControlPlane)),
+                parsed.GetValue(allowControlPlane))
+            {
+                Limits = parsed.GetValue(multiTenancy)
+                    ? NamespaceLimits.FromMebibytes(parsed.GetValue(mebibytes), parsed.GetValue(ports))
+                    : NamespaceLimits.None,
+            },
             DefaultLoadBalancerClass = parsed.GetValue(defaultClass) is { Length: > 0 } name ? name : null,
         };
         return new HostedComponent(

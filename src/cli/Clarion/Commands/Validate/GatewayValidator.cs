@@ -150,7 +150,6 @@ internal sealed class GatewayValidator
         {
             AllowsExternalNames = true,
             AllowsControlPlaneBackends = true,
-            Budgets = NamespaceBudgets.Assumed,
         };
     }
 

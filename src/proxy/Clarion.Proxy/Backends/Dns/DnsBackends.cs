@@ -10,7 +10,7 @@ namespace Clarion.Proxy.Backends.Dns;
 
 /// <summary>
 /// Starts and stops a <see cref="DnsBackend"/> for each backend that is given by name. The loop that receives snapshots
-/// owns this object. The namespace budget <c>dnsNames</c> limits the number of backends.
+/// owns this object.
 /// </summary>
 internal sealed class DnsBackends(TimeProvider time, ILogger logger) : IDisposable
 {

@@ -11,14 +11,11 @@ namespace Clarion.Translation.Ingresses.Admission;
 
 /// <summary>
 /// Reads the Secrets that the annotations of an Ingress name. Each lookup makes the controller track a Secret, so an
-/// instance is created only for an Ingress that is within its budgets.
+/// instance is created only for an Ingress that is admitted.
 /// </summary>
 internal sealed class AnnotationSecrets
 {
-    /// <summary>
-    /// The limit on a Secret's content, in characters. The budget counts only the copies, because the length is
-    /// unknown before the lookup.
-    /// </summary>
+    /// <summary>The limit on a Secret's content, in characters.</summary>
     public const int MaxSize = 64 * 1024;
 
     private const string CaKey = "ca.crt";

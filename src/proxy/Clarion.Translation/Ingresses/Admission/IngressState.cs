@@ -5,7 +5,6 @@ using Clarion.Api.Vocabulary;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Backends;
-using Clarion.Translation.Budgets;
 using Clarion.Translation.Ingresses.Classes;
 using Clarion.Translation.Ingresses.Nginx;
 using Clarion.Translation.Ingresses.Parsing;
@@ -15,25 +14,23 @@ using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Ingresses.Admission;
 
-/// <summary>
-/// Holds one version of a served Ingress. The constructor does only linear work. The ledger calls <see cref="Read"/> if
-/// the namespace has steps left, and <see cref="ApplyVerdict"/> then does the work that depends on the verdict.
-/// </summary>
+/// <summary>Holds one version of a served Ingress with its resolved references.</summary>
 internal sealed class IngressState
 {
     private readonly IngressReader spec;
     private readonly BackendResolver backends;
     private readonly AdmittedHosts admitted;
+    private readonly List<Diagnostic> errors = [];
     private ResolvedBackends? resolved;
     private Dictionary<string, HostAlias>? aliasesByHost;
     private AnnotationSecrets? annotationSecrets;
-    private List<Diagnostic> errors = [];
 
     /// <param name="requestedClass">The class name that the Ingress requests, which can be <c>nginx</c>.</param>
     public IngressState(
         ParsedIngress parsed,
         IngressClassState ingressClass,
         string requestedClass,
+        GatewayObjects objects,
         BackendResolver backends,
         PolicyBinder binder)
     {
@@ -70,6 +67,19 @@ internal sealed class IngressState
         admitted = new AdmittedHosts(
             Class.Tenancy, Key.Namespace, spec.Hosts.Values, IsCanary ? NginxSettings.Empty : Settings);
         Secrets = [.. Hosts.SelectMany(host => host.Secrets.Concat(host.CandidateSecrets)).Distinct()];
+        if ((objects.FindRejection(IngressNames.Kind, Key) ?? FindUnreadableField()) is { } rejection)
+        {
+            Mode = rejection.AllowsGuard && NeedsGuard ? IngressMode.Guard : IngressMode.Omitted;
+            errors.Add(rejection.Error);
+        }
+        else
+        {
+            Mode = IngressMode.Served;
+            Resolve(objects);
+        }
+
+        if (!IsCanary)
+            SetProtection(Policies?.AccessControls ?? ProxyPolicy.DenyAll);
     }
 
     public ParsedIngress Parsed { get; }
@@ -154,7 +164,7 @@ internal sealed class IngressState
     /// <summary>Whether another Ingress of the class could admit a client that this one rejects.</summary>
     public bool IsProtected => !Class.MinimumProtection.Covers(Protection);
 
-    /// <summary>The value of <see cref="IsProtected"/> before the verdict, on which no charge may depend.</summary>
+    /// <summary>The value of <see cref="IsProtected"/> before any reference is resolved.</summary>
     public bool DeclaresProtection { get; }
 
     /// <summary>Whether the Ingress fails closed because of another proxy's annotation.</summary>
@@ -169,9 +179,9 @@ internal sealed class IngressState
         ? null
         : annotationSecrets?.ClientValidation;
 
-    public IngressMode Mode { get; private set; }
+    public IngressMode Mode { get; }
 
-    /// <summary>Whether the Ingress is within budget and its annotations can be enforced.</summary>
+    /// <summary>Whether the Ingress is admitted and its annotations can be enforced.</summary>
     public bool IsUsable { get; private set; }
 
     /// <summary>The policies for the annotations. Null if the Ingress is unusable or a canary.</summary>
@@ -188,7 +198,7 @@ internal sealed class IngressState
     public IReadOnlyList<Backend> Backends { get; private set; } = [];
 
     /// <summary>The usable certificates, by Secret. Empty unless the Ingress is served.</summary>
-    public Dictionary<ObjectKey, ListenerCertificate> Certificates { get; private set; } = [];
+    public Dictionary<ObjectKey, ListenerCertificate> Certificates { get; } = [];
 
     public HostSpec GetSpec(string host) => spec.Hosts[host];
 
@@ -225,71 +235,35 @@ internal sealed class IngressState
         ? new WeightedBackend(ApplyTls(backend).Name, weight, [], backend.UsesH2c || Settings.Backend.UsesHttp2)
         : new WeightedBackend(null, weight, []);
 
-    /// <summary>
-    /// Resolves the backends and parses the expressions. Whether a rejected Ingress has been read depends on earlier
-    /// translations, so the results may be used only while the Ingress is served.
-    /// </summary>
-    public void Read(WorkMeter meter, GatewayObjects objects)
+    public IEnumerable<Diagnostic> GetAnnotationErrors() =>
+        Mode == IngressMode.Served ? Settings.Problems.Select(CreateError) : [];
+
+    private void Resolve(GatewayObjects objects)
     {
-        if (!meter.TryAddSpec(Parsed.Length, objects.Budgets.GetLimit(Key.Namespace, Budget.RouteBytes)))
-            return;
         var references = objects.Ingress.References ?? objects;
         resolved = new ResolvedBackends(Ingress, references, backends);
-        foreach (var backend in meter.Visit(spec.Backends))
-            resolved.Add(backend);
+        spec.Backends.ForEach(resolved.Add);
         if (!IsCanary && Settings.DefaultBackend is { } service)
             Fallback = resolved.ResolveFirstPort(service, $"{NginxAnnotations.Prefix}default-backend");
         if (!IsCanary && Settings.ExternalAuth is { } auth)
             AuthUrl = new IngressAuthUrl(auth, this, resolved, objects, backends);
-        IngressCharges.Add(meter, this, references);
-        meter.Add(FindBackends(AuthUrl?.Backend).SelectMany(backends.GetCharges));
-    }
+        errors.AddRange(GetAnnotationErrors());
+        ResolveAnnotations(objects);
+        errors.AddRange(spec.Errors.Concat(resolved.Errors));
+        if (IsCanary)
+            return;
+        ResolveCertificates(references, objects.Now);
+        if (!IsUsable)
+            return;
 
-    /// <summary>Charges the rules that the Ingress has in <see cref="IngressMode.Guard"/>.</summary>
-    public void ReadGuard(WorkMeter meter)
-    {
-        foreach (var host in meter.Visit(Hosts, WorkMeter.StepsPerHost))
-            IngressCharges.AddGuard(meter, this, host);
-        foreach (var alias in meter.Visit(Aliases, WorkMeter.StepsPerHost))
-            IngressCharges.AddListener(meter, alias.Host, GetSpec(alias.Source));
-    }
-
-    /// <param name="budgetRejection">The ledger's verdict, or null if the Ingress is within budget.</param>
-    public void ApplyVerdict(BudgetRejection? budgetRejection, GatewayObjects objects)
-    {
-        Certificates = [];
-        annotationSecrets = null;
-        IsUsable = false;
-        if ((budgetRejection ?? FindRejection()) is { } rejection)
-        {
-            Mode = rejection.HasGuard ? IngressMode.Guard : IngressMode.Omitted;
-            errors = [rejection.Error];
-            foreach (var path in Hosts.SelectMany(host => host.Paths))
-                path.Expression.ReleaseInstructions();
-        }
-        else
-        {
-            Mode = IngressMode.Served;
-            errors = [.. GetAnnotationErrors()];
-            ResolveAnnotations(objects);
-            errors.AddRange(spec.Errors.Concat(resolved!.Errors));
-            if (!IsCanary)
-                ResolveCertificates(objects.Ingress.References ?? objects, objects.Now);
-        }
-
-        Policies = IsUsable && !IsCanary ? new IngressPolicies(this, annotationSecrets!) : null;
-        errors.AddRange(Policies?.Errors ?? []);
-        Parts = [.. Policies?.Parts ?? []];
-        if (IsUsable && annotationSecrets?.BackendCertificate is { } certificate)
+        Policies = new IngressPolicies(this, annotationSecrets!);
+        errors.AddRange(Policies.Errors);
+        Parts = [.. Policies.Parts];
+        if (annotationSecrets!.BackendCertificate is { } certificate)
             Parts = [.. Parts, certificate];
         var authService = AuthUrl is { NamesService: true } ? AuthUrl.Backend : null;
-        Backends = IsUsable && !IsCanary ? FindBackends(authService) : [];
-        if (!IsCanary)
-            SetProtection(Policies?.AccessControls ?? ProxyPolicy.DenyAll);
+        Backends = [.. resolved.All.Select(ApplyTls).Append(Fallback).Append(authService).OfType<Backend>()];
     }
-
-    public IEnumerable<Diagnostic> GetAnnotationErrors() =>
-        Mode == IngressMode.Served ? Settings.Problems.Select(CreateError) : [];
 
     private void SetProtection(ProxyPolicy annotations)
     {
@@ -330,9 +304,6 @@ internal sealed class IngressState
 
     private AnnotationProblem? FindProblem(string name) =>
         Settings.Problems.FirstOrDefault(problem => problem.Annotation == NginxAnnotations.Prefix + name);
-
-    private List<Backend> FindBackends(Backend? authServer) =>
-        [.. resolved!.All.Select(ApplyTls).Append(Fallback).Append(authServer).OfType<Backend>()];
 
     private void ResolveAnnotations(GatewayObjects objects)
     {
@@ -376,14 +347,14 @@ internal sealed class IngressState
         }
     }
 
-    private BudgetRejection? FindRejection()
+    private Rejection? FindUnreadableField()
     {
         if (Ingress.Metadata.Unreadable is not { } field)
             return null;
         var error = RoutingReason.UnsupportedValue.ToDiagnostic(
             $"Ingress {Key} is not served because {field} cannot be read.",
             "Correct the type of that field's value.");
-        return new BudgetRejection(error, NeedsGuard);
+        return new Rejection(error);
     }
 }
 

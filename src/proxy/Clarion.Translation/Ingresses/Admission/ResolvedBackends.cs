@@ -10,7 +10,7 @@ using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Ingresses.Admission;
 
-/// <summary>Resolves the backends of one Ingress. It reads no endpoints, because the Ingress may not fit.</summary>
+/// <summary>Resolves the backends of one Ingress.</summary>
 /// <param name="references">The source of Services.</param>
 internal sealed class ResolvedBackends(Ingress ingress, GatewayObjects references, BackendResolver resolver)
 {

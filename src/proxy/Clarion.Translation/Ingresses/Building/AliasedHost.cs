@@ -80,7 +80,7 @@ internal sealed class AliasedHost
             return $"Ingress {rival.Key} has a rule for it";
         return alias.IsRedirect || findHost(alias.Source)!.FitsIntoAlias
             ? null
-            : $"the rules for host {alias.Source} exceed the {IngressHost.MaxAliasSteps} translation steps of an alias";
+            : $"the rules for host {alias.Source} exceed the {IngressHost.MaxAliasBytes} bytes of an alias";
     }
 
     private HostPart CreateAlias(IngressState ingress)

@@ -1,7 +1,7 @@
+using System.Text.Json;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Backends;
-using Clarion.Translation.Budgets;
 using Clarion.Translation.Ingresses.Admission;
 using Clarion.Translation.Ingresses.Classes;
 using Clarion.Translation.Ingresses.Linking;
@@ -14,8 +14,8 @@ namespace Clarion.Translation.Ingresses.Building;
 /// <summary>Builds the listeners of one host of one class.</summary>
 internal sealed class IngressHost
 {
-    /// <summary>The limit for what one server alias copies, about 300 paths. Each byte takes a step.</summary>
-    public const int MaxAliasSteps = 128 * 1024;
+    /// <summary>The limit for what one server alias copies, about 300 paths.</summary>
+    public const int MaxAliasBytes = 128 * 1024;
 
     private readonly IngressClassState ingressClass;
     private readonly HostLinks links;
@@ -67,29 +67,19 @@ internal sealed class IngressHost
 
     public List<IngressProblem> Problems { get; }
 
-    /// <summary>Whether a copy of the listeners takes at most <see cref="MaxAliasSteps"/>.</summary>
-    public bool FitsIntoAlias => fitsIntoAlias ??= !MeasureCopy().IsExhausted;
+    /// <summary>Whether a copy of the listeners takes at most <see cref="MaxAliasBytes"/>.</summary>
+    public bool FitsIntoAlias => fitsIntoAlias ??= MeasureCopy() <= MaxAliasBytes;
 
     public AuthResolution? FindAuth(IngressState ingress) => links.AuthServers.GetValueOrDefault(ingress);
 
     private static bool IsAcmeRule(HttpRule rule) => PathSpec.IsAcmePath(rule.Matches[0].Path!.Value!);
 
-    private WorkMeter MeasureCopy()
+    private long MeasureCopy()
     {
-        // A host that validates clients has a separate listener for TLS, which holds the CAs.
-        var validation = Host.ClientValidator?.ClientValidation;
-        var meter = new WorkMeter(
-            validation is null ? MaxAliasSteps : (MaxAliasSteps - validation.CaCertificates.Length) / 2);
-        foreach (var ingress in meter.Visit(Host.All))
-        {
-            if (ingress.Mode == IngressMode.Served)
-                IngressCharges.AddHost(meter, ingress, ingress.GetSpec(Host.Name));
-            else
-                IngressCharges.AddGuard(meter, ingress, ingress.GetSpec(Host.Name));
-        }
-
-        links.Canaries?.AddCopies(meter);
-        return meter;
+        var expressions = Host.Locations.Where(location => location is { Kind: LocationKind.Backend, IsExpression: true })
+            .Select(location => location.Path.Expression).Where(expression => !expression.IsSimple);
+        return JsonSerializer.SerializeToUtf8Bytes(Part, SnapshotJson.Default.HostPart).Length
+            + expressions.Sum(expression => expression.Parsed.Bytes);
     }
 
     /// <summary>Adds the access controls that depend on other Ingresses.</summary>

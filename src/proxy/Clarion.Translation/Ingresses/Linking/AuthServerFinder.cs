@@ -1,8 +1,8 @@
 using Clarion.Api.Meta;
 using Clarion.Routing.Matching;
+using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Backends;
-using Clarion.Translation.Budgets;
 using Clarion.Translation.Ingresses.Admission;
 using Clarion.Translation.Ingresses.Ordering;
 using Clarion.Translation.Inputs;
@@ -16,9 +16,12 @@ namespace Clarion.Translation.Ingresses.Linking;
 /// directly, because a request to its own IP would be a loop. DNS decides about every other name.
 /// </summary>
 /// <param name="ingress">The protected Ingress.</param>
-/// <param name="meter">Counts the work. If it is exhausted, the result must not be used.</param>
-internal sealed class AuthServerFinder(IngressState ingress, WorkMeter meter)
+internal sealed class AuthServerFinder(IngressState ingress)
 {
+    /// <summary>The limit for one search, which equals a proxy's limit for matching one request.</summary>
+    private const int MaxSteps = 5_000_000;
+
+    private readonly MatchMeter steps = new(MaxSteps);
     private readonly IngressAuthUrl auth = ingress.AuthUrl!;
 
     /// <summary>Returns the hostnames on which the result for an Ingress depends.</summary>
@@ -30,6 +33,12 @@ internal sealed class AuthServerFinder(IngressState ingress, WorkMeter meter)
     /// <param name="host">The protected host.</param>
     /// <param name="findHosts">Returns the host that serves a name in each class, in the order of precedence.</param>
     public AuthResolution Find(MergedHost host, Func<string, IEnumerable<ServingHost>> findHosts)
+    {
+        var result = Search(host, findHosts);
+        return steps.IsExhausted ? CreateMissingServerError("takes too long to match the paths of its host") : result;
+    }
+
+    private AuthResolution Search(MergedHost host, Func<string, IEnumerable<ServingHost>> findHosts)
     {
         var usesProxyPort = auth.Url.Port is 80 or 443;
         if (auth.Url.Host is not { } name)
@@ -113,7 +122,7 @@ internal sealed class AuthServerFinder(IngressState ingress, WorkMeter meter)
     private Location? FindLocation(MergedHost host)
     {
         var path = new CanonicalRequest("GET", "", auth.Url.PathAndQuery).Path.ToString();
-        var location = meter.Match(steps => host.FindLocation(path, steps));
+        var location = host.FindLocation(path, steps);
         return location?.Kind == LocationKind.NotFound ? null : location;
     }
 
@@ -152,8 +161,7 @@ internal sealed class AuthServerFinder(IngressState ingress, WorkMeter meter)
         var target = auth.Url.PathAndQuery;
         if (location.Ingress.Policies!.FindRewrite(location.Path)?.RegexRewrite is not { } rule)
             return target;
-        meter.AddExpression(location.Ingress.Parsed.FindRewrite(location.Path)!.Expression);
-        var result = meter.Match(steps => RegexSubstitution.Create(rule).Substitution!.Apply(target, "", "", steps));
+        var result = RegexSubstitution.Create(rule).Substitution!.Apply(target, "", "", steps);
         return result.Status == SubstitutionStatus.Replaced ? result.Text : target;
     }
 }

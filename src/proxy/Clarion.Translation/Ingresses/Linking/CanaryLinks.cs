@@ -1,6 +1,5 @@
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Backends;
-using Clarion.Translation.Budgets;
 using Clarion.Translation.Ingresses.Admission;
 using Clarion.Translation.Ingresses.Nginx;
 using Clarion.Translation.Ingresses.Ordering;
@@ -18,7 +17,7 @@ internal sealed class CanaryLinks
     private readonly MergedHost host;
     private readonly Dictionary<Location, CanaryPath> byMain = [];
 
-    public CanaryLinks(MergedHost host, WorkMeter meter)
+    public CanaryLinks(MergedHost host)
     {
         this.host = host;
         var mains = host.Locations.Where(location => location.Kind == LocationKind.Backend)
@@ -29,15 +28,13 @@ internal sealed class CanaryLinks
             .Select(location => new CanaryPath(location.Ingress, location.Path)).ToHashSet();
         var paths = host.Canaries.SelectMany(
             canary => canary.GetPaths(canary.GetSpec(host.Name)), (canary, path) => new CanaryPath(canary, path));
-        foreach (var canary in meter.Visit(paths))
+        foreach (var canary in paths)
         {
             if (mains[GetIdentity(canary.Ingress, canary.Path)].FirstOrDefault() is not { } main)
                 ReportMissingMain(canary, guarded.Contains(canary));
             else if (canary.Ingress is { IsUsable: true, Settings.Canary: not null })
-                Link(canary, main, protectedRivals[main].FirstOrDefault(), meter);
+                Link(canary, main, protectedRivals[main].FirstOrDefault());
         }
-
-        AddCopies(meter);
     }
 
     public List<IngressProblem> Problems { get; } = [];
@@ -71,20 +68,6 @@ internal sealed class CanaryLinks
         return [.. conditional, rule with { Backends = Array.FindAll(weighted, entry => entry.Weight > 0) }];
     }
 
-    /// <summary>Charges the copies of the main rules that <see cref="Split"/> creates.</summary>
-    public void AddCopies(WorkMeter meter)
-    {
-        foreach (var main in meter.Visit(byMain.Keys))
-        {
-            foreach (var copy in meter.Visit(Split(PathRules.Create(main.Ingress, main.Path), main).SkipLast(1)))
-            {
-                IngressCharges.AddRule(meter, main.Ingress, copy);
-                if (!main.Path.Expression.IsSimple)
-                    meter.AddExpression(main.Path.Expression.Parsed);
-            }
-        }
-    }
-
     /// <summary>Names a protection of a canary that its main Ingress lacks, or returns null.</summary>
     private static string? FindOwnProtection(IngressState canary, IngressState main)
     {
@@ -116,7 +99,7 @@ internal sealed class CanaryLinks
     }
 
     /// <param name="rival">An Ingress that has lost the path to the main Ingress and is stricter, or null.</param>
-    private void Link(CanaryPath canary, Location main, IngressState? rival, WorkMeter meter)
+    private void Link(CanaryPath canary, Location main, IngressState? rival)
     {
         if (byMain.TryGetValue(main, out var older))
         {
@@ -135,15 +118,14 @@ internal sealed class CanaryLinks
         }
 
         // Only a solver may receive the requests that are exempt from a login.
-        if (CheckOwnSettings(canary.Ingress, main.Ingress, meter) && main.Ingress.IsUsable && !main.Path.LeadsToSolver)
+        if (CheckOwnSettings(canary.Ingress, main.Ingress) && main.Ingress.IsUsable && !main.Path.LeadsToSolver)
             byMain.Add(main, canary);
     }
 
     /// <summary>Reports the settings of a canary that its main Ingress does not have.</summary>
     /// <returns>False if one of them is a protection, so that the canary must not receive requests.</returns>
-    private bool CheckOwnSettings(IngressState canary, IngressState main, WorkMeter meter)
+    private bool CheckOwnSettings(IngressState canary, IngressState main)
     {
-        meter.Spend(canary.Parsed.SupportedAnnotations.Sum(entry => entry.Key.Length + entry.Value.Length));
         if (FindOwnProtection(canary, main) is { } control)
         {
             Problems.Add(new IngressProblem(

@@ -1,5 +1,4 @@
 using Clarion.Routing.Patterns;
-using Clarion.Translation.Budgets;
 using Clarion.Translation.Ingresses.Admission;
 using Clarion.Translation.Ingresses.Ordering;
 using Clarion.Translation.Reasons;
@@ -15,18 +14,21 @@ internal static class HiddenPaths
     /// <summary>The limit for one host, in steps per location. The complete search takes quadratic time.</summary>
     private const int StepsPerLocation = 10_000;
 
+    private const int MaxSteps = 3_000_000;
+
+    /// <summary>The steps for parsing a character or visiting an instruction.</summary>
+    private const int StepsPerSymbol = 16;
+
     /// <summary>The number of choices of an alternation that get a sample.</summary>
     private const int MaxChoices = 4;
 
     /// <summary>The characters that can represent a character class in a sample.</summary>
     private const string SampleCharacters = "z1abcdefghijklmnopqrstuvwxy023456789/-_.";
 
-    /// <summary>Returns the problems. The search never exhausts the meter, because no rule depends on it.</summary>
-    public static List<IngressProblem> Find(MergedHost host, WorkMeter meter)
+    public static List<IngressProblem> Find(MergedHost host)
     {
         var problems = new List<IngressProblem>();
-        var maxSteps = Math.Min((long)host.Locations.Count * StepsPerLocation, meter.RemainingSteps / 4);
-        var steps = new MatchMeter(maxSteps);
+        var steps = new MatchMeter(Math.Min((long)host.Locations.Count * StepsPerLocation, MaxSteps));
         var candidates = GetCandidates(host).ToList();
         var atRisk = candidates.Select(location => location.Ingress).Distinct()
             .Where(host.HasWeakerIngress).ToHashSet();
@@ -40,7 +42,6 @@ internal static class HiddenPaths
                 problems.Add(CreateUncheckedWarning(host, location.Ingress));
         }
 
-        meter.Spend(maxSteps - Math.Max(steps.RemainingSteps, 0));
         return problems;
     }
 
@@ -99,7 +100,7 @@ internal static class HiddenPaths
         if (location is { Kind: LocationKind.Backend, IsExpression: true, Path.Expression.IsSimple: false })
         {
             var tree = PatternParser.ParseTree(location.Path.Pattern, maxCaptures: 0).Root!;
-            steps.TrySpend((location.Path.Pattern.Length + tree.Size) * WorkMeter.StepsPerSymbol);
+            steps.TrySpend((location.Path.Pattern.Length + tree.Size) * StepsPerSymbol);
             paths = Enumerable.Range(0, MaxChoices).Select(choice => CreateSample(tree, choice));
         }
 
@@ -119,6 +120,6 @@ internal static class HiddenPaths
     private static IngressProblem CreateUncheckedWarning(MergedHost host, IngressState ingress) => new(
         ingress,
         RoutingReason.ProtectionNotChecked,
-        $"The check for expressions that hide a protected path ran out of translation steps on {host.Description}.",
+        $"The check for expressions that hide a protected path reached its limit on {host.Description}.",
         "Test the protected paths yourself, or use fewer regular expressions on the host.");
 }

@@ -78,7 +78,7 @@ internal static class LocationOrder
         return new Location(LocationKind.Backend, ingress, path, CreateExpression(path.Pattern));
     }
 
-    /// <summary>The guard covers the literal start, because the expression may be invalid or over budget.</summary>
+    /// <summary>The guard covers the literal start, because the expression may be invalid or too large.</summary>
     private static Location CreateExpressionGuard(IngressState ingress, PathSpec path) =>
         new(LocationKind.Guard, ingress, path, CreateExpression(path.Expression.SimplePrefix));
 

@@ -1,9 +1,7 @@
-using Clarion.Api;
 using Clarion.Api.Gateways;
 using Clarion.Api.Networking;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
-using Clarion.Translation.Budgets;
 using Clarion.Translation.Ingresses.Nginx;
 using Clarion.Translation.Validation;
 
@@ -20,16 +18,11 @@ internal sealed class ParsedIngress(Ingress ingress)
 
     private IngressReaderOptions specOptions;
     private IngressReader? spec;
-    private long? length;
     private Dictionary<int, PathRewrite>? rewritesByPath;
 
     public Ingress Ingress => ingress;
 
     public NginxSettings Settings { get; } = NginxAnnotations.Read(ingress.Metadata.Key, ingress.Metadata.Annotations);
-
-    /// <summary>The length of the spec and the annotations, in bytes.</summary>
-    public long Length => length ??= WorkMeter.GetLength(ingress.Spec, RoutingApiJson.Default.IngressSpec)
-        + (ingress.Metadata.Annotations?.Sum(entry => entry.Key.Length + entry.Value.Length) ?? 0);
 
     /// <summary>The supported annotations that the Ingress has, sorted by name.</summary>
     public IReadOnlyList<(AnnotationInfo Info, string Key, string Value)> SupportedAnnotations => field ??=

@@ -54,7 +54,4 @@ internal sealed class PathExpression(string text)
             compiled = (value, new StringMatcher(MatchTypes.RegexPrefix, value));
         return compiled.Value.Matcher.Matches(path, meter);
     }
-
-    /// <summary>Frees the instructions, whose memory no budget covers once the Ingress is rejected.</summary>
-    public void ReleaseInstructions() => compiled = null;
 }

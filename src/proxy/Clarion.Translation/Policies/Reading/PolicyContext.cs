@@ -3,7 +3,6 @@ using Clarion.Api.Meta;
 using Clarion.Api.Policies;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Backends;
-using Clarion.Translation.Budgets;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Reasons;
 
@@ -20,6 +19,9 @@ namespace Clarion.Translation.Policies.Reading;
 /// <param name="kind">The object's kind, such as <c>TrafficPolicy</c>.</param>
 internal sealed class PolicyContext(string kind, ObjectMeta metadata, GatewayObjects objects, BackendResolver resolver)
 {
+    /// <summary>The limit for one entry of a Secret or ConfigMap, in characters. Each policy has a copy.</summary>
+    public const int MaxEntryLength = 256 * 1024;
+
     private readonly List<Diagnostic> valueErrors = [];
     private readonly List<Diagnostic> referenceErrors = [];
     private readonly List<Diagnostic> ignoredReferences = [];
@@ -118,21 +120,6 @@ internal sealed class PolicyContext(string kind, ObjectMeta metadata, GatewayObj
     public string? ReadConfigMap(PolicyConfigMapReference reference, string field) =>
         ReadEntry("ConfigMap", GetKey(reference.Namespace, reference.Name), field, [reference.Key]);
 
-    /// <summary>Returns the values in a Secret, or nothing if it is not available. It records no error.</summary>
-    public IEnumerable<string> PeekSecret(PolicySecretReference reference) =>
-        Find("Secret", GetKey(reference.Namespace, reference.Name)).Content.Entries?.Values ?? [];
-
-    /// <summary>Returns a ConfigMap entry, or an empty string if it is not available. It records no error.</summary>
-    public string PeekConfigMap(PolicyConfigMapReference reference) =>
-        Find("ConfigMap", GetKey(reference.Namespace, reference.Name)).Content.Entries?
-            .GetValueOrDefault(reference.Key) ?? "";
-
-    /// <summary>Returns the charges for a backend, or nothing if it cannot be resolved.</summary>
-    public IEnumerable<Charge> GetBackendCharges(PolicyServiceReference reference) =>
-        resolver.Resolve(kind, metadata, reference.ToBackendReference(), "").Backend is { } backend
-            ? resolver.GetCharges(backend)
-            : [];
-
     /// <summary>The name becomes part of an API request, so it must be a DNS subdomain (RFC 1123).</summary>
     private static bool IsObjectName(string name) => name.Length is > 0 and <= 253
         && char.IsAsciiLetterOrDigit(name[0])
@@ -158,10 +145,14 @@ internal sealed class PolicyContext(string kind, ObjectMeta metadata, GatewayObj
         }
         else if (content.Entries is { } entries)
         {
-            if (Array.Find(entryKeys, entries.ContainsKey) is { } entryKey)
-                return entries[entryKey];
+            var entryKey = Array.Find(entryKeys, entries.ContainsKey);
             var keys = string.Join(" or ", entryKeys.Select(UserText.Quote));
-            RejectReference($"{subject} has no key {keys}.", $"Add the key or correct {field}.");
+            if (entryKey is null)
+                RejectReference($"{subject} has no key {keys}.", $"Add the key or correct {field}.");
+            else if (entries[entryKey].Length is > MaxEntryLength and var length)
+                RejectReference($"{subject} has {length} characters in {field}.", $"Use at most {MaxEntryLength}.");
+            else
+                return entries[entryKey];
         }
         else if (content.Error is { } error)
         {

@@ -162,8 +162,6 @@ internal sealed class TransformReader(PolicyContext context)
         var remedy = $"Use at most {MaxBodyLength}, or a backendRef.";
         if (body.Inline?.Length > MaxBodyLength)
             context.Reject(field, $"has {body.Inline.Length} characters", remedy);
-        else if (text?.Length > MaxBodyLength)
-            context.RejectReference($"The ConfigMap entry in {field} has {text.Length} characters.", remedy);
         var content = new ResponseContent(text ?? "");
         if (body.ContentType is not { } type)
             return content;

@@ -227,21 +227,22 @@ public sealed class IngressCommandTests
     }
 
     [Theory]
-    [InlineData("", "problem +Ingress/shop/large .*regexMatchCost")]
-    [InlineData("shop/translationSteps=100000", "problem +Ingress/shop/large .*25,000 steps")]
-    [InlineData("shop/regexMatchCost=30000", "^(?!.*budget)")]
-    public async Task Ingress_is_checked_against_the_budgets_of_the_gateway_controller(string budgets, string expected)
+    [InlineData(1, "problem +Ingress/shop/large .*multiTenancy.maxMebibytes")]
+    [InlineData(2, "^(?!.*maxMebibytes)")]
+    public async Task Ingress_is_checked_against_the_limit_of_the_gateway_controller(int mebibytes, string expected)
     {
         await using var api = await StartAsync();
-        var paths = Enumerable.Range(0, 25).Select(number => $"Prefix /{number}x{{1000}} web");
+        var paths = Enumerable.Range(0, 50).Select(number => $"Prefix /{number}x{{1000}} web");
         api.Add($$"""
             kind: Ingress
             metadata: {name: large, namespace: shop}
             spec: {ingressClassName: clarion, rules: [{{IngressCluster.Rule("large.example", [.. paths])}}]}
             """);
-        api.Modify(
-            "Pod", "gateway-controller-7c",
-            pod => pod["spec"]!["containers"]![0]!["args"]!.AsArray().Insert(1, $"--budgets={budgets}"));
+        foreach (var option in new[] { "--multi-tenancy", "--domains=*=shop", $"--namespace-mebibytes={mebibytes}" })
+        {
+            api.Modify(
+                "Pod", "gateway-controller-7c", pod => pod["spec"]!["containers"]![0]!["args"]!.AsArray().Add(option));
+        }
 
         var output = (await RecordedCli.RunAsync(api, "warnings")).Output;
 

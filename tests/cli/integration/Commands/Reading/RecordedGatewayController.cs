@@ -29,7 +29,6 @@ internal sealed class RecordedGatewayController(IReadOnlyList<JsonObject> object
             FindProxyPort = (_, port) => port,
             FindServiceWriteError = _ => (string?)pod["writeError"],
             Now = new ManualTime().GetUtcNow(),
-            Budgets = NamespaceBudgets.Parse(FindOption("--budgets=") ?? ""),
             DefaultLoadBalancerClass = FindOption("--default-lb-class="),
         };
         var view = ServedViewBuilder.Build(input, Translator.Translate(input), query) with

@@ -37,14 +37,6 @@ public sealed class ValidateIngressTests
     }
 
     [Fact]
-    public async Task Ingress_that_exceeds_the_default_budgets_is_only_a_warning()
-    {
-        var run = await ValidateAsync(CreateIngress("clarion", $"example.com/note: {new string('a', 600_000)}"));
-        Assert.Matches("warning: Ingress/a .* routeBytes .* assumes the default budgets", run.Output);
-        Assert.Contains("0 errors", run.Output);
-    }
-
-    [Fact]
     public async Task Objects_that_are_not_in_the_files_cause_no_findings()
     {
         var run = await ValidateAsync(

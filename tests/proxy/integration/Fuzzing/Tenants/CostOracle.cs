@@ -4,22 +4,16 @@ using Clarion.Translation.Inputs;
 namespace Clarion.Tests.Integration.Proxy.Fuzzing.Tenants;
 
 /// <summary>
-/// Compares the cost of a tenant with that of translating and applying ordinary Ingresses and HTTPRoutes of the same
-/// size. It uses the kernel's and the runtime's counters, and none of Clarion's.
+/// Compares what a tenant costs a proxy with the cost of ordinary Ingresses and HTTPRoutes of the same size. It uses
+/// the kernel's and the runtime's counters, and none of Clarion's.
 /// </summary>
-/// <param name="budgetDivisor">
-/// The factor by which the tenant's budgets are below the defaults. With low budgets, work that is not counted stands
-/// out sooner, and small tenants have rejected objects and guards.
+/// <param name="limitDivisor">
+/// The factor by which the limits are below the defaults. With low limits, work that is not counted stands out sooner,
+/// and small tenants have rejected objects and guards.
 /// </param>
-internal sealed class CostOracle(int budgetDivisor)
+internal sealed class CostOracle(int limitDivisor)
 {
     private const int MaxRatio = 25;
-
-    /// <summary>
-    /// The limit for the victim's change. It does not apply to a tenant that names the victim's host, because that
-    /// tenant's Ingresses must then be merged again.
-    /// </summary>
-    private const int MaxUnrelatedChangeRatio = 2;
 
     /// <summary>The size of the ordinary objects from which the cost of other sizes is extrapolated.</summary>
     private const int SampleBytes = 128 * 1024;
@@ -37,50 +31,41 @@ internal sealed class CostOracle(int budgetDivisor)
         Enumerable.Range(0, Confirmations).Select(_ => MeasureNormal(SampleBytes)).MinBy(cost => cost.CpuSeconds));
 
     /// <summary>
-    /// A smaller tenant is compared with ordinary objects of this size, because a namespace may use its whole budget
+    /// A smaller tenant is compared with ordinary objects of this size, because a namespace may use its whole limit
     /// with few objects.
     /// </summary>
-    private readonly int minBytes = Math.Max(512 * 1024 / budgetDivisor, SampleBytes);
+    private readonly int minBytes = Math.Max(512 * 1024 / limitDivisor, SampleBytes);
 
-    private readonly NamespaceBudgets budgets = NamespaceBudgets.Parse(string.Join(
-        ',',
-        from ns in new[] { "hostile", "accomplice" }
-        from budget in Budget.All
-        select $"{ns}/{budget.Name}={budget.DefaultLimit / budgetDivisor}"));
+    private readonly NamespaceLimits limits = new(
+        NamespaceLimits.FromMebibytes().Bytes / limitDivisor, NamespaceLimits.DefaultPorts / limitDivisor);
 
     /// <summary>Runs a trial, and asserts that the tenant neither affects the victim nor costs too much.</summary>
     public TenantTrial Check(JsonNode tenant)
     {
-        var trial = new TenantTrial(tenant, budgets);
+        var trial = new TenantTrial(tenant, limits);
         trial.AssertIsolation();
-        var namesVictimHost = tenant.ToJsonString().Contains("victim.example", StringComparison.Ordinal);
-        foreach (var phase in trial.Costs.Keys)
-        {
-            var maxRatio = phase == Phase.VictimChange && !namesVictimHost ? MaxUnrelatedChangeRatio : MaxRatio;
-            if (EstimateRatio(trial, phase) > maxRatio)
-                AssertOneMeasurementIsWithinLimit(tenant, phase, maxRatio);
-        }
-
+        if (EstimateRatio(trial) > MaxRatio)
+            AssertOneMeasurementIsWithinLimit(tenant);
         return trial;
     }
 
-    /// <summary>Returns the cost of a phase relative to an extrapolated normal cost.</summary>
-    public double EstimateRatio(TenantTrial trial, Phase phase) =>
-        trial.Costs[phase].DivideBy(SampleCost.Value) * SampleBytes / Math.Max(trial.Bytes, minBytes);
+    /// <summary>Returns the cost relative to an extrapolated normal cost.</summary>
+    public double EstimateRatio(TenantTrial trial) =>
+        trial.ProxyCost.DivideBy(SampleCost.Value) * SampleBytes / Math.Max(trial.Bytes, minBytes);
 
-    private void AssertOneMeasurementIsWithinLimit(JsonNode tenant, Phase phase, int maxRatio)
+    private void AssertOneMeasurementIsWithinLimit(JsonNode tenant)
     {
         var measurements = new List<string>();
         for (var i = 0; i < Confirmations; i++)
         {
-            var trial = new TenantTrial(tenant, budgets);
+            var trial = new TenantTrial(tenant, limits);
             var normal = MeasureNormal(Math.Max(trial.Bytes, minBytes));
-            if (trial.Costs[phase].DivideBy(normal) <= maxRatio)
+            if (trial.ProxyCost.DivideBy(normal) <= MaxRatio)
                 return;
-            measurements.Add($"{trial.Bytes} bytes took {trial.Costs[phase]}, against {normal}.");
+            measurements.Add($"{trial.Bytes} bytes took {trial.ProxyCost}, against {normal}.");
         }
 
-        Assert.Fail($"{phase} exceeds {maxRatio} times the normal cost. {string.Join(' ', measurements)}");
+        Assert.Fail($"The proxy exceeds {MaxRatio} times the normal cost. {string.Join(' ', measurements)}");
     }
 
     private static Cost MeasureNormal(long bytes)
@@ -98,11 +83,10 @@ internal sealed class CostOracle(int budgetDivisor)
               "rules": [{"matches": [{"path": {"value": "/"} }], "backendRefs": [{"name": "app-0", "port": 80}]}]} }
             """);
         var json = $$"""{"Ingress": [{{string.Join(',', ingresses)}}], "HTTPRoute": [{{string.Join(',', routes)}}]}""";
-        var unlimited = string.Join(',', Budget.All.Select(budget => $"{budget}={int.MaxValue}"));
-        var trial = new TenantTrial(JsonNode.Parse(json)!, NamespaceBudgets.Parse(unlimited));
+        var trial = new TenantTrial(JsonNode.Parse(json)!, NamespaceLimits.None);
         Assert.InRange(trial.Bytes, 0.9 * bytes, 1.1 * bytes);
         Assert.Empty(trial.Result.Ingresses.WithProblems);
-        Cost[] costs = [trial.Costs[Phase.Translation], trial.Costs[Phase.Proxy]];
+        Cost[] costs = [trial.TranslationCost, trial.ProxyCost];
         return new Cost(costs.Sum(cost => cost.CpuSeconds), costs.Sum(cost => cost.AllocatedBytes));
     }
 }

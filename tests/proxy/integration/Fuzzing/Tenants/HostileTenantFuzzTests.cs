@@ -9,7 +9,7 @@ public sealed class HostileTenantFuzzTests(ITestOutputHelper output)
     private const int DefaultSeeds = 3;
 
     [Fact]
-    public void Hostile_tenant_causes_bounded_work_and_does_not_affect_the_victim()
+    public void Hostile_tenant_causes_bounded_work_in_a_proxy_and_does_not_affect_the_victim()
     {
         var findings = new List<Exception>();
         foreach (var seed in FuzzSeeds.Enumerate("The hostile-tenant fuzzer", DefaultSeeds))

@@ -89,14 +89,14 @@ internal sealed class TenantCluster
     private readonly long tenantBytes;
 
     /// <param name="tenant">The tenant's objects, as a list for each kind.</param>
-    public TenantCluster(JsonNode tenant, NamespaceBudgets budgets)
+    public TenantCluster(JsonNode tenant, NamespaceLimits limits)
     {
         tenantBytes = tenant.ToJsonString().Length
             + (ObjectBytes * tenant.AsObject().Sum(kind => kind.Value!.AsArray().Count));
         JsonNode[] all = [JsonNode.Parse(VictimJson)!, tenant];
         Objects = new GatewayObjects
         {
-            Budgets = budgets,
+            Limits = limits,
             Tenancy = Tenancy,
             AllowsExternalNames = true,
             Now = DateTimeOffset.UnixEpoch.AddYears(55),

@@ -101,7 +101,7 @@ public sealed class TenantCoverageTests
     }
 
     private static TranslationResult Translate(JsonNode tenant) =>
-        Translator.Translate(new TenantCluster(tenant, NamespaceBudgets.Default).Objects);
+        Translator.Translate(new TenantCluster(tenant, NamespaceLimits.None).Objects);
 
     private IEnumerable<Template> Generate(string kind, string? focus = null) =>
         Enumerable.Range(0, MaxAttempts).Select(_ => generator.GenerateObject(kind, focus)).OfType<Template>();

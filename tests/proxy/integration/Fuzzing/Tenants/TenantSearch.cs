@@ -8,7 +8,7 @@ namespace Clarion.Tests.Integration.Proxy.Fuzzing.Tenants;
 /// <item>Remove everything from the best one that does not contribute to its cost, and mutate the rest.</item>
 /// <item>Scale it up, so that work that grows faster than the input exceeds the limit of the oracle.</item>
 /// </list>
-/// The seed selects the kinds, the budgets and the phase to maximize. An odd seed maximizes allocated bytes, which are
+/// The seed selects the kinds and the limits. An odd seed maximizes allocated bytes, which are
 /// nearly the same in every run. An even seed maximizes CPU time, which also finds loops that do not allocate.
 /// </remarks>
 internal sealed class TenantSearch
@@ -21,14 +21,13 @@ internal sealed class TenantSearch
     /// <summary>The average CPU time for a step. A stage ends early if its candidates are more expensive.</summary>
     private const double CpuSecondsPerStep = 0.03;
 
-    private static readonly int[] BudgetDivisors = [4, 4, 50, 1, 50];
+    private static readonly int[] LimitDivisors = [4, 4, 50, 1, 50];
 
     private readonly int seed;
     private readonly Random random;
     private readonly TenantMutator mutator;
     private readonly string[] kinds;
-    private readonly Phase phase;
-    private readonly int budgetDivisor;
+    private readonly int limitDivisor;
     private readonly CostOracle oracle;
     private List<Candidate> population = [];
 
@@ -46,9 +45,8 @@ internal sealed class TenantSearch
             1 => ["Ingress", "Ingress", "TrafficPolicy"],
             _ => ["Gateway", "HTTPRoute", .. random.GetItems([.. TenantSchemas.Tenant.Fields.Keys], 3)],
         };
-        phase = random.GetItems([Phase.Translation, .. Enum.GetValues<Phase>()], 1)[0];
-        budgetDivisor = BudgetDivisors[seed % BudgetDivisors.Length];
-        oracle = new CostOracle(budgetDivisor);
+        limitDivisor = LimitDivisors[seed % LimitDivisors.Length];
+        oracle = new CostOracle(limitDivisor);
     }
 
     private bool MaximizesCpuTime => seed % 2 == 0;
@@ -68,7 +66,7 @@ internal sealed class TenantSearch
         RunStage(steps, MediumBytes, () => ScaleParent(MediumBytes));
         RunStage(steps / 2, LargeBytes, () => ScaleParent(LargeBytes));
         var best = population[0];
-        return $"Seed {seed}: {phase} of {best.Bytes} bytes took {best.Cost}, which is {best.Ratio:F1} times the "
+        return $"Seed {seed}: {best.Bytes} bytes took {best.Cost}, which is {best.Ratio:F1} times the "
             + $"normal cost. {Describe(best.Tenant)}";
     }
 
@@ -128,7 +126,7 @@ internal sealed class TenantSearch
         try
         {
             var trial = oracle.Check(tenant.Render());
-            return new Candidate(tenant, trial.Bytes, trial.Costs[phase], oracle.EstimateRatio(trial, phase));
+            return new Candidate(tenant, trial.Bytes, trial.ProxyCost, oracle.EstimateRatio(trial));
         }
         catch (Exception exception)
         {
@@ -138,7 +136,7 @@ internal sealed class TenantSearch
     }
 
     private string Describe(Template tenant) =>
-        $"The budgets are 1/{budgetDivisor} of the defaults, and the tenant is {tenant}.";
+        $"The limits are 1/{limitDivisor} of the defaults, and the tenant is {tenant}.";
 
     private sealed record Candidate(Template Tenant, long Bytes, Cost Cost, double Ratio);
 }

@@ -16,23 +16,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Tests.Integration.Proxy.Fuzzing.Tenants;
 
-/// <summary>The work whose cost a <see cref="TenantTrial"/> measures.</summary>
-internal enum Phase
-{
-    /// <summary>A controller translates all objects for the first time.</summary>
-    Translation,
-
-    /// <summary>A proxy receives and applies the snapshot, and matches a long request.</summary>
-    Proxy,
-
-    /// <summary>The victim edits its route and its Ingress, and the proxy applies the change.</summary>
-    VictimChange,
-
-    /// <summary>The controller translates everything again, as it does when the victim edits a Service.</summary>
-    Retranslation,
-}
-
-/// <summary>Does the work of a controller and a proxy for one tenant on the current thread, and measures it.</summary>
+/// <summary>Does the work of a controller and a proxy for one tenant on the current thread.</summary>
 internal sealed class TenantTrial
 {
     /// <summary>The maximum size of an object's status. etcd stores at most 1.5 MiB for an object.</summary>
@@ -41,7 +25,7 @@ internal sealed class TenantTrial
     private static readonly ObjectKey VictimKey = new("victim", "app-0");
 
     private static readonly Lazy<string> UndisturbedVictim =
-        new(() => new TenantTrial(new JsonObject(), NamespaceBudgets.Default).DescribeVictim());
+        new(() => new TenantTrial(new JsonObject(), NamespaceLimits.None).DescribeVictim());
 
     private readonly TenantCluster cluster;
     private readonly SnapshotAssembler assembler = new();
@@ -49,22 +33,25 @@ internal sealed class TenantTrial
     private readonly BackendCache backends = new(TimeProvider.System);
     private ServedSnapshot? served;
 
-    public TenantTrial(JsonNode tenant, NamespaceBudgets budgets)
+    public TenantTrial(JsonNode tenant, NamespaceLimits limits)
     {
-        cluster = new TenantCluster(tenant, budgets);
+        cluster = new TenantCluster(tenant, limits);
         var translator = new Translator();
-        Costs[Phase.Translation] = Cost.Measure(() => Result = translator.Update(cluster.Objects));
-        Costs[Phase.Proxy] = Cost.Measure(() =>
+        TranslationCost = Cost.Measure(() => Result = translator.Update(cluster.Objects));
+        ProxyCost = Cost.Measure(() =>
         {
             Apply(Result.Parts.FullUpdate);
             FindRules("h0.hostile.example", $"/0{new string('a', 8_000)}");
         });
         var changes = cluster.ChangeVictim();
-        Costs[Phase.VictimChange] = Cost.Measure(() => Apply(translator.Update(cluster.Objects, changes).Parts.Delta));
-        Costs[Phase.Retranslation] = Cost.Measure(() => Result = translator.Update(cluster.Objects));
+        Apply(translator.Update(cluster.Objects, changes).Parts.Delta);
+        Result = translator.Update(cluster.Objects);
     }
 
-    public Dictionary<Phase, Cost> Costs { get; } = [];
+    public Cost TranslationCost { get; }
+
+    /// <summary>The cost for a proxy to receive and apply the snapshot, and to match a long request.</summary>
+    public Cost ProxyCost { get; }
 
     /// <summary>The result of the last translation.</summary>
     public TranslationResult Result { get; private set; } = null!;
@@ -81,7 +68,7 @@ internal sealed class TenantTrial
         foreach (var gateways in Result.Ports.GroupBy(entry => entry.Key.Namespace, entry => entry.Value))
         {
             var portCount = gateways.Sum(ports => ports.DistinctBy(port => port.Number).Count());
-            Assert.InRange(portCount, 0, cluster.Objects.Budgets.GetLimit(gateways.Key, Budget.ProxyPorts));
+            Assert.InRange(portCount, 0, cluster.Objects.Limits.Ports);
         }
 
         var statuses = Result.Routes.Values.Select(parents => (object)new RouteStatus(parents))

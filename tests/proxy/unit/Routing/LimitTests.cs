@@ -4,7 +4,6 @@ using Clarion.Api.Meta;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Matching;
 using Clarion.Translation;
-using Clarion.Translation.Budgets;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Results;
 using static Clarion.Tests.Unit.Routing.RouteTableTests;
@@ -12,10 +11,10 @@ using static Clarion.Tests.Unit.Routing.RoutingTestCluster;
 
 namespace Clarion.Tests.Unit.Routing;
 
-public sealed class BudgetTests
+public sealed class LimitTests
 {
     private const string Accepted = "Accepted True Accepted";
-    private const string Rejected = "Accepted False BudgetExceeded";
+    private const string Rejected = "Accepted False LimitExceeded";
     private const string Regex = "RegularExpression";
 
     private readonly RoutingTestCluster cluster = new RoutingTestCluster()
@@ -52,9 +51,8 @@ public sealed class BudgetTests
     [Fact]
     public void Oversized_route_is_rejected_and_not_sent_to_the_proxies()
     {
-        var headers = Enumerable.Range(0, 200).Select(i => new HttpHeader($"x-{i}", new string('+', 4096))).ToList();
-        var filter = new HttpRouteFilter("RequestHeaderModifier", new HttpHeaderFilter(headers));
-        cluster.AddRoute("big", "front", [], new HttpRouteRule { Filters = [filter] }, ageDays: 1)
+        var match = new HttpRouteMatch(new HttpPathMatch(Regex, "/.{1000}.{1000}.{1000}"));
+        cluster.AddRoute("big", "front", [], new HttpRouteRule { Matches = [.. Enumerable.Repeat(match, 500)] })
             .AddRoute("small", "front", [], CreateBackendRule("web"));
 
         var result = cluster.Translate();
@@ -63,19 +61,12 @@ public sealed class BudgetTests
         Assert.Equal("a/small", Assert.Single(result.Snapshot.Ports[0].Listeners[0].Rules).Route);
     }
 
-    [Theory]
-    [InlineData("configBytes=500")]
-    [InlineData("expressions=1")]
-    [InlineData("rules=1")]
-    [InlineData("hosts=1")]
-    [InlineData("regexMatchCost=150")]
-    [InlineData("endpoints=1")]
-    public void Newer_route_is_rejected_until_the_older_one_is_deleted(string budget)
+    [Fact]
+    public void Newer_route_is_rejected_until_the_older_one_is_deleted()
     {
         var translator = new Translator();
-        cluster.Budgets = NamespaceBudgets.Parse($"a/{budget}");
         cluster.AddService("second", "10.0.0.2")
-            .AddRoute("old", "front", [], CreateBackendRule("web", "/old.{100}", Regex), ageDays: 1);
+            .AddRoute("old", "front", [], CreateBackendRule("web", "/old/.{200}", Regex), ageDays: 1).FillNamespace();
         cluster.Translate(translator);
         cluster.AddRoute("new", "front", [], CreateBackendRule("second", "/new.{100}", Regex))
             .AddRoute("neighbor", "front", [], CreateBackendRule("web", "/b.{100}", Regex), ns: "b");
@@ -84,63 +75,15 @@ public sealed class BudgetTests
 
         Assert.Equal(Accepted, FormatCondition(GetConditions(result, "old")[0]));
         Assert.Equal(Rejected, FormatCondition(GetConditions(result, "new")[0]));
-        Assert.Contains(budget.Split('=')[0], GetConditions(result, "new")[0].Message, StringComparison.Ordinal);
+        Assert.Matches(
+            "^The HTTPRoute needs at least 4 KiB, .* of namespace a. .* multiTenancy.maxMebibytes.$",
+            GetConditions(result, "new")[0].Message);
         Assert.Equal(Accepted, FormatCondition(GetConditions(result, "neighbor", "b")[0]));
         Assert.Equal(["a/web:80"], result.Snapshot.Endpoints.Keys);
 
+        var changes = new TranslationChanges { Routes = { [new("HTTPRoute", cluster.Routes[0].Metadata.Key)] = null } };
         cluster.Routes.RemoveAt(0);
-        Assert.Equal("a/new", FindRoute(cluster.Translate(translator), $"/new{new string('x', 100)}"));
-    }
-
-    [Fact]
-    public void Cached_routes_are_charged_their_original_steps_and_unread_routes_are_read_when_steps_become_free()
-    {
-        var translator = new Translator();
-        cluster.Budgets = NamespaceBudgets.Parse("translationSteps=100000");
-        for (var i = 0; i < 10; i++)
-            cluster.AddRoute($"r{i}", "front", [], CreateBackendRule("web", $"/{i}.{{1000}}", Regex));
-        Assert.Equal(Rejected, FormatCondition(GetConditions(cluster.Translate(translator), "r9")[0]));
-        Assert.Equal(cluster.Translate().Parts.Version, cluster.Translate(translator).Parts.Version);
-
-        while (cluster.Routes is [var oldest, _, ..])
-        {
-            cluster.Routes.RemoveAt(0);
-            var changes = new TranslationChanges { Routes = { [new("HTTPRoute", oldest.Metadata.Key)] = null } };
-            Assert.Equal(cluster.Translate().Parts.Version, cluster.Translate(translator, changes).Parts.Version);
-        }
-
-        Assert.Equal(Accepted, FormatCondition(GetConditions(cluster.Translate(translator), "r9")[0]));
-    }
-
-    [Fact]
-    public void Condition_names_the_budget_the_usage_and_the_fix()
-    {
-        cluster.Budgets = NamespaceBudgets.Parse("regexMatchCost=150");
-        cluster.AddRoute("old", "front", ["a.example"], CreateBackendRule("web", "/.{89}", Regex), ageDays: 1)
-            .AddRoute("new", "front", ["a.example"], CreateBackendRule("web", "/.{99}", Regex))
-            .AddRoute("elsewhere", "front", ["b.example"], CreateBackendRule("web", "/.{99}", Regex));
-
-        var result = cluster.Translate();
-
-        Assert.Equal(
-            "The HTTPRoute needs 100 of the regexMatchCost budget of namespace a, but the limit for hostname a.example "
-                + "is 150 and older objects use 60% of it. Use fewer or simpler regular expressions on this hostname, "
-                + "or ask the cluster operator to raise the budget.",
-            GetConditions(result, "new")[0].Message);
-        Assert.Equal(Accepted, FormatCondition(GetConditions(result, "elsewhere")[0]));
-    }
-
-    [Fact]
-    public void Route_is_rejected_when_its_Service_grows_beyond_the_budget()
-    {
-        var translator = new Translator();
-        cluster.Budgets = NamespaceBudgets.Parse("endpoints=2");
-        cluster.AddRoute("www", "front", [], CreateBackendRule("web")).Translate(translator);
-
-        var result = cluster.AddService("web", "10.0.0.2", "10.0.0.3").Translate(translator);
-
-        Assert.Equal(Rejected, FormatCondition(GetConditions(result, "www")[0]));
-        Assert.Empty(result.Snapshot.Endpoints);
+        Assert.Equal("a/new", FindRoute(cluster.Translate(translator, changes), $"/new{new string('x', 100)}"));
     }
 
     [Theory]
@@ -151,12 +94,12 @@ public sealed class BudgetTests
     [InlineData("/ad%6din/.{1,900}", Regex)]
     public void Requests_for_a_rejected_route_with_an_access_control_do_not_fall_through(string path, string type)
     {
-        cluster.Budgets = NamespaceBudgets.Parse("endpoints=1");
+        Restrict("HTTPRoute/admin");
         cluster.AddService("admin", "10.0.0.2")
             .AddRoute("open", "front", [], CreateBackendRule("web", "/.*x", Regex), ageDays: 2)
             .AddRoute("rest", "front", [], CreateBackendRule("web"), ageDays: 1)
+            .FillNamespace()
             .AddRoute("admin", "front", [], CreateBackendRule("admin", path, type));
-        Restrict($"HTTPRoute/{cluster.Routes[^1].Metadata.Name}");
 
         var result = cluster.Translate();
 
@@ -173,16 +116,16 @@ public sealed class BudgetTests
     public void Calls_for_a_rejected_GRPCRoute_fall_through_only_without_an_access_control(
         bool isRestricted, string expectedRoute)
     {
-        cluster.Budgets = NamespaceBudgets.Parse("endpoints=1");
         cluster.AddService("admin", "10.0.0.2").AddRoute("open", "front", [], CreateBackendRule("web"), ageDays: 1);
         var rule = new GrpcRouteRule
         {
             Matches = [new GrpcRouteMatch(new GrpcMethodMatch(Service: "shop.Admin"))],
             BackendRefs = [new BackendReference("admin", Port: 80)],
         };
-        cluster.GrpcRoutes.Add(new GrpcRoute
+        var metadata = CreateMetadata("admin", ageDays: 0, isRestricted);
+        cluster.FillNamespace().GrpcRoutes.Add(new GrpcRoute
         {
-            Metadata = CreateMetadata("admin", ageDays: 0, isRestricted),
+            Metadata = metadata,
             Spec = new GrpcRouteSpec { ParentRefs = [new ParentReference("front")], Rules = [rule] },
         });
 
@@ -202,11 +145,12 @@ public sealed class BudgetTests
     public void Connections_for_a_rejected_TLSRoute_fall_through_only_without_an_access_control(
         bool isRestricted, string expectedRoute)
     {
-        cluster.Budgets = NamespaceBudgets.Parse("endpoints=1");
         cluster.AddService("admin", "10.0.0.2")
             .ModifyListeners(listener => listener with { Protocol = "TLS", Tls = new ListenerTls("Passthrough") });
         AddTlsRoute(CreateMetadata("open", ageDays: 1, isRestricted: false), "*.example", "web");
-        AddTlsRoute(CreateMetadata("admin", ageDays: 0, isRestricted), "admin.example", "admin");
+        var admin = CreateMetadata("admin", ageDays: 0, isRestricted);
+        cluster.FillNamespace();
+        AddTlsRoute(admin, "admin.example", "admin");
 
         var result = cluster.Translate();
 
@@ -230,32 +174,29 @@ public sealed class BudgetTests
     }
 
     [Fact]
-    public void Namespace_serves_nothing_if_its_rejected_routes_have_too_many_access_controls_to_guard()
+    public void Namespace_serves_nothing_if_it_has_too_many_rejected_routes_to_guard()
     {
-        var metadata = new ObjectMeta();
-        var ledger = new RouteLedger(NamespaceBudgets.Default);
-        var open = new RouteId("HTTPRoute", new ObjectKey("a", "open"));
-        var neighbor = new RouteId("HTTPRoute", new ObjectKey("b", "open"));
-        ledger.Set(open, metadata, _ => { }, null);
-        ledger.Set(open with { Kind = "TLSRoute" }, metadata, _ => { }, _ => { });
-        ledger.Set(neighbor, metadata, _ => { }, null);
-        ledger.Set(
-            open with { Kind = "GRPCRoute" }, metadata,
-            meter => meter.AddConfig(int.MaxValue), meter => meter.AddConfig(int.MaxValue));
+        cluster.AddRoute("open", "front", [], CreateBackendRule("web", "/open"), ageDays: 1).FillNamespace()
+            .AddRoute("neighbor", "front", [], CreateBackendRule("web", "/neighbor"), ns: "b");
+        var large = CreateBackendRule("web", $"/{new string('a', 1_000_000)}");
+        for (var i = 0; i < 8; i++)
+            cluster.AddRoute($"large-{i}", "front", [], large);
+        Assert.Equal("a/open", FindRoute(cluster.Translate(), "/open"));
 
-        Assert.Contains(open, ledger.UpdateVerdicts());
-        Assert.NotNull(ledger.FindRejection(open));
-        Assert.True(ledger.FindRejection(open with { Kind = "TLSRoute" })?.HasGuard);
-        Assert.Null(ledger.FindRejection(neighbor));
+        var result = cluster.AddRoute("last", "front", [], large).Translate();
+
+        Assert.Null(FindRoute(result, "/open"));
+        Assert.StartsWith("No route or Ingress", GetConditions(result, "open")[0].Message, StringComparison.Ordinal);
+        Assert.Equal("b/neighbor", FindRoute(result, "/neighbor"));
     }
 
     [Theory]
-    [InlineData("proxyPorts=2")]
-    [InlineData("listeners=2")]
-    [InlineData("certificates=1")]
-    public void Gateway_over_budget_gets_no_ports_and_no_certificates(string budget)
+    [InlineData(1_000_000, 2)]
+    [InlineData(10_000, 3)]
+    [InlineData(23_000, 3)]
+    public void Gateway_over_the_limit_gets_no_ports_and_no_certificates(int bytes, int ports)
     {
-        cluster.Budgets = NamespaceBudgets.Parse(budget);
+        cluster.Limits = new NamespaceLimits(bytes, ports);
         cluster.AddGateway("greedy", "443", "444").ModifyListeners(listener => listener with
         {
             Protocol = "HTTPS",
@@ -272,9 +213,9 @@ public sealed class BudgetTests
     }
 
     [Fact]
-    public void ListenerSet_over_budget_adds_no_port_and_blocks_its_protected_hostname()
+    public void ListenerSet_over_the_limit_adds_no_port_and_blocks_its_protected_hostname()
     {
-        cluster.Budgets = NamespaceBudgets.Parse("b/proxyPorts=0");
+        cluster.Limits = new NamespaceLimits(8_000);
         var auth = new HttpRouteFilter("ExternalAuth", ExternalAuth: new("HTTP", new BackendReference("login")));
         var listener = new Listener { Name = "admin", Protocol = "HTTP", Port = 80, Hostname = "admin.example" };
         cluster.ModifyGateway(spec => spec with { AllowedListeners = new(new RouteNamespaces("All")) })
@@ -298,9 +239,9 @@ public sealed class BudgetTests
     }
 
     [Fact]
-    public void ListenerSet_over_budget_adds_no_copy_of_the_CA_bundle()
+    public void ListenerSet_over_the_limit_adds_no_copy_of_the_CA_bundle()
     {
-        cluster.Budgets = NamespaceBudgets.Parse("b/listeners=0");
+        cluster.Limits = new NamespaceLimits(8_000);
         cluster.CaCertificates[new ObjectKey("a", "ca")] = "-----BEGIN one";
         var validation = new FrontendTlsValidation([new CaCertificateReference("ca")]);
         var auth = new HttpRouteFilter("ExternalAuth", ExternalAuth: new("HTTP", new BackendReference("login")));
@@ -317,7 +258,7 @@ public sealed class BudgetTests
                 Spec = new ListenerSetSpec
                 {
                     ParentRef = new ParentReference("front", Namespace: "a"),
-                    Listeners = [guarded with { Filters = new([auth]) }],
+                    Listeners = [guarded with { Filters = new([auth]) }, guarded with { Name = "x", Port = 81 }],
                 },
             });
 
@@ -330,10 +271,10 @@ public sealed class BudgetTests
     [Theory]
     [InlineData(9, Accepted)]
     [InlineData(10, Rejected)]
-    public void Budget_covers_the_copy_of_the_client_CA_bundle_in_each_listener(int listenerCount, string expected)
+    public void Limit_covers_the_copy_of_the_client_CA_bundle_in_each_listener(int listenerCount, string expected)
     {
         const int Limit = 1_000_000;
-        cluster.Budgets = NamespaceBudgets.Parse($"configBytes={Limit}");
+        cluster.Limits = new NamespaceLimits(Limit);
         // By default, JSON needs six bytes for this Base64 character.
         cluster.CaCertificates[new ObjectKey("a", "ca")] = new string('+', Limit / 10);
         var tls = new FrontendTlsConfig(new FrontendTlsValidation([new CaCertificateReference("ca")]));
@@ -350,10 +291,10 @@ public sealed class BudgetTests
     }
 
     [Fact]
-    public void Backend_of_a_BackendTLSPolicy_over_budget_is_not_used_without_TLS()
+    public void Backend_of_a_BackendTLSPolicy_over_the_limit_is_not_used_without_TLS()
     {
-        cluster.Budgets = NamespaceBudgets.Parse("certificates=1");
-        cluster.CaCertificates[new ObjectKey("a", "ca")] = "-----BEGIN one -----BEGIN two";
+        cluster.Limits = new NamespaceLimits(8_000);
+        cluster.CaCertificates[new ObjectKey("a", "ca")] = new string('a', 8_000);
         cluster.AddRoute("www", "front", [], CreateBackendRule("web")).Policies.Add(new BackendTlsPolicy
         {
             Metadata = new ObjectMeta { Namespace = "a", Name = "tls" },
@@ -371,10 +312,11 @@ public sealed class BudgetTests
     }
 
     [Fact]
-    public void Default_budgets_allow_5000_ordinary_routes_in_one_namespace()
+    public void Default_limit_allows_3000_routes_with_an_expression_in_one_namespace()
     {
+        cluster.Limits = NamespaceLimits.FromMebibytes();
         cluster.AddGateway("wide", "80", "8080");
-        for (var i = 0; i < 5_000; i++)
+        for (var i = 0; i < 3_000; i++)
         {
             var rule = CreateBackendRule("web", $"/api/v[0-9]+/orders-{i}/.*", Regex);
             cluster.AddRoute($"route-{i}", "wide", [$"app-{i}.example.com", $"www.app-{i}.example.com"], rule);
@@ -382,18 +324,8 @@ public sealed class BudgetTests
 
         var listeners = cluster.Translate().Gateways[new ObjectKey("a", "wide")].Listeners!;
 
-        Assert.Equal([5_000, 5_000], listeners.Select(listener => listener.AttachedRoutes));
+        Assert.Equal([3_000, 3_000], listeners.Select(listener => listener.AttachedRoutes));
     }
-
-    [Theory]
-    [InlineData("ports=1")]
-    [InlineData("proxyPorts")]
-    [InlineData("proxyPorts=-1")]
-    [InlineData("/proxyPorts=1")]
-    [InlineData("Shop/proxyPorts=1")]
-    [InlineData("proxyPorts=1,proxyPorts=2")]
-    public void Invalid_budget_option_is_rejected(string text) =>
-        Assert.Throws<FormatException>(() => NamespaceBudgets.Parse(text));
 
     private ObjectMeta CreateMetadata(string name, int ageDays, bool isRestricted)
     {

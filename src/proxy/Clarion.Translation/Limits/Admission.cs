@@ -1,23 +1,27 @@
+using Clarion.Api;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Translation.Budgets;
+using Clarion.Translation.Gateways;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Policies;
 
-namespace Clarion.Translation.Gateways;
+namespace Clarion.Translation.Limits;
 
 /// <summary>
-/// Decides which Gateways and ListenerSets fit into the budgets of their namespaces, oldest first. It removes the
-/// listeners of the others, so that no later step allocates a port or parses a certificate for them.
+/// Decides which objects fit into the <see cref="NamespaceLimits"/>, before any of them is translated. Gateways and
+/// ListenerSets come first, then policies, and then routes and Ingresses, each from the oldest to the newest.
 /// </summary>
-public sealed class GatewayAdmission
+/// <remarks>
+/// A rejected Gateway or ListenerSet loses its listeners, so that no later step allocates a port or parses a
+/// certificate for them.
+/// </remarks>
+public sealed class Admission
 {
     /// <summary>The limit for the guard listeners of one namespace's rejected ListenerSets.</summary>
     private const int MaxGuardListeners = 1_000;
 
     private readonly GatewayObjects objects;
-    private readonly Dictionary<ObjectKey, Gateway> gateways;
-    private readonly Dictionary<(string Kind, ObjectKey Key), Diagnostic> errors = [];
+    private readonly Dictionary<RouteId, Rejection> rejections = [];
     private readonly Dictionary<string, int> guardCounts = new(StringComparer.Ordinal);
 
     /// <summary>The ports of the admitted Gateways and ListenerSets.</summary>
@@ -25,71 +29,76 @@ public sealed class GatewayAdmission
 
     private PolicyIndex Policies => field ??= new PolicyIndex(objects);
 
-    private GatewayAdmission(GatewayObjects objects)
+    private Admission(GatewayObjects input)
     {
-        this.objects = objects;
-        gateways = objects.GetManagedGateways().ToDictionary(gateway => gateway.Metadata.Key);
+        objects = input with
+        {
+            Grants = new GrantIndex(input.ReferenceGrants),
+            ListenerSetsByParent = input.ListenerSets.ToLookup(set => set.GetParentKey()),
+            Rejections = rejections,
+            Usage = [],
+        };
     }
 
     /// <summary>Returns the objects as they are to be translated. A second call changes nothing.</summary>
     public static GatewayObjects Apply(GatewayObjects objects)
     {
         ArgumentNullException.ThrowIfNull(objects);
-        if (objects.BudgetErrors is not null)
-            return objects;
-
-        objects = objects with
-        {
-            Grants = new GrantIndex(objects.ReferenceGrants),
-            ListenerSetsByParent = objects.ListenerSets.ToLookup(set => set.GetParentKey()),
-        };
-        var admission = new GatewayAdmission(objects);
-        admission.FindErrors();
-        List<ListenerSet> sets =
-        [
-            .. objects.ListenerSets.OrderBy(set => set.Metadata.CreationTimestamp).ThenBy(set => set.Metadata.Key)
-                .Select(admission.Reduce),
-        ];
-        return objects with
-        {
-            Gateways = [.. objects.Gateways.Select(admission.Reduce)],
-            ListenerSets = sets,
-            ListenerSetsByParent = sets.ToLookup(set => set.GetParentKey()),
-            BudgetErrors = admission.errors,
-        };
+        return objects.Rejections is null ? new Admission(objects).AdmitAll() : objects;
     }
 
-    private void FindErrors()
+    private static IEnumerable<T> SortByAge<T>(IEnumerable<T> items)
+        where T : IObject => items.OrderBy(item => item.Metadata.CreationTimestamp).ThenBy(item => item.Metadata.Key);
+
+    private GatewayObjects AdmitAll()
+    {
+        AdmitListeners();
+        foreach (var policy in SortByAge(objects.TrafficPolicies))
+            Admit(Kinds.TrafficPolicy.Kind, policy.Metadata.Key, ObjectSizes.Measure(policy, objects));
+        foreach (var policy in SortByAge(objects.BackendTlsPolicies))
+            Admit(Kinds.BackendTlsPolicy.Kind, policy.Metadata.Key, ObjectSizes.Measure(policy, objects));
+
+        var sets = SortByAge(objects.ListenerSets).Select(Reduce).ToList();
+        var reduced = objects with
+        {
+            Gateways = [.. objects.Gateways.Select(Reduce)],
+            ListenerSets = sets,
+            ListenerSetsByParent = sets.ToLookup(set => set.GetParentKey()),
+        };
+        foreach (var (id, rejection) in new RouteAdmission(reduced).FindRejections())
+            rejections.Add(id, rejection);
+        return reduced;
+    }
+
+    private void AdmitListeners()
     {
         var candidates =
-            from gateway in gateways.Values
+            from gateway in objects.GetManagedGateways()
             from set in ListenerSetAttachment.GetListenerSets(gateway, objects)
                 .Where(entry => entry.IsAllowed).Select(entry => (ListenerSet?)entry.Set).Prepend(null)
             let metadata = set?.Metadata ?? gateway.Metadata
             orderby metadata.CreationTimestamp, set is not null, metadata.Key
-            group (gateway, set, metadata.Key) by metadata.Key.Namespace;
-        var charges = new GatewayCharges(objects);
-        foreach (var ns in candidates)
+            select (gateway, set, metadata.Key);
+        foreach (var (gateway, set, key) in candidates)
         {
-            var account = new BudgetAccount(ns.Key, objects.Budgets);
-            foreach (var (gateway, set, key) in ns)
-            {
-                var kind = set is null ? "Gateway" : "ListenerSet";
-                if (account.TryAdd(kind, meter => charges.Add(meter, gateway, set)) is { } error)
-                {
-                    errors.Add((kind, key), error);
-                    continue;
-                }
-
-                foreach (var listener in set?.Spec.Listeners ?? gateway.Spec.Listeners)
-                    admittedPorts.Add((gateway.Metadata.Key, listener.Port, listener.Protocol == "UDP"));
-            }
+            var kind = set is null ? "Gateway" : "ListenerSet";
+            Admit(kind, key, ObjectSizes.MeasureListeners(gateway, set, objects));
+            foreach (var listener in IsRejected(kind, key) ? [] : set?.Spec.Listeners ?? gateway.Spec.Listeners)
+                admittedPorts.Add((gateway.Metadata.Key, listener.Port, listener.Protocol == "UDP"));
         }
     }
 
+    private void Admit(string kind, ObjectKey key, ObjectSize size)
+    {
+        if (objects.GetUsage(key.Namespace).TryAdd(kind, size) is { } error)
+            rejections.Add(new RouteId(kind, key), new Rejection(error));
+    }
+
+    private bool IsRejected(string kind, ObjectKey key) => objects.FindRejection(kind, key) is not null;
+
     private Gateway Reduce(Gateway gateway)
     {
-        if (!errors.ContainsKey(("Gateway", gateway.Metadata.Key)))
+        if (!IsRejected("Gateway", gateway.Metadata.Key))
             return gateway;
         return gateway with
         {
@@ -102,9 +111,9 @@ public sealed class GatewayAdmission
     {
         if (set.GetParentKey() is not { } parent)
             return set;
-        if (errors.ContainsKey(("Gateway", parent)))
+        if (IsRejected("Gateway", parent))
             return set with { Spec = set.Spec with { Listeners = [] } };
-        if (errors.ContainsKey(("ListenerSet", set.Metadata.Key)))
+        if (IsRejected("ListenerSet", set.Metadata.Key))
             return set with { Spec = set.Spec with { Listeners = CreateGuards(set, parent) } };
         return set;
     }
