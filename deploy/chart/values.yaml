@@ -46,7 +46,7 @@ controller:
   extraArgs: []
   # Additional containers for the controller pods.
   extraContainers: []
-  # Resource requests and limits of the controller container. No component reserves CPU time by default, because its
+  # Resource requests and limits of the controller container. The default reserves no CPU time, because the
   # new pod would evict an application from a full node. A memory limit below a default request also lowers that
   # request.
   resources: &resources

@@ -296,7 +296,7 @@ internal sealed class FailureDetector(
                 peer.OnProbeTimeout(roundStartedAt);
 
             if (peer.IsWatched)
-                peer.Silence.Advance(silence);
+                peer.Silence.Advance(roundInterval, silence);
             if (GetSuspectedSubject(peer, now) is { } subject)
                 Suspect(peer, subject, SuspicionOrigin.Local, now, outbox);
         }

@@ -31,18 +31,16 @@ internal sealed class SpeakerSilence
     /// </summary>
     public bool IsStarved { get; set; }
 
-    public TimeSpan GetTimeout(MembershipTiming timing)
-    {
-        if (!HasGossiped)
-            return StartTimeout;
-        return IsStarved ? timing.SpeakerTimeout * LocalHealth.TimeoutMultiplier : timing.SpeakerTimeout;
-    }
+    public TimeSpan GetTimeout(MembershipTiming timing) => HasGossiped ? timing.SpeakerTimeout : StartTimeout;
 
     public bool HasRecentHeartbeat(Instant now) => now - lastHeartbeatAt < Peer.DigestTimeout;
 
-    public void Advance(TimeSpan elapsed)
+    /// <param name="interval">The length of the probe round.</param>
+    /// <param name="elapsed">The part of it that counts, which is smaller while this node is overloaded.</param>
+    public void Advance(TimeSpan interval, TimeSpan elapsed)
     {
-        SinceHeartbeat += elapsed;
+        // A digest can be a replay, so it does not extend the timeout of a node whose kernel cannot be probed.
+        SinceHeartbeat += IsStarved ? interval / LocalHealth.TimeoutMultiplier : elapsed;
         SinceProofOfLife += elapsed;
     }
 

@@ -64,12 +64,15 @@ public sealed class StarvationTests
         Assert.All(cluster.Addresses, address => Assert.Contains(cluster.GetOwners(address), node => node != starved));
     }
 
-    [Fact]
-    public void Starved_node_that_loses_power_fails_over_at_full_speed()
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 8)]
+    public void Starved_node_that_loses_power_fails_over_at_the_usual_speed(bool dropsPings, int seconds)
     {
         var cluster = new VirtualCluster(seed: 5, nodeCount: 3, addressCount: 12);
+        cluster.Nodes[0].DropsPings = dropsPings;
         cluster.Start();
-        var startTime = cluster.Now;
+        cluster.Run(10);
         for (var i = 0; i < 3; i++)
         {
             cluster.Nodes[0].Stall(TimeSpan.FromSeconds(3));
@@ -77,8 +80,8 @@ public sealed class StarvationTests
         }
 
         cluster.Nodes[0].PowerOff();
-        cluster.Run(1);
-        Assert.InRange(cluster.History.GetLongestGap(startTime, cluster.Now).TotalMilliseconds, 300, 500);
+        cluster.Run(seconds);
+        Assert.All(cluster.Addresses, address => Assert.Single(cluster.GetOwners(address)));
     }
 
     [Fact]

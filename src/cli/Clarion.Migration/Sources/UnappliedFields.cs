@@ -32,7 +32,7 @@ internal sealed class UnappliedFields(string product, string guide)
             }
             else if (value is not null && isAccessControl(path) == false)
             {
-                report.Lose($"spec.{path}", reason, "If you need the setting, use a TrafficPolicy or a route filter.");
+                report.Lose($"spec.{path}", reason, $"Check whether you need the setting. See {guide}.");
             }
             else if (value is not null)
             {

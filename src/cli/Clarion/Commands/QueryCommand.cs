@@ -42,6 +42,9 @@ internal sealed class QueryCommand : DocumentedCommand
         SetAction(RunAsync);
     }
 
+    /// <summary>Whether the command fails if Clarion is not installed in the cluster.</summary>
+    public bool RequiresInstallation { get; init; } = true;
+
     /// <summary>Whether the command sends packets to Services. <c>clarion diag</c> omits such a command.</summary>
     public bool SendsProbes { get; init; }
 
@@ -71,7 +74,7 @@ internal sealed class QueryCommand : DocumentedCommand
         {
             if (await session.ConnectAsync(cancellationToken) is { } error)
                 return CommandOutcome.Failed(error);
-            if (await session.CheckInstalledAsync(cancellationToken) is { } failure)
+            if (RequiresInstallation && await session.CheckInstalledAsync(cancellationToken) is { } failure)
                 return failure;
             var result = await query(session, parsed, cancellationToken);
             return parsed.GetValue(verbose) ? result : result with { Document = result.Document?.HideDetails() };

@@ -21,7 +21,7 @@ public sealed record StableFlowsSection
     /// <summary>The load balancer IPs for which the node has installed rules and probed its paths, sorted.</summary>
     public IReadOnlyList<string> Addresses { get; init => field = value ?? []; } = [];
 
-    /// <summary>The paths to other nodes that have failed or could not be probed. Working paths are left out.</summary>
+    /// <summary>The paths to other nodes that have failed. Working paths are left out.</summary>
     public IReadOnlyList<StableFlowsPath> Paths { get; init => field = value ?? []; } = [];
 
     /// <summary>The Ready nodes that have pods of a Service with stable flows, but no running speaker.</summary>

@@ -86,7 +86,7 @@ public abstract record GossipMessage(NodeName Sender)
         /// <summary>The sender's <see cref="NodeInterfaces.Hash"/>, or 0 if it is unknown.</summary>
         public ulong InterfacesHash { get; init; }
 
-        /// <summary>Whether the digest went to all peers. It is sent only with <see cref="InterfacesHash"/>.</summary>
+        /// <summary>Whether the digest went to all peers.</summary>
         public bool IsBroadcast { get; init; }
 
         /// <summary>Whether the sender cannot write its SpeakerReport to the API server.</summary>
