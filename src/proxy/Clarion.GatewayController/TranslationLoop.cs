@@ -5,7 +5,6 @@ using Clarion.Hosting.Loops;
 using Clarion.Kubernetes.Client;
 using Clarion.Translation;
 using Clarion.Translation.Exposure;
-using Clarion.Translation.Gateways;
 using Clarion.Translation.Ingresses.Classes;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Limits;

@@ -1,5 +1,4 @@
 using System.Net;
-using Clarion.Translation.Inputs;
 using Microsoft.AspNetCore.Http;
 using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
 

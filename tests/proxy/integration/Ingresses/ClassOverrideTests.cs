@@ -1,4 +1,3 @@
-using Clarion.Translation.Inputs;
 using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
 
 namespace Clarion.Tests.Integration.Proxy.Ingresses;

@@ -2,7 +2,6 @@ using System.Security.Authentication;
 using Clarion.Api.Meta;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
-using Clarion.Translation.Inputs;
 using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
 
 namespace Clarion.Tests.Integration.Proxy.Ingresses;

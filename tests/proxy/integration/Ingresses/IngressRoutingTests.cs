@@ -1,5 +1,4 @@
 using Clarion.Testing.Waiting;
-using Clarion.Translation.Inputs;
 using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
 
 namespace Clarion.Tests.Integration.Proxy.Ingresses;

@@ -1,7 +1,6 @@
 using System.Buffers.Text;
 using Clarion.Api.Core;
 using Clarion.Api.Meta;
-using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation;
 using Clarion.Translation.Inputs;
