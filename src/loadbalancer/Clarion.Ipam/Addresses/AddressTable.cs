@@ -49,14 +49,17 @@ internal sealed class AddressTable(PoolTable pools, Reservations reservations)
     /// Finds a managed Service that holds the address and cannot share it with the given Service. Returns null if there
     /// is none.
     /// </summary>
-    /// <param name="skipLeaving">Whether to skip the holders that request a replacement for the address.</param>
+    /// <param name="skipLeaving">
+    /// Whether to skip the holders that request a replacement for the address. The Ingress is never skipped, because
+    /// the names of all its sites would lead to the other Service.
+    /// </param>
     public ServiceState? FindConflictingHolder(IpAddress address, ServiceState service, bool skipLeaving = false)
     {
         if (!uses.TryGetValue(address, out var use))
             return null;
         foreach (var other in use.Holders)
         {
-            if (skipLeaving && other.RequestsReplacement(address))
+            if (skipLeaving && other.RequestsReplacement(address) && !IsIngress(other))
                 continue;
             if (!ReferenceEquals(other, service) && !SharingRules.CanShare(other.Request, service.Request))
                 return other;
@@ -160,6 +163,10 @@ internal sealed class AddressTable(PoolTable pools, Reservations reservations)
 
     private static bool IsIngressService(ServiceState service, OtherUse use, IpAddress address) =>
         service.Name.Namespace == use.Service.Namespace && service.Request.RequestedAddresses.Contains(address);
+
+    private bool IsIngress(ServiceState service) => service.Request.RequestedAddresses.Any(
+        address => otherUses.GetValueOrDefault(address)?.Any(
+            use => use.Kind == OtherUseKind.Ingress && IsIngressService(service, use, address)) == true);
 
     private void UpdateOtherUses(IpAddress address)
     {

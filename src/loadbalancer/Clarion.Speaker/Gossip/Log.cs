@@ -44,9 +44,9 @@ internal static partial class Log
         + "nodes in the firewall")]
     public static partial void NoPeerEverReached(ILogger logger, ushort port);
 
-    [LoggerMessage(1342, LogLevel.Warning,
+    [LoggerMessage(1342, LogLevel.Information,
         "Transferring {Count} IPs, including {First}, to node {Node} because this node is no longer eligible and no "
-        + "other node has claimed them. Check that the other speakers can reach the API server")]
+        + "other node has claimed them")]
     public static partial void TransferringAfterHandoverTimeout(
         ILogger logger, int count, IpAddress first, NodeName node);
 

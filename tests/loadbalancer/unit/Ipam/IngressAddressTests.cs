@@ -49,5 +49,22 @@ public sealed class IngressAddressTests
         Assert.Equal(("PoolExhausted", Reserved), (cluster["waiting"], cluster["ingress"]));
     }
 
+    [Theory]
+    [InlineData("tenant", "10.0.0.2", "AddressInUse")]
+    [InlineData("traefik", Reserved, "10.0.0.2")]
+    public void Ingress_gives_up_its_old_address_only_for_the_new_one(string name, string ingress, string outcome)
+    {
+        var previous = IpAddress.ParseOrThrow("10.0.0.2");
+        cluster.SetPools(Cluster.CreatePool("p", "10.0.0.1-10.0.0.2"));
+        cluster.Put("traefik");
+        cluster.Put(Ingress with { RequestedAddresses = [previous] });
+        Reserve();
+        cluster.Put(Ingress);
+
+        cluster.Put(name, request => request with { RequestedAddresses = [previous] });
+
+        Assert.Equal((ingress, outcome), (cluster["ingress"], cluster[name]));
+    }
+
     private void Reserve() => cluster.Send(new IngressAddressesReserved("edge", [Address]));
 }
