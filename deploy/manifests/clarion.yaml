@@ -2183,7 +2183,7 @@ spec:
                     state:
                       type: string
                       description: "NoResponse, Blocked, LargePacketsBlocked, FragmentsBlocked, DontFragmentSet or RepliesBlocked."
-                description: "The paths to other nodes that have failed or could not be probed. Working paths are left out."
+                description: "The paths to other nodes that have failed. Working paths are left out."
               reason:
                 type: string
                 description: "Stable if the node supports stable flows, and otherwise a reason code such as IpvsDataPlane. It is absent until the speaker has checked the node."

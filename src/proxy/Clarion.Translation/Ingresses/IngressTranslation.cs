@@ -102,7 +102,10 @@ internal sealed class IngressTranslation
     /// <param name="previous">The previous translation, or null. Its Ingresses are not parsed again.</param>
     public void AddAll(GatewayObjects objects, IngressTranslation? previous, HealthCheckCounter healthChecks)
     {
-        foreach (var ingress in objects.Ingress.Ingresses)
+        // The number of Secrets that are read by name is limited, so the order must not depend on the source.
+        var oldestFirst = objects.Ingress.Ingresses.OrderBy(ingress => ingress.Metadata.CreationTimestamp)
+            .ThenBy(ingress => ingress.Metadata.Key);
+        foreach (var ingress in oldestFirst)
             Add(ingress, previous?.ingresses.GetValueOrDefault(ingress.Metadata.Key), objects);
         changedIngresses.UnionWith(hosts.Update(healthChecks));
     }

@@ -5,11 +5,11 @@ namespace Clarion.Translation.Inputs;
 /// <summary>Adds up the sizes of the admitted objects in one namespace.</summary>
 internal sealed class NamespaceUsage(string ns, NamespaceLimits limits)
 {
-    /// <summary>The limit that applies even without multi-tenancy, because one object could crash the proxies.</summary>
+    /// <summary>This limit applies even without multi-tenancy, as one object could crash the proxies.</summary>
     private const long MaxObjectBytes = 32 * NamespaceLimits.Mebibyte;
 
-    /// <summary>A name can occur with several sizes, because a Secret can change.</summary>
-    private readonly HashSet<(string Name, long Bytes)> shared = [];
+    /// <summary>The largest size that each shared part has had.</summary>
+    private readonly Dictionary<string, long> shared = new(StringComparer.Ordinal);
 
     private readonly HashSet<string> ports = new(StringComparer.Ordinal);
 
@@ -41,27 +41,43 @@ internal sealed class NamespaceUsage(string ns, NamespaceLimits limits)
                 "Use fewer Gateways or ports", "maxPorts");
         }
 
-        // A shared part counts even if its object is then rejected, because the controller has started to track it.
-        var before = Bytes;
-        foreach (var part in Bytes + size.Bytes <= limits.Bytes ? size.Shared.Where(shared.Add) : [])
+        var parts = size.Shared.DistinctBy(part => part.Name).ToList();
+        var needed = size.Bytes + parts.Sum(GetGrowth);
+        if (Bytes + needed > limits.Bytes)
         {
-            Bytes += part.Bytes;
-            if (Bytes + size.Bytes > limits.Bytes)
-                break;
-        }
+            // The object may fit after one of its parts has shrunk.
+            parts.ForEach(part => shared.TryAdd(part.Name, 0));
 
-        if (Bytes + size.Bytes > limits.Bytes)
-        {
             // The message omits the usage, which would change the status of all rejected objects at once.
             return CreateError(
-                $"The {kind} needs at least {Format(size.Bytes + Bytes - before)}, which does not fit into the "
-                    + $"{Format(limits.Bytes)} of namespace {ns}.",
+                $"The {kind} needs {Format(needed)}, which does not fit into the {Format(limits.Bytes)} of namespace "
+                    + $"{ns}.",
                 "Delete or shrink objects", "maxMebibytes");
         }
 
         Bytes += size.Bytes;
+        parts.ForEach(AddShared);
         ports.UnionWith(newPorts);
         return null;
+    }
+
+    /// <summary>Records the new size of a shared part, and returns whether all rejections stay as they are.</summary>
+    public bool TryUpdate((string Name, long Bytes) part)
+    {
+        if (!shared.ContainsKey(part.Name))
+            return true;
+        AddShared(part);
+        return !IsFull && Bytes <= limits.Bytes;
+    }
+
+    private long GetGrowth((string Name, long Bytes) part) =>
+        Math.Max(part.Bytes - shared.GetValueOrDefault(part.Name), 0);
+
+    private void AddShared((string Name, long Bytes) part)
+    {
+        var growth = GetGrowth(part);
+        shared[part.Name] = shared.GetValueOrDefault(part.Name) + growth;
+        Bytes += growth;
     }
 
     private static string Format(long bytes) => bytes < NamespaceLimits.Mebibyte

@@ -33,6 +33,10 @@ internal static class ObjectSizes
     private const int RuleBytes = 512;
     private const int HostBytes = 256;
     private const int TableEntryBytes = 16;
+    private const int EndpointBytes = 32;
+
+    /// <summary>Every proxy resolves each name periodically. The default limit allows about 100 of them.</summary>
+    private const int DnsNameBytes = 160 * 1024;
 
     /// <summary>The part of each size that depends only on one version of the object.</summary>
     private static readonly ConditionalWeakTable<object, ObjectSize> Cache = [];
@@ -78,7 +82,13 @@ internal static class ObjectSizes
             ? new SecretObjectReference(reference.Name, Namespace: reference.Namespace)
             : null;
         var owner = (Kinds.TrafficPolicy.Kind, policy.Metadata.Key.Namespace);
-        return new ObjectSize(bytes) { Shared = MeasureSecrets(owner, [secret], objects) };
+        var backends = (spec.ErrorPages ?? []).Select(page => page.Body).Append(spec.DirectResponse?.Body)
+            .Select(body => body?.BackendRef).Append(spec.ExternalAuth?.BackendRef)
+            .Select(service => service?.ToBackendReference()).OfType<BackendReference>();
+        return new ObjectSize(bytes)
+        {
+            Shared = MeasureSecrets(owner, [secret], objects).Concat(MeasureBackends(owner, backends, objects)),
+        };
     }
 
     /// <summary>Each port of a targeted Service can have a copy of the settings.</summary>
@@ -94,7 +104,7 @@ internal static class ObjectSizes
     }
 
     /// <param name="listeners">The listeners that the route's parentRefs select.</param>
-    public static ObjectSize Measure(IRoute route, IEnumerable<Listener> listeners)
+    public static ObjectSize Measure(string kind, IRoute route, IEnumerable<Listener> listeners, GatewayObjects objects)
     {
         var own = Cache.GetValue(route, _ => MeasureSpec(route));
         var hostnames = HostnameMatcher.Normalize(route.Hostnames);
@@ -102,23 +112,41 @@ internal static class ObjectSizes
             listener => (long)hostnames.Count(name => HostnameMatcher.Intersects(listener.Hostname ?? "", name)));
         var matchCount = route.GetHttpRules().Sum(rule => Math.Max(rule.Matches.Count, 1));
         var tableBytes = tableCount * (HostBytes + (matchCount * TableEntryBytes));
-        return new ObjectSize(own.Bytes + tableBytes) { GuardBytes = own.GuardBytes + tableBytes };
+        var backends = RouteReferences.GetReferences(route).Select(entry => entry.Reference);
+        return new ObjectSize(own.Bytes + tableBytes)
+        {
+            GuardBytes = own.GuardBytes + tableBytes,
+            Shared = MeasureBackends((kind, route.Metadata.Key.Namespace), backends, objects),
+        };
     }
 
     public static ObjectSize Measure(Ingress ingress, GatewayObjects objects)
     {
-        var aliases = FindAnnotation(ingress, "server-alias")?.Split(',', StringSplitOptions.TrimEntries) ?? [];
-        var secrets = ingress.Spec.Tls.Select(tls => tls.SecretName is { } name ? new SecretObjectReference(name) : null);
+        var owner = (IngressNames.Kind, ingress.Metadata.Key.Namespace);
+        var secrets = ingress.Spec.Tls
+            .Select(tls => tls.SecretName is { } name ? new SecretObjectReference(name) : null);
+        var backends =
+            from backend in ingress.Spec.Rules.SelectMany(rule => rule.Http?.Paths ?? [], (_, path) => path.Backend)
+                .Append(ingress.Spec.DefaultBackend)
+            where backend?.Service?.Name is not null
+            select new BackendReference(backend.Service!.Name!, Port: backend.Service.Port?.Number);
         return Cache.GetValue(ingress, _ => MeasureSpec(ingress)) with
         {
-            Shared = aliases.Select(alias => ($"alias {alias}", (long)IngressHost.MaxAliasBytes)).Concat(MeasureSecrets(
-                (IngressNames.Kind, ingress.Metadata.Key.Namespace), secrets, objects.Ingress.References ?? objects)),
+            Shared = GetAliases(ingress).Select(alias => ($"alias {alias}", (long)IngressHost.MaxAliasBytes))
+                .Concat(MeasureSecrets(owner, secrets, objects.Ingress.References ?? objects))
+                .Concat(MeasureBackends(owner, backends, objects)),
         };
     }
 
     /// <summary>Measures a TLS Secret that the namespace may use.</summary>
     public static (string Name, long Bytes) MeasureSecret(ObjectKey key, GatewayObjects objects) =>
         ($"Secret {key}", Math.Max(objects.GetTlsSecretSize(key), CertificateBytes));
+
+    /// <summary>Measures the endpoints of a Service. Each port has a separate list.</summary>
+    public static (string Name, long Bytes) MeasureEndpoints(ObjectKey service, GatewayObjects objects) => (
+        $"Service {service}",
+        objects.GetEndpointSlices(service)
+            .Sum(slice => (long)(slice.Endpoints?.Count ?? 0) * (slice.Ports?.Count ?? 0) * EndpointBytes));
 
     private static ObjectSize MeasureSpec(IRoute route)
     {
@@ -142,7 +170,8 @@ internal static class ObjectSizes
 
     private static ObjectSize MeasureSpec(Ingress ingress)
     {
-        var paths = ingress.Spec.Rules.SelectMany(rule => rule.Http?.Paths ?? [], (_, path) => path.Path ?? "").ToList();
+        var paths = ingress.Spec.Rules.SelectMany(rule => rule.Http?.Paths ?? []).Select(path => path.Path ?? "")
+            .ToList();
         long hostCount = 1 + ingress.Spec.Rules.Count + ingress.Spec.Tls.Sum(tls => tls.Hosts?.Count ?? 0);
         var ruleCount = paths.Count + hostCount;
 
@@ -150,7 +179,7 @@ internal static class ObjectSizes
         var secretNameBytes = ingress.Spec.Tls.Select(tls => tls.SecretName?.Length ?? 0).OrderDescending()
             .Take(HostSpec.MaxCertificates).Sum();
         var guardBytes = GetLength(ingress.Spec, RoutingApiJson.Default.IngressSpec)
-            + (hostCount * secretNameBytes) + (ruleCount * RuleBytes);
+            + (hostCount * secretNameBytes) + ((ruleCount + GetAliases(ingress).Count()) * RuleBytes);
         var annotationBytes = (ingress.Metadata.Annotations ?? ImmutableDictionary<string, string>.Empty)
             .Where(entry => entry.Key.StartsWith(NginxAnnotations.Prefix, StringComparison.Ordinal))
             .Sum(entry => GetLength(entry.Value, SnapshotJson.Default.String));
@@ -161,12 +190,30 @@ internal static class ObjectSizes
         var rewrites = FindAnnotation(ingress, "rewrite-target") is not null;
         var expressionBytes = paths.Select(path => new PathExpression(PathPatterns.Canonicalize(path)))
             .Where(path => rewrites || !path.IsSimple).Sum(path => path.Parsed.Bytes * (rewrites ? 2 : 1));
-        var secretCopies = CountCopies("auth-secret", 1) + CountCopies("auth-tls-secret", hostCount)
-            + CountCopies("proxy-ssl-secret", ruleCount);
+        var secretCopies = CountCopies("auth-secret", 1)
+            + CountCopies("auth-tls-secret", Math.Max(ingress.Spec.Rules.Count, 1))
+            + CountCopies("proxy-ssl-secret", paths.Count + 1);
         var bytes = (ruleCount * annotationBytes) + expressionBytes + (secretCopies * AnnotationSecrets.MaxSize);
         return new ObjectSize(guardBytes + bytes) { GuardBytes = guardBytes };
 
         long CountCopies(string annotation, long copies) => FindAnnotation(ingress, annotation) is null ? 0 : copies;
+    }
+
+    private static IEnumerable<string> GetAliases(Ingress ingress) => (FindAnnotation(ingress, "server-alias") ?? "")
+        .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+        .Distinct().Take(RoutingAnnotations.MaxAliases);
+
+    private static IEnumerable<(string Name, long Bytes)> MeasureBackends(
+        (string Kind, string Namespace) owner, IEnumerable<BackendReference> backends, GatewayObjects objects)
+    {
+        var services = owner.Kind == IngressNames.Kind ? objects.Ingress.References ?? objects : objects;
+        return
+            from backend in backends
+            let key = new ObjectKey(backend.Namespace ?? owner.Namespace, backend.Name)
+            where ReferenceGrantValidator.Validate(objects, owner, "Service", key) is null
+            select objects.AllowsExternalNames && services.FindService(key)?.Spec.Type == "ExternalName"
+                ? ($"ExternalName {key}:{backend.Port}", DnsNameBytes)
+                : MeasureEndpoints(key, objects);
     }
 
     private static string? FindAnnotation(Ingress ingress, string name) =>

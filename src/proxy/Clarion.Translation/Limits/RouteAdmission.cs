@@ -27,7 +27,8 @@ internal sealed class RouteAdmission(GatewayObjects admitted)
     /// <summary>Adds the routes and Ingresses to the usage, oldest first, and returns those that do not fit.</summary>
     public IEnumerable<(RouteId Id, Rejection Rejection)> FindRejections()
     {
-        var routes = admitted.Routes.Select(entry => (entry.Kind, entry.Route.Metadata, Size: Measure(entry.Route)));
+        var routes = admitted.Routes.Select(
+            entry => (entry.Kind, entry.Route.Metadata, Size: Measure(entry.Kind, entry.Route, admitted)));
         var ingresses = admitted.Ingress.Ingresses.Select(
             ingress => (IngressNames.Kind, ingress.Metadata, Size: Measure(ingress, admitted)));
         var namespaces =
@@ -45,15 +46,24 @@ internal sealed class RouteAdmission(GatewayObjects admitted)
     /// <param name="objects">The objects after the changes.</param>
     public bool TryAdd(TranslationChanges changes, GatewayObjects objects)
     {
-        var references = objects.Ingress.References ?? objects;
-        return changes.Routes.All(change => TryAdd(change.Key, change.Value is { } route ? Measure(route) : null))
-            && changes.Ingress.Ingresses.All(change => TryAdd(
-                new RouteId(IngressNames.Kind, change.Key),
-                change.Value is { } ingress ? Measure(ingress, objects) : null))
-            && changes.Ingress.Secrets.All(key => TryAdd(new RouteId("Secret", key), MeasureSecret(key)));
+        var routes = changes.Routes.Select(change =>
+            (Id: change.Key, Size: change.Value is { } route ? Measure(change.Key.Kind, route, objects) : null));
+        var ingresses = changes.Ingress.Ingresses.Select(change => (
+            Id: new RouteId(IngressNames.Kind, change.Key),
+            Size: change.Value is { } ingress ? Measure(ingress, objects) : null));
+        return routes.Concat(ingresses).All(entry => TryAdd(entry.Id, entry.Size))
+            && (admitted.Limits == NamespaceLimits.None || TryUpdateSharedParts(changes, objects));
+    }
 
-        ObjectSize MeasureSecret(ObjectKey key) =>
-            new(0) { Shared = new[] { key }.Select(secret => ObjectSizes.MeasureSecret(secret, references)) };
+    private bool TryUpdateSharedParts(TranslationChanges changes, GatewayObjects objects)
+    {
+        var references = objects.Ingress.References ?? objects;
+        var parts = changes.Ingress.Secrets.Select(key => ObjectSizes.MeasureSecret(key, references))
+            .Concat(changes.EndpointServices.Select(key => ObjectSizes.MeasureEndpoints(key, objects)));
+
+        // A Service can start or stop being an ExternalName.
+        return !(objects.AllowsExternalNames && changes.Ingress.Services.Count > 0)
+            && parts.All(part => admitted.Usage!.Values.All(usage => usage.TryUpdate(part)));
     }
 
     private bool TryAdd(RouteId id, ObjectSize? size)
@@ -91,7 +101,7 @@ internal sealed class RouteAdmission(GatewayObjects admitted)
     }
 
     /// <returns>The size, or null if the route selects none of Clarion's listeners.</returns>
-    private ObjectSize? Measure(IRoute route)
+    private ObjectSize? Measure(string kind, IRoute route, GatewayObjects objects)
     {
         var listeners = (
             from parent in route.ParentRefs
@@ -100,7 +110,7 @@ internal sealed class RouteAdmission(GatewayObjects admitted)
             from listener in listenersByParent.GetValueOrDefault((parent.Kind ?? "Gateway", key), [])
             where (parent.SectionName ?? listener.Name) == listener.Name
             select listener).ToList();
-        return listeners.Count > 0 ? ObjectSizes.Measure(route, listeners) : null;
+        return listeners.Count > 0 ? ObjectSizes.Measure(kind, route, listeners, objects) : null;
     }
 
     /// <returns>The size, or null if Clarion does not serve the class of the Ingress.</returns>

@@ -27,7 +27,7 @@ internal static class RouteReferences
         return new TranslatedRules(kind) { BackendLookups = lookups, ReferenceErrors = errors };
     }
 
-    private static IEnumerable<(int RuleIndex, BackendReference Reference, string Field)> GetReferences(IRoute route)
+    public static IEnumerable<(int RuleIndex, BackendReference Reference, string Field)> GetReferences(IRoute route)
     {
         var rules = route is StreamRoute stream
             ? [.. stream.Spec.Rules.Select(rule => new HttpRouteRule { BackendRefs = rule.BackendRefs ?? [] })]

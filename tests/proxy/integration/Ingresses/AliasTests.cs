@@ -41,7 +41,7 @@ public sealed class AliasTests : AnnotationTest
     {
         PutSite(Alias);
 
-        PutPaths("a/paths", 400);
+        PutPaths("a/paths", 700);
 
         await AssertOutcomesAsync($"{Store} -> 404", $"{Shop} -> a/web");
         AssertProblem("a/site", "the rules for host shop.example exceed");
@@ -89,10 +89,10 @@ public sealed class AliasTests : AnnotationTest
         var pem = $"{Authority.CertificatePem}\n";
         Cluster.PutNamedSecret("a/ca", ("ca.crt", pem));
         PutSite(Alias, "auth-tls-secret=ca");
-        PutPaths("a/paths", 120);
+        PutPaths("a/paths", 350);
         Assert.Empty(Cluster.GetProblems("a/site"));
 
-        Cluster.PutNamedSecret("a/ca", ("ca.crt", string.Concat(Enumerable.Repeat(pem, 45_000 / pem.Length))));
+        Cluster.PutNamedSecret("a/ca", ("ca.crt", string.Concat(Enumerable.Repeat(pem, 60_000 / pem.Length))));
 
         AssertProblem("a/site", "for host shop.example exceed");
     }

@@ -134,6 +134,17 @@ public sealed class ExternalNameTests
     }
 
     [Fact]
+    public void Names_count_toward_the_size_of_a_namespace()
+    {
+        AddService("web", "one.example.com");
+        AddService("other", "two.example.com");
+        cluster.AddRoute("newer", "front", [], RoutingTestCluster.CreateBackendRule("other"), ageDays: -1);
+        cluster.Limits = new NamespaceLimits(200_000);
+
+        Assert.Equal(["a/web:80"], cluster.Translate().Snapshot.Endpoints.Keys);
+    }
+
+    [Fact]
     public void Bare_hostname_follows_the_same_rules()
     {
         var enabled = new BackendResolver(GatewayObjects.Empty, null);

@@ -76,7 +76,7 @@ public sealed class LimitTests
         Assert.Equal(Accepted, FormatCondition(GetConditions(result, "old")[0]));
         Assert.Equal(Rejected, FormatCondition(GetConditions(result, "new")[0]));
         Assert.Matches(
-            "^The HTTPRoute needs at least 4 KiB, .* of namespace a. .* multiTenancy.maxMebibytes.$",
+            "^The HTTPRoute needs 4 KiB, .* of namespace a. .* multiTenancy.maxMebibytes.$",
             GetConditions(result, "new")[0].Message);
         Assert.Equal(Accepted, FormatCondition(GetConditions(result, "neighbor", "b")[0]));
         Assert.Equal(["a/web:80"], result.Snapshot.Endpoints.Keys);
@@ -84,6 +84,23 @@ public sealed class LimitTests
         var changes = new TranslationChanges { Routes = { [new("HTTPRoute", cluster.Routes[0].Metadata.Key)] = null } };
         cluster.Routes.RemoveAt(0);
         Assert.Equal("a/new", FindRoute(cluster.Translate(translator, changes), $"/new{new string('x', 100)}"));
+    }
+
+    [Fact]
+    public void Route_is_rejected_while_its_Service_has_too_many_endpoints()
+    {
+        var translator = new Translator();
+        cluster.AddRoute("www", "front", [], CreateBackendRule("web")).FillNamespace().Translate(translator);
+
+        Assert.Equal(Rejected, Scale("10.0.0.1", "10.0.0.2"));
+        Assert.Equal(Accepted, Scale("10.0.0.2"));
+
+        string Scale(params string[] addresses)
+        {
+            cluster.ReplaceEndpoints("web", [.. addresses]);
+            var changes = new TranslationChanges { EndpointServices = { new("a", "web") } };
+            return FormatCondition(GetConditions(cluster.Translate(translator, changes), "www")[0]);
+        }
     }
 
     [Theory]

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Clarion.Routing.Distribution;
+using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Backends;
 using Clarion.Translation.Ingresses.Admission;
@@ -8,13 +9,14 @@ using Clarion.Translation.Ingresses.Linking;
 using Clarion.Translation.Ingresses.Ordering;
 using Clarion.Translation.Ingresses.Parsing;
 using Clarion.Translation.Reasons;
+using Clarion.Translation.Validation;
 
 namespace Clarion.Translation.Ingresses.Building;
 
 /// <summary>Builds the listeners of one host of one class.</summary>
 internal sealed class IngressHost
 {
-    /// <summary>The limit for what one server alias copies, about 300 paths.</summary>
+    /// <summary>The limit for what one server alias copies, about 500 paths.</summary>
     public const int MaxAliasBytes = 128 * 1024;
 
     private readonly IngressClassState ingressClass;
@@ -76,10 +78,14 @@ internal sealed class IngressHost
 
     private long MeasureCopy()
     {
-        var expressions = Host.Locations.Where(location => location is { Kind: LocationKind.Backend, IsExpression: true })
-            .Select(location => location.Path.Expression).Where(expression => !expression.IsSimple);
+        var matches = (Part?.Listener.Rules ?? []).Concat(Part?.TlsListener?.Rules ?? [])
+            .SelectMany(rule => rule.Matches).ToList();
+        var paths = matches.Where(match => match.Path?.Type == MatchTypes.RegexPrefix)
+            .Select(match => new PathExpression(match.Path!.Value!)).Where(path => !path.IsSimple);
+        var expressions = matches.SelectMany(RuleValidator.GetPatterns).Select(ParsedExpression.Get)
+            .Concat(paths.Select(path => path.Parsed));
         return JsonSerializer.SerializeToUtf8Bytes(Part, SnapshotJson.Default.HostPart).Length
-            + expressions.Sum(expression => expression.Parsed.Bytes);
+            + expressions.Sum(expression => expression.Bytes);
     }
 
     /// <summary>Adds the access controls that depend on other Ingresses.</summary>

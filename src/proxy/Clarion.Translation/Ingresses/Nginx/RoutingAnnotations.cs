@@ -12,7 +12,7 @@ internal static class RoutingAnnotations
     private const int MaxCookieNameLength = 256;
 
     /// <summary>The limit on aliases, each of which repeats all rules of the Ingress.</summary>
-    private const int MaxAliases = 64;
+    public const int MaxAliases = 64;
 
     private const int DefaultTotalWeight = 100;
 

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Clarion.CommandLine;
-using Clarion.Commands.Migrate;
 using Clarion.Kubernetes.Yaml;
 using Clarion.Output;
 using static Clarion.Tests.Integration.Commands.Migrate.ClassScenarios;

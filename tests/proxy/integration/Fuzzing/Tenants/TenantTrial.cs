@@ -22,6 +22,8 @@ internal sealed class TenantTrial
     /// <summary>The maximum size of an object's status. etcd stores at most 1.5 MiB for an object.</summary>
     private const int MaxStatusBytes = 256 * 1024;
 
+    private const int VictimPortCount = 5;
+
     private static readonly ObjectKey VictimKey = new("victim", "app-0");
 
     private static readonly Lazy<string> UndisturbedVictim =
@@ -65,11 +67,10 @@ internal sealed class TenantTrial
         Assert.Equal(UndisturbedVictim.Value, DescribeVictim());
         Assert.True(assembler.Version == Result.Parts.Version, "The incremental and the full translation differ.");
         Assert.Empty(assembler.Errors);
-        foreach (var gateways in Result.Ports.GroupBy(entry => entry.Key.Namespace, entry => entry.Value))
-        {
-            var portCount = gateways.Sum(ports => ports.DistinctBy(port => port.Number).Count());
-            Assert.InRange(portCount, 0, cluster.Objects.Limits.Ports);
-        }
+
+        // The victim, the tenant and its accomplice can add ports to each other's Gateways.
+        var portCount = Result.Ports.Values.Sum(ports => ports.DistinctBy(port => port.Number).Count());
+        Assert.InRange(portCount, 0, VictimPortCount + (2L * cluster.Objects.Limits.Ports));
 
         var statuses = Result.Routes.Values.Select(parents => (object)new RouteStatus(parents))
             .Concat(Result.Gateways.Values).Concat(Result.ListenerSets.Values).Concat(Result.Policies.Values)

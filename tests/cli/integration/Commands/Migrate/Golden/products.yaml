@@ -168,7 +168,7 @@ spec:
   - "65000:2"
 Access controls that would be lost
   SecurityPolicy/shop/login (products.yaml:80)
-  - spec.oidc: Clarion does not apply Envoy Gateway's SecurityPolicy. Use externalAuth with oauth2-proxy in a TrafficPolicy.
+  - spec.oidc: Clarion does not apply Envoy Gateway's SecurityPolicy. Recreate the protection as https://clarion-lb.dev/guides/migrate-from-envoy-gateway/ describes, because a literal copy can admit more clients.
 
 IPs and announcements that would be lost
   Service/dev/mqtt (products.yaml:74)
@@ -187,9 +187,9 @@ Differences in behavior
   - spec.bgp.routers[0].neighbors[0].toReceive: Clarion does not install the routes that it receives. Add static routes to the nodes, or keep FRR-K8s; see https://clarion-lb.dev/guides/bgp-peers/#other-daemons.
   - spec.bgp.routers[0].neighbors[0].toAdvertise: Prefix "10.244.0.0/16" contains no whole IPAddressPool, and Clarion advertises only load balancer IPs. Keep FRR-K8s for this setting; see https://clarion-lb.dev/guides/bgp-peers/#other-daemons.
   SecurityPolicy/shop/login (products.yaml:80)
-  - spec.cors: Clarion does not apply Envoy Gateway's SecurityPolicy. Use the CORS filter in the HTTPRoute.
+  - spec.cors: Clarion does not apply Envoy Gateway's SecurityPolicy. Check whether you need the setting. See https://clarion-lb.dev/guides/migrate-from-envoy-gateway/.
   Middleware/shop/gzip (products.yaml:88)
-  - spec.compress: Clarion does not apply Traefik's Middleware. Use compression in a TrafficPolicy.
+  - spec.compress: Clarion does not apply Traefik's Middleware. Check whether you need the setting. See https://clarion-lb.dev/guides/migrate-from-traefik/.
 
 Notes
   Document (products.yaml:1)
