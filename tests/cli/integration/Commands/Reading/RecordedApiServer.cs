@@ -157,6 +157,8 @@ internal sealed class RecordedApiServer : IAsyncDisposable
     private Task HandleRequestAsync(HttpContext context)
     {
         requests.Enqueue($"{context.Request.Method} {context.Request.Path}{context.Request.QueryString}");
+        if (HttpMethods.IsPatch(context.Request.Method))
+            return FailAsync(context, 403, "Forbidden", "the recorded objects are read-only");
         if (context.Request.Path.Value == "/version" && !forbiddenResources.Contains("version"))
             return WriteAsync(context, new JsonObject { ["gitVersion"] = "v1.36.3" });
         if (context.Request.Path.Value!.Split('/') is ["", "apis", var group])
