@@ -1,5 +1,5 @@
 bundle:
   file: FOLDER/fault.tar.gz
-  files: "33 files"
+  files: "32 files"
 missing: []
 exit 0
