@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 
 namespace Clarion.Primitives;
 
@@ -12,6 +13,7 @@ namespace Clarion.Primitives;
 /// A change copies only the path to its entry, so a comparison skips every subtree that two versions share. Lookups do
 /// not allocate. The order of the entries is unspecified.
 /// </remarks>
+[CollectionBuilder(typeof(SnapshotDictionaryExtensions), nameof(SnapshotDictionaryExtensions.Create))]
 public sealed class SnapshotDictionary<TKey, TValue> : IReadOnlyDictionary<TKey, TValue>
     where TKey : notnull
 {

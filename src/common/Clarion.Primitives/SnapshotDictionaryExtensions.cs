@@ -3,6 +3,10 @@ namespace Clarion.Primitives;
 /// <summary>Creates instances of <see cref="SnapshotDictionary{TKey, TValue}"/>.</summary>
 public static class SnapshotDictionaryExtensions
 {
+    /// <summary>Lets collection expressions create a dictionary. The last value of a key wins.</summary>
+    public static SnapshotDictionary<TKey, TValue> Create<TKey, TValue>(ReadOnlySpan<KeyValuePair<TKey, TValue>> items)
+        where TKey : notnull => SnapshotDictionary<TKey, TValue>.Empty.SetItems(items.ToArray());
+
     /// <summary>Copies the items, unless they already are a snapshot. The last value of a key wins.</summary>
     public static SnapshotDictionary<TKey, TValue> ToSnapshotDictionary<TKey, TValue>(
         this IEnumerable<KeyValuePair<TKey, TValue>> items)

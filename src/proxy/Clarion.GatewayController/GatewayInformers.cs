@@ -9,6 +9,7 @@ using Clarion.Api.Vocabulary;
 using Clarion.GatewayController.Ingresses;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Informers;
+using Clarion.Translation.Exposure;
 using Clarion.Translation.Inputs;
 using Microsoft.Extensions.Logging;
 
@@ -21,6 +22,9 @@ internal sealed class GatewayInformers
     /// The name of the <see cref="EndpointSlices"/> index that is keyed by the Service's NAMESPACE/NAME.
     /// </summary>
     public const string ServiceIndex = "service";
+
+    /// <summary>The limit for one namespace in <see cref="OpaqueTlsSecrets"/>, far below that of the cache.</summary>
+    internal const int MaxOpaqueTlsSecrets = 256;
 
     /// <param name="servesIngress">Whether Ingress is enabled, which makes all Gateway API CRDs optional.</param>
     public GatewayInformers(
@@ -49,9 +53,12 @@ internal sealed class GatewayInformers
         TrafficPolicies = new Informer<TrafficPolicy>(
             client, Kinds.TrafficPolicy, InformerScope.All, time, logger) { IsOptional = true };
         ForeignPolicies = new ForeignPolicyInformers(client, time, logger);
-        OpaqueTlsSecrets = new NamedObjectCache<Secret>(client, Kinds.Secret, OpaqueTlsInput.GetContent, time, logger)
+        OpaqueTlsSecrets = new NamedObjectCache<Secret>(client, Kinds.Secret, GetOpaqueTlsContent, time, logger)
         {
             OnlyPolls = true,
+            NamespaceLimit = (
+                MaxOpaqueTlsSecrets,
+                $"more than {MaxOpaqueTlsSecrets} TLS Secrets of its namespace are missing or Opaque"),
         };
         NamedSecrets = new NamedObjectCache<Secret>(client, Kinds.Secret, ObjectContent.FromSecret, time, logger);
         NamedConfigMaps =
@@ -160,60 +167,48 @@ internal sealed class GatewayInformers
         }
     }
 
-    /// <summary>Subscribes to the Gateway API resources other than routes, and ignores status changes.</summary>
-    public ChangeDetector WatchGatewaysAndPolicies(Action notify)
+    /// <summary>Returns the entries of a Secret that <see cref="OpaqueTlsSecrets"/> keeps.</summary>
+    internal static ObjectContent GetOpaqueTlsContent(Secret secret)
+    {
+        // The informer supplies this type. A polled copy would outlive the deletion of the Secret.
+        if (secret.Type == Secret.Tls)
+            return ObjectContent.NotFound;
+        var data = secret.Data?.Where(entry => entry.Key is "tls.crt" or "tls.key").ToDictionary();
+        return ObjectContent.FromSecret(secret with { Data = data });
+    }
+
+    /// <summary>Subscribes to the changes that can require a write to a generated Service or EndpointSlice.</summary>
+    public ChangeDetector WatchExposure(Action notify)
     {
         var changes = new ChangeDetector(notify);
-        WatchGatewaysAndPolicies(changes, statusOnly: false);
+        changes.Watch(Proxies);
+        changes.Watch(Classes);
+        changes.Watch(Gateways, change => !change.IsStatusOnly);
         changes.Watch(Ingress.Classes);
-        changes.Watch(ReferenceGrants);
-        foreach (var informer in ForeignPolicies.All)
-            changes.Watch(informer, change => !change.IsStatusOnly);
+        changes.Watch(Services, change => change.Before?.IsGenerated() == true || change.After?.IsGenerated() == true);
+        changes.Watch(EndpointSlices, change =>
+            new[] { change.Before, change.After }.OfType<EndpointSlice>().Any(ProxyEndpointSlices.IsProxySlice));
         return changes;
     }
 
-    /// <summary>Subscribes to the routes of all kinds.</summary>
-    /// <param name="isRelevant">Called for each change when the changes are consumed.</param>
-    public ChangeDetector WatchRoutes(Action notify, Func<RouteChange, bool> isRelevant)
-    {
-        var changes = new ChangeDetector(notify);
-        Watch(HttpRoutes);
-        Watch(GrpcRoutes);
-        Watch(TlsRoutes);
-        Watch(TcpRoutes);
-        Watch(UdpRoutes);
-        return changes;
-
-        void Watch<T>(Informer<T> informer)
-            where T : class, IRoute => changes.Watch(informer, change => isRelevant(new RouteChange(
-                new RouteId(informer.Kind.Kind, change.Key), change.After, change.IsStatusOnly)));
-    }
-
-    /// <summary>Subscribes to the changes that can require a status write but no translation.</summary>
+    /// <summary>Subscribes to the changes that can require a status write.</summary>
     public ChangeDetector WatchStatuses(Action notify)
     {
-        var changes = WatchRoutes(notify, change => change.IsStatusOnly);
-        changes.Watch(Ingress.Ingresses, change => change.IsStatusOnly);
-        WatchGatewaysAndPolicies(changes, statusOnly: true);
+        var changes = new ChangeDetector(notify);
+        changes.Watch(Proxies);
+        changes.Watch(Classes);
+        changes.Watch(Gateways);
+        changes.Watch(ListenerSets);
+        changes.Watch(HttpRoutes);
+        changes.Watch(GrpcRoutes);
+        changes.Watch(TlsRoutes);
+        changes.Watch(TcpRoutes);
+        changes.Watch(UdpRoutes);
+        changes.Watch(BackendTlsPolicies);
+        changes.Watch(TrafficPolicies);
+        changes.Watch(Ingress.Ingresses);
         foreach (var informer in UnsupportedPolicies)
             changes.Watch(informer);
         return changes;
     }
-
-    private void WatchGatewaysAndPolicies(ChangeDetector changes, bool statusOnly)
-    {
-        Watch(Classes);
-        Watch(Gateways);
-        Watch(ListenerSets);
-        Watch(BackendTlsPolicies);
-        Watch(TrafficPolicies);
-
-        void Watch<T>(Informer<T> informer)
-            where T : class, IObject => changes.Watch(informer, change => change.IsStatusOnly == statusOnly);
-    }
 }
-
-/// <summary>A change to a route of any kind.</summary>
-/// <param name="Route">The new version, or null if the route was deleted.</param>
-/// <param name="IsStatusOnly">Whether the change cannot affect the translation.</param>
-internal readonly record struct RouteChange(RouteId Id, IRoute? Route, bool IsStatusOnly);

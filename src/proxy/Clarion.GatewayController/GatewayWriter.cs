@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Clarion.GatewayController.Ingresses;
 using Clarion.Hosting.Loops;
 using Clarion.Kubernetes.Client;
+using Clarion.Kubernetes.Informers;
 using Clarion.Kubernetes.LeaderElection;
 using Clarion.Translation.Results;
 using Microsoft.Extensions.Logging;
@@ -63,11 +64,13 @@ internal sealed class GatewayWriter(
                 proxies.RunAsync,
                 token => IngressEventScheduler.RunAsync(client, translation, proxies, time, logger, token),
                 token => RunWriteLoopAsync(
-                    exposureSignal, desired => exposure.GetWrites(desired, translation.Slices)
+                    exposureSignal, informers.WatchExposure,
+                    desired => exposure.GetWrites(desired, translation.Slices)
                         .Concat(ingressExposure.GetWrites(desired, translation.Slices)),
                     translation.SetWriteErrors, token),
                 token => RunWriteLoopAsync(
-                    statusSignal, desired => statuses.GetWrites(desired, proxies.Health, time.GetUtcNow())
+                    statusSignal, informers.WatchStatuses,
+                    desired => statuses.GetWrites(desired, proxies.Health, time.GetUtcNow())
                         .Concat(ingressStatuses.GetWrites(desired.Ingresses)),
                     onPassEnded: null, token));
         }
@@ -79,14 +82,15 @@ internal sealed class GatewayWriter(
         }
     }
 
+    /// <param name="watch">Subscribes to the changes that require a pass even without a new result.</param>
     /// <param name="onPassEnded">Receives the last error of each failing write.</param>
     private async Task RunWriteLoopAsync(
-        LoopSignal signal, Func<TranslationResult, IEnumerable<ApiWrite>> getWrites,
+        LoopSignal signal, Func<Action, ChangeDetector> watch, Func<TranslationResult, IEnumerable<ApiWrite>> getWrites,
         Action<ConcurrentDictionary<(string Kind, string Name), ApiError>>? onPassEnded,
         CancellationToken cancellationToken)
     {
         ConcurrentDictionary<(string Kind, string Name), ApiError> writeErrors = [];
-        using var changes = informers.WatchStatuses(signal.Set);
+        using var changes = watch(signal.Set);
         var scheduler = new WriteScheduler(
             (write, token) => TryWriteAsync(write, writeErrors, token), writeErrors, time);
         TranslationResult? lastWrittenResult = null;
@@ -95,12 +99,12 @@ internal sealed class GatewayWriter(
         var failures = 0;
         while (true)
         {
-            var hasStatusChanged = changes.ConsumeChanges();
+            var hasChanged = changes.ConsumeChanges();
             var health = proxies.Health;
-            hasStatusChanged |= !ReferenceEquals(health, lastHealth);
+            hasChanged |= !ReferenceEquals(health, lastHealth);
             lastHealth = health;
             if (translation.LeaderResult is { } current
-                && (hasStatusChanged || !ReferenceEquals(current, lastWrittenResult) || retryAt <= Instant.Now(time)))
+                && (hasChanged || !ReferenceEquals(current, lastWrittenResult) || retryAt <= Instant.Now(time)))
             {
                 var pass = scheduler.RunPassAsync(getWrites(current), cancellationToken);
                 var result = await signal.WaitWithHeartbeatAsync(pass, cancellationToken);

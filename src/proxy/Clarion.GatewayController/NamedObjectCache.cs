@@ -44,14 +44,31 @@ internal sealed class NamedObjectCache<T>(
     private readonly Channel<bool> entryChanges = Channel.CreateBounded<bool>(
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
 
+
+    /// <summary>The objects that are not tracked because of a limit.</summary>
+    private readonly HashSet<ObjectKey> overLimit = [];
+
+    private HashSet<ObjectKey> changed = [];
     private int watchCount;
-    private bool hasChanged;
     private bool isFirstTranslation = true;
 
     /// <summary>Whether all objects are polled, which leaves the connection's streams to other watches.</summary>
     public bool OnlyPolls { get; init; }
 
-    /// <summary>Called when <see cref="ConsumeChanges"/> would return true. The callback must not block.</summary>
+    /// <summary>The limit for the objects of one namespace, and the error for each further one.</summary>
+    public (int Count, string Error)? NamespaceLimit { get; init; }
+
+    /// <summary>The tracked objects.</summary>
+    internal IReadOnlyList<ObjectKey> Keys
+    {
+        get
+        {
+            lock (gate)
+                return [.. entries.Keys];
+        }
+    }
+
+    /// <summary>Called when <see cref="TakeChanges"/> has a change. The callback must not block.</summary>
     public Action? OnChange { get; set; }
 
     /// <summary>
@@ -74,54 +91,56 @@ internal sealed class NamedObjectCache<T>(
         {
             if (!entries.TryGetValue(key, out var entry))
             {
-                if (entries.Count >= MaxObjects)
-                    return ObjectContent.FromError($"the controller already tracks {MaxObjects} {kind.Plural}");
+                if (FindLimitError(key.Namespace) is { } error)
+                {
+                    overLimit.Add(key);
+                    return ObjectContent.FromError(error);
+                }
+
+                overLimit.Remove(key);
                 entry = new Entry(key) { DelaysFirstSnapshot = isFirstTranslation };
                 entries.Add(key, entry);
                 entryChanges.Writer.TryWrite(true);
             }
 
-            entry.IsUsed = true;
             entry.DelaysFirstSnapshot &= entry.Content == ObjectContent.Pending;
             return entry.Content;
         }
     }
 
-    /// <summary>Stops tracking the objects that were not looked up since the last call.</summary>
-    public void RemoveUnused()
+    /// <summary>Stops tracking the objects that the translation no longer uses.</summary>
+    public void RemoveUnused(Func<ObjectKey, bool> isUsed)
     {
         lock (gate)
         {
             isFirstTranslation = false;
-            foreach (var entry in entries.Values.ToList())
-            {
-                if (!entry.IsUsed)
-                    Remove(entry.Key);
-                entry.IsUsed = false;
-            }
-        }
-    }
-
-    /// <summary>Stops tracking an object.</summary>
-    public void Remove(ObjectKey key)
-    {
-        lock (gate)
-        {
-            if (!entries.Remove(key, out var entry))
+            overLimit.RemoveWhere(key => !isUsed(key));
+            var unused = entries.Values.Where(entry => !isUsed(entry.Key)).ToList();
+            if (unused.Count == 0)
                 return;
-            ChangeSize(key.Namespace, -entry.Content.Size);
+            foreach (var entry in unused)
+            {
+                entries.Remove(entry.Key);
+                ChangeSize(entry.Key.Namespace, -entry.Content.Size);
+            }
+
             entryChanges.Writer.TryWrite(true);
+
+            // The objects that were over a limit may fit now.
+            changed.UnionWith(overLimit);
         }
+
+        OnChange?.Invoke();
     }
 
-    /// <summary>Returns whether the content of a tracked object has changed since the last call.</summary>
-    public bool ConsumeChanges()
+    /// <summary>Returns the objects for which <see cref="Find"/> may have changed since the last call.</summary>
+    public HashSet<ObjectKey> TakeChanges()
     {
         lock (gate)
         {
-            var result = hasChanged;
-            hasChanged = false;
-            return result;
+            var taken = changed;
+            changed = [];
+            return taken;
         }
     }
 
@@ -190,6 +209,13 @@ internal sealed class NamedObjectCache<T>(
         }
     }
 
+    private string? FindLimitError(string ns)
+    {
+        if (NamespaceLimit is var (count, error) && entries.Keys.Count(key => key.Namespace == ns) >= count)
+            return error;
+        return entries.Count >= MaxObjects ? $"the controller already tracks {MaxObjects} {kind.Plural}" : null;
+    }
+
     private TimeSpan GetPollInterval() =>
         TimeSpan.FromTicks(Math.Max(MinPollInterval.Ticks, PollSpacing.Ticks * entries.Count));
 
@@ -255,6 +281,13 @@ internal sealed class NamedObjectCache<T>(
         }
     }
 
+    /// <summary>Stores the content of a tracked object, as if the API server had returned it.</summary>
+    internal void SetContent(ObjectKey key, ObjectContent content)
+    {
+        lock (gate)
+            SetContent(entries[key], content);
+    }
+
     private void SetContent(Entry entry, ObjectContent content)
     {
         lock (gate)
@@ -268,7 +301,7 @@ internal sealed class NamedObjectCache<T>(
                 return;
             ChangeSize(ns, content.Size - entry.Content.Size);
             entry.Content = content;
-            hasChanged = true;
+            changed.Add(entry.Key);
         }
 
         OnChange?.Invoke();
@@ -286,8 +319,6 @@ internal sealed class NamedObjectCache<T>(
         public ObjectKey Key => key;
 
         public ObjectContent Content { get; set; } = ObjectContent.Pending;
-
-        public bool IsUsed { get; set; }
 
         public bool DelaysFirstSnapshot { get; set; }
 

@@ -1,19 +1,16 @@
 using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using Clarion.Api;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
-using Clarion.Api.Policies;
 using Clarion.Api.Vocabulary;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Informers;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Reasons;
 using Clarion.Translation.Results;
-using Clarion.Translation.Routes;
 
 namespace Clarion.GatewayController;
 
@@ -44,15 +41,6 @@ internal sealed class StatusReconciler : IDisposable
     ];
 
     /// <summary>
-    /// The parent statuses that were last written or verified for each version of a route. Unchanged routes are
-    /// skipped.
-    /// </summary>
-    private readonly ConditionalWeakTable<IRoute, RouteParentStatus[]> writtenStatuses = [];
-
-    /// <summary>The status that each version of a TrafficPolicy is known to have already.</summary>
-    private readonly ConditionalWeakTable<TrafficPolicy, PolicyStatus> verifiedPolicyStatuses = [];
-
-    /// <summary>
     /// The status that the API server has accepted for each version of an object. An older CRD prunes the fields that
     /// it does not know, so the stored status can differ although another patch would change nothing.
     /// </summary>
@@ -60,30 +48,70 @@ internal sealed class StatusReconciler : IDisposable
 
     private readonly KubernetesClient client;
     private readonly GatewayInformers informers;
-    private readonly ChangeDetector routeChanges;
+    private readonly List<IDisposable> subscriptions = [];
 
-    /// <summary>The routes to check in the next pass, because they have changed or needed a write.</summary>
-    private HashSet<RouteId> pendingRoutes = [];
+    /// <summary>For each resource with many objects, the function that checks those that may need a write.</summary>
+    private readonly List<Func<Pass, List<ApiWrite>>> checks = [];
 
-    private RouteChangeLog? lastRouteChanges;
+    private TranslationResult previous = new();
 
     public StatusReconciler(KubernetesClient client, GatewayInformers informers)
     {
         this.client = client;
         this.informers = informers;
-        routeChanges = informers.WatchRoutes(() => { }, change => pendingRoutes.Add(change.Id));
+        AddRoutes(informers.HttpRoutes);
+        AddRoutes(informers.GrpcRoutes);
+        AddRoutes(informers.TlsRoutes);
+        AddRoutes(informers.TcpRoutes);
+        AddRoutes(informers.UdpRoutes);
+        Add(informers.ListenerSets, result => result.ListenerSets, (set, status, now) => CreatePatchIfChanged(
+            Kinds.ListenerSet, set, set.Status, StatusMerger.Merge(set.Status, status, now),
+            RoutingApiJson.Default.ListenerSetStatus));
+        Add(informers.BackendTlsPolicies, result => result.Policies, (policy, status, now) =>
+            GetPolicyWrites(informers.BackendTlsPolicies.Kind, policy, policy.Status, status, now));
+        Add(informers.TrafficPolicies, result => result.TrafficPolicies, (policy, report, now) =>
+            GetPolicyWrites(Kinds.TrafficPolicy, policy, policy.Status, report.Status, now));
     }
 
-    public void Dispose() => routeChanges.Dispose();
+    public void Dispose() => subscriptions.ForEach(subscription => subscription.Dispose());
 
-    public IEnumerable<ApiWrite> GetWrites(TranslationResult desired, ProxyHealth proxies, DateTimeOffset now) =>
-        desired.Classes.SelectMany(entry => GetClassWrites(entry, desired, now))
-            .Concat(desired.Gateways.SelectMany(entry => GetGatewayWrites(entry.Key, entry.Value, proxies, now)))
-            .Concat(GetRouteWrites(desired, now))
-            .Concat(desired.ListenerSets.SelectMany(set => GetListenerSetWrites(set.Key, set.Value, now)))
-            .Concat(desired.Policies.SelectMany(policy => GetPolicyWrites(policy.Key, policy.Value, now)))
-            .Concat(GetTrafficPolicyWrites(desired, now))
-            .Concat(GetUnsupportedPolicyWrites(desired, now));
+    public List<ApiWrite> GetWrites(TranslationResult desired, ProxyHealth proxies, DateTimeOffset now)
+    {
+        var pass = new Pass(desired, previous, desired.Routes.GetChangedKeys(previous.Routes), now);
+        previous = desired;
+        return
+        [
+            .. desired.Classes.SelectMany(entry => GetClassWrites(entry, desired, now)),
+            .. desired.Gateways.SelectMany(entry => GetGatewayWrites(entry.Key, entry.Value, proxies, now)),
+            .. checks.SelectMany(check => check(pass)),
+            .. GetUnsupportedPolicyWrites(desired, now),
+        ];
+    }
+
+    private void Add<T, TStatus>(
+        Informer<T> informer, Func<TranslationResult, SnapshotDictionary<ObjectKey, TStatus>> getStatuses,
+        Func<T, TStatus, DateTimeOffset, IEnumerable<ApiWrite>> getWrites)
+        where T : class, IObject
+    {
+        var pending = new PendingObjects<T>(informer);
+        subscriptions.Add(pending);
+        checks.Add(pass => pending.GetWrites(
+            getStatuses(pass.Desired).GetChangedKeys(getStatuses(pass.Previous)),
+            (key, target) => target is not null && getStatuses(pass.Desired).TryGetValue(key, out var status)
+                ? getWrites(target, status, pass.Now).FirstOrDefault()
+                : null));
+    }
+
+    private void AddRoutes<T>(Informer<T> informer)
+        where T : class, IRoute
+    {
+        var kind = informer.Kind;
+        var pending = new PendingObjects<T>(informer);
+        subscriptions.Add(pending);
+        checks.Add(pass => pending.GetWrites(
+            pass.ChangedRoutes.Where(id => id.Kind == kind.Kind).Select(id => id.Key),
+            (_, route) => route is null ? null : GetRouteWrites(kind, route, pass).FirstOrDefault()));
+    }
 
     private IEnumerable<ApiWrite> GetClassWrites(
         GatewayClass translatedClass, TranslationResult result, DateTimeOffset now)
@@ -114,92 +142,16 @@ internal sealed class StatusReconciler : IDisposable
             Kinds.Gateway, gateway, gateway.Status, status, RoutingApiJson.Default.GatewayStatus);
     }
 
-    private IEnumerable<ApiWrite> GetRouteWrites(TranslationResult desired, DateTimeOffset now)
-    {
-        routeChanges.ConsumeChanges();
-        var candidates = desired.RouteChanges.FindChangedSince(lastRouteChanges);
-        candidates?.UnionWith(pendingRoutes);
-        lastRouteChanges = desired.RouteChanges;
-        pendingRoutes = [];
-        return GetRouteWrites(informers.HttpRoutes, candidates, desired, now)
-            .Concat(GetRouteWrites(informers.GrpcRoutes, candidates, desired, now))
-            .Concat(GetRouteWrites(informers.TlsRoutes, candidates, desired, now))
-            .Concat(GetRouteWrites(informers.TcpRoutes, candidates, desired, now))
-            .Concat(GetRouteWrites(informers.UdpRoutes, candidates, desired, now));
-    }
-
-    /// <param name="candidates">The routes of all kinds that may need a write, or null to check every route.</param>
-    private IEnumerable<ApiWrite> GetRouteWrites<T>(
-        Informer<T> informer, HashSet<RouteId>? candidates, TranslationResult desired, DateTimeOffset now)
+    /// <summary>A route that is no longer translated loses Clarion's entries in its status.</summary>
+    private IEnumerable<ApiWrite> GetRouteWrites<T>(ObjectKind<T> kind, T route, Pass pass)
         where T : class, IRoute
     {
-        var kind = informer.Kind;
-        var store = informer.Store;
-        var routes = candidates?.Where(id => id.Kind == kind.Kind)
-            .Select(id => store.TryGet(id.Key, out var route) ? route : null).OfType<T>();
-        foreach (var route in routes ?? store.Objects)
-        {
-            var id = new RouteId(kind.Kind, route.Metadata.Key);
-            var parentStatuses = desired.Routes.GetValueOrDefault(id, []);
-            var statusArray = ImmutableCollectionsMarshal.AsArray(parentStatuses)!;
-            if (writtenStatuses.TryGetValue(route, out var lastWritten) && lastWritten == statusArray)
-                continue;
-            var isManaged = !parentStatuses.IsEmpty
-                || (route.Status.Parents ?? []).Any(entry => entry.ControllerName == ControllerNames.Gateway);
-            ApiWrite? write = null;
-            if (isManaged)
-            {
-                var status = StatusMerger.Merge(route.Status, parentStatuses, now);
-                write = CreatePatchIfChanged(kind, route, route.Status, status, RoutingApiJson.Default.RouteStatus)
-                    .FirstOrDefault();
-            }
-            if (write is null)
-            {
-                writtenStatuses.AddOrUpdate(route, statusArray);
-                continue;
-            }
-
-            pendingRoutes.Add(id);
-            yield return OnSuccess(write, () => writtenStatuses.AddOrUpdate(route, statusArray));
-        }
-    }
-
-    /// <summary>Wraps a write so that an action runs when the write succeeds.</summary>
-    private static ApiWrite OnSuccess(ApiWrite write, Action action) => write with
-    {
-        Send = async (timeout, cancellationToken) =>
-        {
-            var error = await write.Send(timeout, cancellationToken);
-            if (error is null)
-                action();
-            return error;
-        },
-    };
-
-    private IEnumerable<ApiWrite> GetListenerSetWrites(ObjectKey key, ListenerSetStatus desired, DateTimeOffset now) =>
-        !informers.ListenerSets.Store.TryGet(key, out var set) ? [] : CreatePatchIfChanged(
-            Kinds.ListenerSet, set, set.Status, StatusMerger.Merge(set.Status, desired, now),
-            RoutingApiJson.Default.ListenerSetStatus);
-
-    private IEnumerable<ApiWrite> GetPolicyWrites(ObjectKey key, PolicyStatus desired, DateTimeOffset now) =>
-        informers.BackendTlsPolicies.Store.TryGet(key, out var policy)
-            ? GetPolicyWrites(informers.BackendTlsPolicies.Kind, policy, policy.Status, desired, now)
-            : [];
-
-    private IEnumerable<ApiWrite> GetTrafficPolicyWrites(TranslationResult desired, DateTimeOffset now)
-    {
-        foreach (var (key, report) in desired.TrafficPolicies)
-        {
-            if (!informers.TrafficPolicies.Store.TryGet(key, out var policy))
-                continue;
-            if (verifiedPolicyStatuses.TryGetValue(policy, out var status) && ReferenceEquals(status, report.Status))
-                continue;
-            if (GetPolicyWrites(Kinds.TrafficPolicy, policy, policy.Status, report.Status, now).FirstOrDefault()
-                is { } write)
-                yield return write;
-            else
-                verifiedPolicyStatuses.AddOrUpdate(policy, report.Status);
-        }
+        var parents = pass.Desired.Routes.GetValueOrDefault(new ResourceId(kind.Kind, route.Metadata.Key), []);
+        var hasEntry = (route.Status.Parents ?? []).Any(entry => entry.ControllerName == ControllerNames.Gateway);
+        if (parents.IsEmpty && !hasEntry)
+            return [];
+        var status = StatusMerger.Merge(route.Status, parents, pass.Now);
+        return CreatePatchIfChanged(kind, route, route.Status, status, RoutingApiJson.Default.RouteStatus);
     }
 
     private IEnumerable<ApiWrite> GetUnsupportedPolicyWrites(TranslationResult desired, DateTimeOffset now)
@@ -229,21 +181,45 @@ internal sealed class StatusReconciler : IDisposable
         ObjectKind<T> kind, T target, TStatus existing, TStatus desired, JsonTypeInfo<TStatus> json)
         where T : class, IObject
     {
+        if (FindChange(target, existing, desired, json) is null)
+            yield break;
+
+        // The JSON is built again when the write is sent, because thousands of writes can be waiting.
+        yield return new ApiWrite(kind.Kind, $"{target.Metadata.Key}", async (timeout, cancellationToken) =>
+        {
+            if (FindChange(target, existing, desired, json) is not { } status)
+                return null;
+            var patch = Patch.Merge(new JsonObject
+            {
+                ["metadata"] = new JsonObject { ["resourceVersion"] = target.Metadata.ResourceVersion },
+                ["status"] = status,
+            });
+            var result = await client.PatchAsync(
+                kind, target.Metadata.Key, patch with { Subresource = "status" }, timeout, cancellationToken);
+            if (result.Error is null)
+                acceptedStatuses.AddOrUpdate(target, status);
+            return result.Error;
+        });
+    }
+
+    /// <summary>Returns the status for a merge patch, or null if the patch would change nothing.</summary>
+    private JsonNode? FindChange<TStatus>(IObject target, TStatus existing, TStatus desired, JsonTypeInfo<TStatus> json)
+    {
         var desiredJson = JsonSerializer.SerializeToNode(desired, json)!;
         var existingJson = JsonSerializer.SerializeToNode(existing, json)!;
         if (JsonNode.DeepEquals(existingJson, desiredJson))
-            yield break;
+            return null;
+
         // In a merge patch, null removes a field that the desired status no longer has.
         var removedFields = existingJson.AsObject().Where(entry => !desiredJson.AsObject().ContainsKey(entry.Key));
         foreach (var (name, _) in removedFields.ToList())
             desiredJson[name] = null;
-        if (acceptedStatuses.TryGetValue(target, out var accepted) && JsonNode.DeepEquals(accepted, desiredJson))
-            yield break;
-        var write = ApiWrite.Patch(client, kind, target, Patch.Merge(new JsonObject
-        {
-            ["metadata"] = new JsonObject { ["resourceVersion"] = target.Metadata.ResourceVersion },
-            ["status"] = desiredJson,
-        }) with { Subresource = "status" });
-        yield return OnSuccess(write, () => acceptedStatuses.AddOrUpdate(target, desiredJson));
+        var wasAccepted = acceptedStatuses.TryGetValue(target, out var accepted)
+            && JsonNode.DeepEquals(accepted, desiredJson);
+        return wasAccepted ? null : desiredJson;
     }
+
+    private sealed record Pass(
+        TranslationResult Desired, TranslationResult Previous, IReadOnlyList<ResourceId> ChangedRoutes,
+        DateTimeOffset Now);
 }

@@ -1,13 +1,13 @@
 using System.Collections.Concurrent;
 using Clarion.Api;
+using Clarion.Api.Meta;
+using Clarion.Distribution;
 using Clarion.Distribution.Server;
 using Clarion.Hosting.Loops;
 using Clarion.Kubernetes.Client;
 using Clarion.Translation;
 using Clarion.Translation.Exposure;
-using Clarion.Translation.Ingresses.Classes;
 using Clarion.Translation.Inputs;
-using Clarion.Translation.Limits;
 using Clarion.Translation.Results;
 using Microsoft.Extensions.Logging;
 
@@ -33,18 +33,20 @@ internal sealed class TranslationLoop(
     /// <summary>The minimum time between two translations that only update the message of a write error.</summary>
     private static readonly TimeSpan ErrorRefreshInterval = TimeSpan.FromSeconds(30);
 
-    private readonly InputReader reader = new(informers);
     private readonly Translator translator = new();
+    private readonly HeapTrimmer heap = new(time);
     private ProxyPortAllocator ports = new();
     private ProxyEndpointSlices? slices;
     private volatile CompletedTranslation? latest;
     private volatile Dictionary<string, string> writeErrorsByService = [];
+
+    /// <summary>The version of <see cref="writeErrorsByService"/> that the translation reads.</summary>
+    private Dictionary<string, string> translatedErrors = [];
+
     private Dictionary<(string Kind, string Name), ApiError> firstTimeouts = [];
     private LoopSignal? signal;
     private bool isLeader;
     private bool hasAllocatedPorts;
-    private bool hasOtherWriteErrors;
-    private bool hasChangedWriteError;
     private Instant nextErrorRefresh = new(long.MinValue);
 
     /// <summary>The trust that the operator has declared. The value must not change while the loop runs.</summary>
@@ -103,14 +105,7 @@ internal sealed class TranslationLoop(
         var previous = writeErrorsByService;
         writeErrorsByService = next;
         if (next.Count != previous.Count || !next.Keys.All(previous.ContainsKey))
-        {
-            Volatile.Write(ref hasOtherWriteErrors, true);
             Volatile.Read(ref signal)?.Set();
-        }
-        else if (next.Any(entry => entry.Value != previous[entry.Key]))
-        {
-            Volatile.Write(ref hasChangedWriteError, true);
-        }
 
         // An outage of the API server is not a rejection. An admission webhook that is unreachable (500) or that
         // repeatedly does not respond in time is one.
@@ -127,82 +122,84 @@ internal sealed class TranslationLoop(
         slices ??= new ProxyEndpointSlices(await credentials.CreateSignerAsync(cancellationToken));
         using var loopSignal = new LoopSignal(time);
         Volatile.Write(ref signal, loopSignal);
-        using var inputs = new InputWatcher(informers, reader, loopSignal.Set);
-        var isPending = true;
+        using var inputs = new InformerSource(informers, loopSignal.Set);
+        var loader = new InputLoader(inputs, CertificateReader.Parser, informers.ComponentNamespace);
+        var isFirst = true;
         while (true)
         {
-            isPending |= inputs.ConsumeChanges();
-            if (Interlocked.Exchange(ref hasOtherWriteErrors, false)
-                || Volatile.Read(ref isLeader) != hasAllocatedPorts)
+            // Poll during the initial sync, because no event reports that a CRD is absent.
+            if (informers.Unsynced.Any())
             {
-                inputs.RequestFullTranslation();
-                isPending = true;
+                await loopSignal.WaitAsync(Instant.Now(time) + PollInterval, cancellationToken);
+                continue;
             }
 
-            if (Instant.Now(time) >= nextErrorRefresh && Interlocked.Exchange(ref hasChangedWriteError, false))
-            {
-                nextErrorRefresh = Instant.Now(time) + ErrorRefreshInterval;
-                inputs.RequestFullTranslation();
-                isPending = true;
-            }
+            var changes = inputs.TakeChanges();
+            AddWriteErrorChanges(changes);
+            changes.AffectsProxyPorts |= Volatile.Read(ref isLeader) != hasAllocatedPorts;
 
             // A certificate can expire without any change to an object. The loop wakes up at least once per second.
-            if (time.GetUtcNow() > Current?.ValidUntil || time.GetUtcNow() > Current?.Ingresses.ValidUntil)
+            var hasExpiry = time.GetUtcNow() > Current?.ValidUntil;
+            if (isFirst || changes.Objects.Count > 0 || changes.AffectsProxyPorts || hasExpiry)
             {
-                inputs.RequestFullTranslation();
-                isPending = true;
+                if (Translate(inputs, loader.Load(), isFirst ? null : changes))
+                    await Task.Delay(DebounceInterval, time, cancellationToken);
+                isFirst = false;
             }
 
-            if (isPending && !informers.Unsynced.Any())
-            {
-                isPending = false;
-                Translate(inputs.TakeChanges());
-                if (reader.NeedsFullTranslation || reader.Loader.DeferredIngressSecrets.Count > 0)
-                    loopSignal.Set();
-                await Task.Delay(DebounceInterval, time, cancellationToken);
-            }
-
-            // Poll during the initial sync, because no event reports that a CRD is absent.
-            await loopSignal.WaitAsync(isPending ? Instant.Now(time) + PollInterval : null, cancellationToken);
+            heap.TrimIfDue(Current?.Parts.PartCount ?? 0);
+            await loopSignal.WaitAsync(null, cancellationToken);
         }
     }
 
-    /// <param name="changes">The changes to routes and endpoints, or null for a full translation.</param>
-    private void Translate(TranslationChanges? changes)
+    /// <param name="changes">The changes since the last call, or null to start over.</param>
+    /// <returns>Whether there is a new result.</returns>
+    private bool Translate(InformerSource inputs, GatewayObjects loaded, TranslationChanges? changes)
     {
-        if (changes is not null && (Current is null || translator.NeedsFullTranslation(changes)))
-            changes = null;
-        var objects = Trust.ApplyTo(reader.Read(isFullTranslation: changes is null)) with
+        var objects = Trust.ApplyTo(loaded) with
         {
             Now = time.GetUtcNow(),
             DefaultLoadBalancerClass = DefaultLoadBalancerClass,
-            FindServiceWriteError = service => writeErrorsByService.GetValueOrDefault(service.ToString()),
+            FindServiceWriteError = service => translatedErrors.GetValueOrDefault(service.ToString()),
+            AllocateProxyPorts = requests => AllocatePorts(requests, inputs),
             FindProxyPort = (gateway, port) => ports.Find(gateway, port),
         };
-        if (changes is null)
-        {
-            objects = Admission.Apply(objects);
-            AllocatePorts(objects);
-        }
-
         var result = translator.Update(objects, changes);
-        if (changes is null)
-        {
-            informers.NamedSecrets.RemoveUnused();
-            informers.OpaqueTlsSecrets.RemoveUnused();
-            informers.NamedConfigMaps.RemoveUnused();
-        }
+        inputs.RemoveUnused(translator);
 
         // A policy fails closed while its objects are loading. After a restart, that must not replace the working
         // configuration of the proxies. Each loaded object causes another translation.
         if (Current is null && (informers.NamedSecrets.IsLoading || informers.NamedConfigMaps.IsLoading
             || informers.OpaqueTlsSecrets.IsLoading))
-            return;
+            return false;
         source.Publish(result.Parts);
-        if (Current is null)
-            Log.InitialSyncComplete(logger, result.Gateways.Count, result.Routes.Count);
+        var previous = latest;
         latest = new CompletedTranslation(objects, result, hasAllocatedPorts);
+        if (previous is null)
+            Log.InitialSyncComplete(logger, result.Gateways.Count, result.Routes.Count);
+        else if (ReferenceEquals(result, previous.Result) && previous.IsFromLeader == hasAllocatedPorts)
+            return false;
         OnChange?.Invoke();
+        return true;
+    }
+
+    private void AddWriteErrorChanges(TranslationChanges changes)
+    {
+        var errors = writeErrorsByService;
+        var services = errors.Keys.Union(translatedErrors.Keys)
+            .Where(name => errors.GetValueOrDefault(name) != translatedErrors.GetValueOrDefault(name)).ToList();
+        if (services.Count == 0)
+            return;
+        if (services.TrueForAll(name => errors.ContainsKey(name) && translatedErrors.ContainsKey(name)))
+        {
+            if (Instant.Now(time) < nextErrorRefresh)
+                return;
+            nextErrorRefresh = Instant.Now(time) + ErrorRefreshInterval;
+        }
+
+        translatedErrors = errors;
+        foreach (var parts in services.Select(name => name.Split('/')))
+            changes.Add(Kinds.Service.Kind, new ObjectKey(parts[0], parts[1]));
     }
 
     /// <summary>Omits the object's name, so that the CLI can merge the equal rejections of many Gateways.</summary>
@@ -214,43 +211,26 @@ internal sealed class TranslationLoop(
         return $"The API server rejects the generated {kind}: {(cause ?? error.Message).TrimEnd('.')}.";
     }
 
-    private void AllocatePorts(GatewayObjects objects)
+    private void AllocatePorts(IReadOnlyCollection<PortRequest> requests, InformerSource inputs)
     {
         var isLeaderNow = Volatile.Read(ref isLeader);
-        var gateways = objects.GetManagedGateways().ToList();
-        var ingressClasses = IngressClassService.CreateAll(objects).ToList();
+
         // Followers, and a leader at the start of its term, restore the allocations from the signed slices.
         if (!isLeaderNow || !hasAllocatedPorts)
         {
             ports = new ProxyPortAllocator();
-            foreach (var gateway in gateways)
+            foreach (var request in requests)
             {
-                foreach (var slice in objects.GetEndpointSlices(GatewayService.FindKey(gateway, objects.FindService)))
+                foreach (var slice in inputs.GetEndpointSlices(request.Service))
                 {
-                    if (Slices.HasValidSignature(gateway, slice))
-                        ports.Restore(gateway.Metadata.Key, slice);
-                }
-            }
-
-            foreach (var service in ingressClasses)
-            {
-                foreach (var slice in objects.GetEndpointSlices(service.Key))
-                {
-                    if (Slices.HasValidSignature(service.StandIn, slice))
-                        ports.Restore(service.PortOwner, slice);
+                    if (Slices.HasValidSignature(request.Gateway, slice))
+                        ports.Restore(request.Owner, slice);
                 }
             }
         }
 
         if (isLeaderNow)
-        {
-            ports.Allocate(gateways.Select(gateway =>
-                (gateway.Metadata.Key,
-                    ExposedPort.FromListeners(ListenerSetAttachment.GetAllListeners(gateway, objects))))
-                .Concat(ingressClasses.Select(
-                    service => (service.PortOwner, IngressClassService.Ports.AsEnumerable()))));
-        }
-
+            ports.Allocate(requests.SelectMany(request => request.Ports, (request, port) => (request.Owner, port)));
         hasAllocatedPorts = isLeaderNow;
     }
 }

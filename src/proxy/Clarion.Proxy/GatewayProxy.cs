@@ -40,6 +40,7 @@ public sealed partial class GatewayProxy(
 
     private readonly RequestStatistics statistics = new(time);
     private readonly SnapshotCache cache = new(snapshotFile, logger);
+    private readonly HeapTrimmer heap = new(time);
     private volatile DnsBackends? dnsBackends;
     private volatile RoutingSnapshot? activeSnapshot;
     private volatile string? notReadyReason = "waiting for the first snapshot from a controller";
@@ -106,10 +107,15 @@ public sealed partial class GatewayProxy(
     }
 
     /// <param name="change">The change, or null for a heartbeat, which retries the ports that failed to open.</param>
-    private Task<bool> OnMessageAsync(ProxyServer server, SnapshotClient client, SnapshotChange? change) =>
-        TryApplyAsync(
+    private Task<bool> OnMessageAsync(ProxyServer server, SnapshotClient client, SnapshotChange? change)
+    {
+        // The pause must not delay a change.
+        if (change is null)
+            heap.TrimIfDue(cache.PartCount);
+        return TryApplyAsync(
             server, client,
             change is null ? server.ReconcilePortsAsync : () => ActivateAsync(server, cache.Apply(change)));
+    }
 
     /// <summary>
     /// Applies an update and reports the result. After a failure, the previous snapshot stays active and the cache is

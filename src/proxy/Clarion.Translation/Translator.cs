@@ -1,9 +1,7 @@
 using Clarion.Api.Gateways;
-using Clarion.Routing.Snapshots;
-using Clarion.Translation.Backends;
-using Clarion.Translation.Gateways;
+using Clarion.Api.Meta;
+using Clarion.Routing.Distribution;
 using Clarion.Translation.Inputs;
-using Clarion.Translation.Limits;
 using Clarion.Translation.Reasons;
 using Clarion.Translation.Results;
 using Clarion.Translation.Routes;
@@ -14,19 +12,7 @@ namespace Clarion.Translation;
 /// Translates Gateway API objects into a routing snapshot for the proxies and a desired status for each object.
 /// </summary>
 /// <remarks>
-/// <para>A translation has these steps:</para>
-/// <list type="number">
-/// <item>Reject the objects that exceed a limit (<see cref="Admission"/>).</item>
-/// <item>Select the Gateways of Clarion's classes, and validate their settings, listeners and certificates
-/// (<see cref="GatewayState"/>, <see cref="ListenerState"/>).</item>
-/// <item>Validate the TrafficPolicies and bind them to their targets (<see cref="Policies.PolicyBinder"/>).</item>
-/// <item>Find the listeners that allow each route (<see cref="RouteState"/>).</item>
-/// <item>Validate the rules (<see cref="RuleReader"/>) and resolve their backends (<see cref="BackendResolver"/>).
-/// </item>
-/// <item>Collect the ports, endpoints and certificates into a <see cref="RoutingSnapshot"/>, and build the statuses.
-/// </item>
-/// </list>
-/// <para>It maintains these invariants:</para>
+/// <para><see cref="TranslationGraph"/> lists the steps. A translation maintains these invariants:</para>
 /// <list type="bullet">
 /// <item>It does no I/O. The result depends neither on the order of the objects nor on earlier translations.</item>
 /// <item>A reference to a Service, Secret or ConfigMap in another namespace requires a ReferenceGrant
@@ -35,11 +21,13 @@ namespace Clarion.Translation;
 /// rejected instead of being served without the check.</item>
 /// <item>Invalid configuration is reported as a diagnostic and in a condition, not thrown.</item>
 /// </list>
-/// <para>An instance keeps its <see cref="TranslationState"/> between calls and is not thread-safe.</para>
+/// <para>An instance keeps the results of the steps between calls, and is not thread-safe.</para>
 /// </remarks>
 public sealed class Translator
 {
-    private TranslationState? translation;
+    private TranslationGraph? graph;
+    private TranslationResult? lastStatuses;
+    private TranslationResult result = new();
 
     /// <summary>Translates the objects once, without a cache.</summary>
     public static TranslationResult Translate(GatewayObjects objects) => new Translator().Update(objects);
@@ -52,32 +40,41 @@ public sealed class Translator
     public static IReadOnlyList<Diagnostic> ValidateRules(string kind, IRoute route) =>
         RoutingDiagnostics.ForObject(kind, route.Metadata.Key, RuleReader.FindErrors(route));
 
-    /// <summary>
-    /// Translates the objects, and reuses the routes and backends that are unchanged since the previous call.
-    /// </summary>
+    /// <summary>Translates the objects, and repeats only the work that depends on a change.</summary>
     /// <param name="changes">
-    /// All changes since the previous call, or null if they are unknown or include other resources. With changes, the
-    /// cost does not depend on the number of routes, except in a namespace at its limit and when a route starts
-    /// or stops shadowing other routes.
+    /// All changes since the previous call. Null starts over, which a changed option or an exception requires.
     /// </param>
+    /// <returns>The result, which is the previous instance if the changes had no effect.</returns>
     public TranslationResult Update(GatewayObjects objects, TranslationChanges? changes = null)
     {
         ArgumentNullException.ThrowIfNull(objects);
-        if (translation is null || changes is null || NeedsFullTranslation(changes)
-            || translation.AffectsVerdicts(changes, objects))
-            translation = new TranslationState(Admission.Apply(objects), translation);
-        else
-            translation.Apply(changes, objects);
-        return translation.Result;
+        var startsOver = graph is null || changes is null;
+        if (startsOver)
+            graph = new TranslationGraph(objects);
+        var (statuses, changedParts) = graph!.Apply(objects, startsOver ? objects.ListAll() : changes!);
+        var validUntil = graph.Objects.ValidUntil;
+        if (ReferenceEquals(statuses, lastStatuses) && changedParts.Count == 0 && validUntil == result.ValidUntil)
+            return result;
+
+        lastStatuses = statuses;
+        result = statuses with
+        {
+            Parts = startsOver
+                ? result.Parts.ReplaceAll(changedParts.Values.OfType<SnapshotPart>())
+                : result.Parts.Update(changedParts),
+            ValidUntil = validUntil,
+            DefaultLoadBalancerClass = objects.DefaultLoadBalancerClass,
+        };
+        return result;
     }
 
-    /// <summary>
-    /// Returns whether changes need a full translation after all, because they add or remove a target of a policy that
-    /// references a Secret or ConfigMap.
-    /// </summary>
-    public bool NeedsFullTranslation(TranslationChanges changes)
-    {
-        ArgumentNullException.ThrowIfNull(changes);
-        return translation?.CanApply(changes) != true;
-    }
+    /// <summary>Returns whether the last result depends on <see cref="GatewayObjects.FindSecretContent"/>.</summary>
+    public bool UsesSecretContent(ObjectKey key) => graph?.Objects.SecretContents.HasKey(key) == true;
+
+    /// <summary>Returns whether the last result depends on <see cref="GatewayObjects.FindConfigMapContent"/>.</summary>
+    public bool UsesConfigMapContent(ObjectKey key) => graph?.Objects.ConfigMapContents.HasKey(key) == true;
+
+    /// <summary>Returns whether the last result depends on <see cref="IngressObjects.FindTlsSecret"/>.</summary>
+    public bool UsesIngressCertificate(ObjectKey key) =>
+        graph?.Objects.TlsSecrets.HasKey(new CertificateSource(key, AcceptsAnyType: true)) == true;
 }

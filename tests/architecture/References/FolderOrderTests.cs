@@ -28,17 +28,18 @@ public sealed class FolderOrderTests
             [Root, "Distribution", "Matching", "Snapshots", "Patterns", "Paths", "Addresses", "Collections"],
         ["src/proxy/Clarion.Translation"] =
         [
-            Root, "Limits", "Views", "Results", "Ingresses",
+            Root, "Steps", "Limits", "Views", "Results", "Ingresses",
             "Ingresses/Building", "Ingresses/Linking", "Ingresses/Ordering",
             "Ingresses/Admission", "Ingresses/Classes", "Ingresses/Parsing", "Ingresses/Nginx", "Routes", "Gateways",
-            "Policies", "Backends", "Exposure", "Validation", "Inputs", "Reasons",
+            "Policies", "Backends", "Exposure", "Validation", "Inputs", "Reasons", "Caching",
         ],
         ["src/cli/Clarion"] =
         [
             Root, "Commands/Components", "Commands/Help", "Commands/Vips", "Commands/Diag", "Commands/Dashboard",
-            "Commands/Migrate/Verify", "Commands/Migrate", "Commands/Drain", "Commands/Validate", "Commands/Check",
-            "Commands/Explain", "Commands/Gateways", "Commands/Bgp", "Commands/Layer2", "Commands/Decisions",
-            "Commands/Summaries", "Commands", "Inspection/Sites", "Inspection/Findings", "Inspection", "Sessions",
+            "Commands/Migrate/Verify", "Commands/Migrate", "Commands/Drain", "Commands/Validate", "Commands/Planning",
+            "Commands/Check", "Commands/Explain", "Commands/Gateways", "Commands/Bgp", "Commands/Layer2",
+            "Commands/Decisions", "Commands/Summaries", "Commands", "Inspection/Sites", "Inspection/Findings",
+            "Inspection", "Sessions",
         ],
         ["src/cli/Clarion.Cli.Shared"] = ["Components", "CommandLine", "Output"],
     };

@@ -1,4 +1,4 @@
-using Clarion.Api.Discovery;
+using System.Runtime.InteropServices;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
@@ -21,13 +21,11 @@ public sealed class IncrementalStatusTests : IAsyncDisposable
         NullLoggerFactory.Instance);
 
     private readonly GatewayInformers informers;
-    private readonly InputReader reader;
     private int lastVersion;
 
     public IncrementalStatusTests()
     {
         informers = new GatewayInformers(client, "gateway", TimeProvider.System, NullLogger.Instance);
-        reader = new InputReader(informers);
         informers.Classes.Cache.Put(new GatewayClass
         {
             Metadata = CreateMetadata("clarion") with { Namespace = null },
@@ -47,33 +45,14 @@ public sealed class IncrementalStatusTests : IAsyncDisposable
     public ValueTask DisposeAsync() => client.DisposeAsync();
 
     [Fact]
-    public void Only_routes_and_backend_EndpointSlices_avoid_a_full_translation()
-    {
-        using var inputs = new InputWatcher(informers, reader, () => { });
-        Assert.Null(TakeChanges(inputs));
-        reader.Services.Find(new ObjectKey("a", "web"));
-
-        informers.HttpRoutes.Cache.Put(CreateRoute("www"));
-        informers.EndpointSlices.Cache.Put(CreateSlice("endpointslice-controller.k8s.io"));
-        var changes = TakeChanges(inputs)!;
-        Assert.Equal(new RouteId("HTTPRoute", new ObjectKey("a", "www")), Assert.Single(changes.Routes).Key);
-        Assert.Equal([new ObjectKey("a", "web")], changes.EndpointServices);
-
-        informers.EndpointSlices.Cache.Put(CreateSlice("gateway.clarion-lb.dev"));
-        Assert.Null(TakeChanges(inputs));
-        informers.Gateways.Cache.Remove(new ObjectKey("a", "front"));
-        Assert.Null(TakeChanges(inputs));
-    }
-
-    [Fact]
     public void Status_is_checked_only_for_changed_routes_and_unfinished_writes()
     {
-        using var inputs = new InputWatcher(informers, reader, () => { });
+        using var inputs = new InformerSource(informers, () => { });
         using var reconciler = new StatusReconciler(client, informers);
         var translator = new Translator();
         for (var i = 0; i < 20; i++)
             informers.HttpRoutes.Cache.Put(CreateRoute($"r{i}"));
-        var result = translator.Update(ReadObjects(), TakeChanges(inputs));
+        var result = translator.Update(ReadObjects(), inputs.TakeChanges());
         Assert.Equal(20, GetRouteWrites(result).Count);
         foreach (var (id, parents) in result.Routes)
         {
@@ -81,14 +60,16 @@ public sealed class IncrementalStatusTests : IAsyncDisposable
             informers.HttpRoutes.Cache.Put(CreateRoute(id.Key.Name) with { Status = status });
         }
 
+        result = translator.Update(ReadObjects(), inputs.TakeChanges());
         Assert.Empty(GetRouteWrites(result));
 
-        // With the other routes missing from the result, visiting one of them would remove its status.
+        // Only a visit could notice a status that is changed in place.
         informers.HttpRoutes.Cache.Put(CreateRoute("new"));
-        result = translator.Update(ReadObjects(), TakeChanges(inputs));
-        var partial = result with { Routes = result.Routes.Where(route => route.Key.Key.Name == "new").ToDictionary() };
-        Assert.Equal(["a/new"], GetRouteWrites(partial));
-        Assert.Equal(["a/new"], GetRouteWrites(partial));
+        result = translator.Update(ReadObjects(), inputs.TakeChanges());
+        ImmutableCollectionsMarshal.AsArray(result.Routes[new("HTTPRoute", new("a", "r1"))])![0] =
+            new RouteParentStatus(new ParentReference("other"), ControllerNames.Gateway, []);
+        Assert.Equal(["a/new"], GetRouteWrites(result));
+        Assert.Equal(["a/new"], GetRouteWrites(result));
 
         // Another writer removes a status.
         informers.HttpRoutes.Cache.Put(CreateRoute("r3"));
@@ -101,12 +82,6 @@ public sealed class IncrementalStatusTests : IAsyncDisposable
         ];
     }
 
-    private static TranslationChanges? TakeChanges(InputWatcher inputs)
-    {
-        Assert.True(inputs.ConsumeChanges());
-        return inputs.TakeChanges();
-    }
-
     /// <summary>Creates metadata with a new resource version, so that the informer accepts it as a change.</summary>
     private ObjectMeta CreateMetadata(string name) =>
         new() { Namespace = "a", Name = name, Uid = name, Generation = 1, ResourceVersion = $"{++lastVersion}" };
@@ -115,18 +90,6 @@ public sealed class IncrementalStatusTests : IAsyncDisposable
     {
         Metadata = CreateMetadata(name),
         Spec = new HttpRouteSpec { ParentRefs = [new ParentReference("front")], Rules = [new HttpRouteRule()] },
-    };
-
-    private EndpointSlice CreateSlice(string manager) => new()
-    {
-        Metadata = CreateMetadata("web-1") with
-        {
-            Labels = new Dictionary<string, string>
-            {
-                [EndpointSlice.ServiceNameLabel] = "web",
-                ["endpointslice.kubernetes.io/managed-by"] = manager,
-            },
-        },
     };
 
     private GatewayObjects ReadObjects() => GatewayObjects.Empty with

@@ -54,11 +54,11 @@ public sealed class NamedObjectCacheTests(EmbeddedApiServerFixture api) : IAsync
         await WaitForAsync(ObjectContent.NotFound, 0);
         Assert.Equal(polled.Name, cache.Find(polled).Entries!["name"]);
 
-        cache.ConsumeChanges();
+        cache.TakeChanges();
         _ = (await client.DeleteAsync(Kinds.ConfigMap, polled, uid: null, Cancellation)).ValueOrThrow;
         await clock.PollAsync();
         await WaitForAsync(ObjectContent.NotFound, 1);
-        Assert.True(cache.ConsumeChanges());
+        Assert.Equal([polled], cache.TakeChanges());
     }
 
     [Fact]

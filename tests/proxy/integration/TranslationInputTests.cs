@@ -1,4 +1,5 @@
 using System.Text;
+using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Gateways;
@@ -16,7 +17,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Clarion.Tests.Integration.Proxy;
 
-/// <summary>Tests which changes cause a translation, and how many certificates one translation parses.</summary>
+/// <summary>Tests which changes of the informers lead to a new result.</summary>
 public sealed class TranslationInputTests : IAsyncDisposable
 {
     // The informers are filled directly, so the client never connects.
@@ -27,28 +28,19 @@ public sealed class TranslationInputTests : IAsyncDisposable
     private readonly TestCertificateAuthority authority = new();
     private readonly Translator translator = new();
     private readonly GatewayInformers informers;
-    private readonly InputReader reader;
-    private readonly InputWatcher inputs;
+    private readonly InformerSource inputs;
     private TranslationResult result = null!;
     private int lastVersion;
 
     public TranslationInputTests()
     {
         informers = new GatewayInformers(client, "gateway", TimeProvider.System, NullLogger.Instance);
-        reader = new InputReader(informers);
-        inputs = new InputWatcher(informers, reader, () => { });
+        inputs = new InformerSource(informers, () => { });
         informers.Classes.Cache.Put(new GatewayClass
         {
             Metadata = CreateMetadata(null, "clarion"),
             Spec = new GatewayClassSpec(ControllerNames.Gateway),
         });
-    }
-
-    private enum Work
-    {
-        None,
-        Incremental,
-        Full,
     }
 
     public ValueTask DisposeAsync()
@@ -64,20 +56,20 @@ public sealed class TranslationInputTests : IAsyncDisposable
     [InlineData("Secret")]
     [InlineData("ConfigMap")]
     [InlineData("Namespace")]
-    public void Only_a_change_to_the_used_content_of_a_referenced_object_causes_a_translation(string kind)
+    public void Only_a_change_to_a_referenced_object_produces_a_new_result(string kind)
     {
         PutGateway("used", ["used"], hasClientValidation: true);
         PutRoute("used");
-        Assert.Equal(Work.Full, RunLoopOnce());
+        if (kind != "Namespace")
+            PutNamespace();
+        Assert.True(RunLoopOnce());
 
         Put("unused", content: 1);
-        Assert.Equal(Work.None, RunLoopOnce());
+        Assert.False(RunLoopOnce());
         Put("used", content: 1);
-        Assert.Equal(Work.Full, RunLoopOnce());
-        Put("used", content: 1);
-        Assert.Equal(Work.None, RunLoopOnce());
+        Assert.True(RunLoopOnce());
         Put("used", content: 2);
-        Assert.Equal(Work.Full, RunLoopOnce());
+        Assert.True(RunLoopOnce());
 
         void Put(string name, int content)
         {
@@ -90,13 +82,14 @@ public sealed class TranslationInputTests : IAsyncDisposable
                     informers.Services.Cache.Put(new Service { Metadata = metadata, Spec = spec });
                     break;
                 case "Service":
-                    PutService(name, content);
+                    PutService(name, 79 + content);
                     break;
                 case "Secret":
-                    PutSecret("used", name, new TlsCertificate($"{content}", ""));
+                    PutSecret("used", name, authority.Issue($"host-{content}"));
                     break;
                 case "ConfigMap":
-                    informers.CaConfigMaps.Cache.Put(new CaConfigMap { Metadata = metadata, Data = new($"{content}") });
+                    var ca = string.Join('\n', Enumerable.Repeat(authority.CertificatePem, content));
+                    informers.CaConfigMaps.Cache.Put(new CaConfigMap { Metadata = metadata, Data = new(ca) });
                     break;
                 default:
                     informers.Namespaces.Cache.Put(
@@ -110,17 +103,18 @@ public sealed class TranslationInputTests : IAsyncDisposable
     public void Service_and_its_EndpointSlices_matter_once_a_new_route_references_them()
     {
         PutGateway("used", []);
+        PutNamespace();
         PutService("web", 80);
         RunLoopOnce();
         PutSlice();
-        Assert.Equal(Work.None, RunLoopOnce());
+        Assert.False(RunLoopOnce());
 
         PutRoute("web");
-        Assert.Equal(Work.Incremental, RunLoopOnce());
+        Assert.True(RunLoopOnce());
         PutSlice();
-        Assert.Equal(Work.Incremental, RunLoopOnce());
+        Assert.True(RunLoopOnce());
         informers.Services.Cache.Remove(new ObjectKey("used", "web"));
-        Assert.Equal(Work.Full, RunLoopOnce());
+        Assert.True(RunLoopOnce());
 
         void PutSlice() => informers.EndpointSlices.Cache.Put(new EndpointSlice
         {
@@ -132,130 +126,52 @@ public sealed class TranslationInputTests : IAsyncDisposable
     }
 
     [Fact]
-    public void Change_that_is_reverted_after_a_translation_has_read_it_causes_a_translation()
-    {
-        PutService("web", 80);
-        RunLoopOnce();
-
-        // The watcher receives both changes as one, from port 80 to port 80.
-        PutService("web", 81);
-        reader.Services.Find(new ObjectKey("used", "web"));
-        PutService("web", 80);
-
-        Assert.Equal(Work.Full, RunLoopOnce());
-    }
-
-    [Fact]
-    public void Object_that_is_created_and_deleted_while_a_translation_reads_it_causes_a_translation()
+    public void Lookups_return_the_objects_as_of_the_last_reported_changes()
     {
         var key = new ObjectKey("used", "web");
-        RunLoopOnce();
+        inputs.TakeChanges();
 
-        // The two changes cancel each other, so the watcher receives neither.
+        // The two changes cancel each other, so nothing would report the deletion.
         PutService("web", 80);
-        reader.Services.Find(key);
+        Assert.Null(inputs.Find(Kinds.Service, key));
         informers.Services.Cache.Remove(key);
 
-        Assert.Equal(Work.Full, RunLoopOnce());
-        Assert.Null(reader.Services.Find(key));
-        Assert.Equal(Work.None, RunLoopOnce());
+        Assert.Empty(inputs.TakeChanges().Objects);
     }
 
     [Fact]
-    public void Any_change_to_the_Service_of_a_Gateway_produces_a_new_result_for_the_writer()
+    public void Status_of_a_Gateway_is_not_a_change()
+    {
+        var gateway = PutGateway("used", []);
+        inputs.TakeChanges();
+
+        informers.Gateways.Cache.Put(gateway with { Metadata = gateway.Metadata with { ResourceVersion = "new" } });
+
+        Assert.Empty(inputs.TakeChanges().Objects);
+    }
+
+    [Fact]
+    public void Any_change_to_the_Service_of_a_Gateway_wakes_up_its_writer()
     {
         var service = GatewayService.Build(PutGateway("used", []), []);
         informers.Services.Cache.Put(service);
-        RunLoopOnce();
-        var before = result;
+        using var changes = informers.WatchExposure(() => { });
+        changes.ConsumeChanges();
 
-        service = service with { Spec = service.Spec with { LoadBalancerIP = "192.0.2.9" } };
-        informers.Services.Cache.Put(service);
-        Assert.Equal(Work.Incremental, RunLoopOnce());
-        Assert.NotSame(before, result);
-
-        var status = new ServiceStatus { LoadBalancer = new([new LoadBalancerIngress("192.0.2.1")]) };
-        informers.Services.Cache.Put(service with { Status = status });
-        Assert.Equal(Work.Full, RunLoopOnce());
+        PutService("web", 80);
+        Assert.False(changes.ConsumeChanges());
+        informers.Services.Cache.Put(service with { Spec = service.Spec with { LoadBalancerIP = "192.0.2.9" } });
+        Assert.True(changes.ConsumeChanges());
     }
 
-    [Fact]
-    public void Lookups_of_earlier_routes_do_not_accumulate()
+    /// <summary>Does what the translation loop does after a wake-up, and returns whether the result is new.</summary>
+    private bool RunLoopOnce()
     {
-        RunLoopOnce();
-        var initialCount = reader.Services.LookupCount;
-        var objects = reader.Read(isFullTranslation: false);
-        for (var i = 0; i <= InputReader.MaxAddedLookups; i++)
-            objects.FindService(new ObjectKey("used", $"{i}"));
-
-        Assert.Equal(Work.Full, RunLoopOnce());
-        Assert.Equal(initialCount, reader.Services.LookupCount);
-        Assert.Equal(Work.None, RunLoopOnce());
-    }
-
-    [Fact]
-    public void Many_new_certificates_are_parsed_in_portions_and_do_not_delay_another_namespace()
-    {
-        RunLoopOnce();
-        var certificate = authority.Issue("a.example");
-        var portion = PutManyCertificates(certificate);
-        PutSecret("victim", "site", certificate);
-        PutGateway("victim", ["site"]);
-
-        RunLoopOnce();
-
-        Assert.Equal(portion + 1, result.Snapshot.Certificates.Count);
-        Assert.Contains("victim/site", result.Snapshot.Certificates.Keys);
-        Assert.Contains(
-            result.Gateways[new ObjectKey("hostile", "front")].Listeners![0].Conditions,
-            condition => condition.Message?.Contains("waiting to be loaded", StringComparison.Ordinal) == true);
-        Assert.Equal(Work.Full, RunLoopOnce());
-        Assert.Equal((2 * portion) + 1, result.Snapshot.Certificates.Count);
-        Assert.Equal(Work.None, RunLoopOnce());
-    }
-
-    [Fact]
-    public void Certificates_stay_in_the_snapshot_after_a_restart_and_while_their_renewals_wait()
-    {
-        var first = authority.Issue("a.example");
-        var portion = PutManyCertificates(first);
-        RunLoopOnce();
-        Assert.Equal(2 * portion, result.Snapshot.Certificates.Count);
-
-        // Secrets that are written again with the same content are not parsed again.
-        PutManyCertificates(first);
-        Assert.Equal(Work.Full, RunLoopOnce());
-        Assert.Equal(Work.None, RunLoopOnce());
-
-        PutManyCertificates(authority.Issue("a.example"));
-        RunLoopOnce();
-        Assert.Equal(2 * portion, result.Snapshot.Certificates.Count);
-        Assert.Contains(result.Snapshot.Certificates.Values, served => served.Chain == first.Chain);
-        RunLoopOnce();
-        Assert.DoesNotContain(result.Snapshot.Certificates.Values, served => served.Chain == first.Chain);
-    }
-
-    /// <summary>Does what the translation loop does after a wake-up.</summary>
-    private Work RunLoopOnce()
-    {
-        if (!inputs.ConsumeChanges())
-            return Work.None;
         var changes = inputs.TakeChanges();
-        result = translator.Update(reader.Read(changes is null) with { FindProxyPort = (_, port) => port }, changes);
-        return changes is null ? Work.Full : Work.Incremental;
-    }
-
-    /// <summary>Adds a Gateway whose certificates need two translations, and returns the number for one.</summary>
-    private int PutManyCertificates(TlsCertificate certificate)
-    {
-        const int Portion = 8;
-        const int SecretBytes = (ParseCache<string, string>.MaxBytesPerTranslation / Portion) + 100;
-        var padded = certificate with { Chain = certificate.Chain.PadRight(SecretBytes, '\n') };
-        var names = Enumerable.Range(0, 2 * Portion).Select(i => $"s{i}").ToArray();
-        foreach (var name in names)
-            PutSecret("hostile", name, padded);
-        PutGateway("hostile", names);
-        return Portion;
+        var objects = new InputLoader(inputs, CertificateReader.Parser, "gateway").Load();
+        var previous = result;
+        result = translator.Update(objects with { FindProxyPort = (_, port) => port }, changes);
+        return !ReferenceEquals(previous, result);
     }
 
     private Api.Gateways.Gateway PutGateway(string ns, string[] secrets, bool hasClientValidation = false)
@@ -283,6 +199,12 @@ public sealed class TranslationInputTests : IAsyncDisposable
         informers.Gateways.Cache.Put(gateway);
         return gateway;
     }
+
+    /// <summary>Creates the namespace with the label that the listener selects.</summary>
+    private void PutNamespace() => informers.Namespaces.Cache.Put(new Namespace
+    {
+        Metadata = CreateMetadata(null, "used") with { Labels = new Dictionary<string, string> { ["team"] = "1" } },
+    });
 
     private void PutRoute(string service) => informers.HttpRoutes.Cache.Put(new HttpRoute
     {

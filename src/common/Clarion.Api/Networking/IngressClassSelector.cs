@@ -15,7 +15,6 @@ public sealed class IngressClassSelector
     public const string LegacyAnnotation = "kubernetes.io/ingress.class";
 
     private readonly Dictionary<string, IngressClass> classesByName;
-    private readonly string? defaultName;
 
     /// <param name="classes">The IngressClasses of all controllers.</param>
     public IngressClassSelector(IEnumerable<IngressClass> classes)
@@ -31,13 +30,23 @@ public sealed class IngressClassSelector
         }
 
         // If there are several default classes, the API server also chooses the newest.
-        defaultName = classesByName.ContainsKey(NoClassName)
+        DefaultName = classesByName.ContainsKey(NoClassName)
             ? NoClassName
             : newestFirst.Find(entry => IsTrue(entry, IngressClassAnnotations.IsDefault))?.Metadata.Name;
     }
 
     /// <summary>Clarion's classes, newest first.</summary>
     public IReadOnlyList<IngressClass> Managed { get; }
+
+    /// <summary>The name that an Ingress without a class requests, or null if there is no default class.</summary>
+    public string? DefaultName { get; }
+
+    /// <summary>Returns the class that an Ingress names, or null if it names none.</summary>
+    public static string? GetOwnName(Ingress ingress)
+    {
+        ArgumentNullException.ThrowIfNull(ingress);
+        return ingress.Spec.IngressClassName ?? ingress.Metadata.Annotations?.GetValueOrDefault(LegacyAnnotation);
+    }
 
     /// <summary>Returns the other classes that a class requests to serve. The oldest class gets each name.</summary>
     public static IEnumerable<(string Name, string Annotation)> GetOtherClasses(IngressClass ingressClass)
@@ -51,13 +60,7 @@ public sealed class IngressClassSelector
     }
 
     /// <summary>Returns the name of the class that an Ingress requests, or null if there is no default class.</summary>
-    public string? GetRequestedName(Ingress ingress)
-    {
-        ArgumentNullException.ThrowIfNull(ingress);
-        return ingress.Spec.IngressClassName
-            ?? ingress.Metadata.Annotations?.GetValueOrDefault(LegacyAnnotation)
-            ?? defaultName;
-    }
+    public string? GetRequestedName(Ingress ingress) => GetOwnName(ingress) ?? DefaultName;
 
     /// <summary>Returns the class that serves a requested class name, or null if Clarion does not serve it.</summary>
     public IngressClass? Find(string? requestedName) =>

@@ -92,6 +92,11 @@ public sealed class Informer<T>(
     /// </param>
     public Subscription<T> Subscribe(Action notify) => Cache.Subscribe(notify);
 
+    /// <summary>Takes all pending changes, and returns the store that has exactly these changes.</summary>
+    /// <param name="onChange">Called for each change while the informer waits. It must not block.</param>
+    public Store<T> TakeAll(Subscription<T> subscription, Action<ObjectChange<T>> onChange) =>
+        Cache.TakeAll(subscription, onChange);
+
     public Task WaitForSyncAsync(CancellationToken cancellationToken) => Cache.Synced.WaitAsync(cancellationToken);
 
     public void Save(Stream stream) =>

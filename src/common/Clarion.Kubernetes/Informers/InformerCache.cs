@@ -58,6 +58,16 @@ internal sealed class InformerCache<T>(ObjectKind<T> kind)
         return subscription;
     }
 
+    public Store<T> TakeAll(Subscription<T> subscription, Action<ObjectChange<T>> onChange)
+    {
+        lock (gate)
+        {
+            while (subscription.TryTake(out var change))
+                onChange(change);
+            return store;
+        }
+    }
+
     /// <summary>
     /// Starts a full list. Objects that the list does not contain are removed by <see cref="CompleteRelist"/>.
     /// </summary>

@@ -20,6 +20,8 @@ public sealed class SnapshotCache(string? file, ILogger logger)
     /// <summary>The version of the cached snapshot, or an empty string if there is none.</summary>
     public string Version => assembler.Version;
 
+    public int PartCount => assembler.PartCount;
+
     /// <summary>The errors of the parts that this version of the proxy cannot read.</summary>
     public IEnumerable<ProxyError> Errors => assembler.Errors;
 

@@ -7,7 +7,6 @@ using Clarion.Api.Networking;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Informers;
 using Clarion.Translation.Ingresses;
-using Clarion.Translation.Routes;
 
 namespace Clarion.GatewayController.Ingresses;
 
@@ -16,58 +15,35 @@ namespace Clarion.GatewayController.Ingresses;
 /// from an Ingress that leaves the class. The addresses of other controllers are never removed from such an Ingress.
 /// </summary>
 /// <remarks>An instance belongs to one leadership term.</remarks>
-internal sealed class IngressStatusReconciler : IDisposable
+internal sealed class IngressStatusReconciler(KubernetesClient client, Informer<Ingress> informer) : IDisposable
 {
-    private readonly KubernetesClient client;
-    private readonly Informer<Ingress> informer;
-    private readonly ChangeDetector ingressChanges = new(() => { });
+    private readonly PendingObjects<Ingress> pending = new(informer);
 
     /// <summary>
     /// Clarion's IPs that may be in the status of each Ingress. There is at most one entry per Ingress.
     /// </summary>
     private readonly Dictionary<ObjectKey, string[]> published = [];
 
-    /// <summary>The Ingresses to check in the next pass, because they have changed or needed a write.</summary>
-    private HashSet<ObjectKey> pending = [];
+    private IngressResults? previous;
 
-    private RouteChangeLog? lastChanges;
-
-    public IngressStatusReconciler(KubernetesClient client, Informer<Ingress> informer)
-    {
-        this.client = client;
-        this.informer = informer;
-        ingressChanges.Watch(informer, change => pending.Add(change.Key));
-    }
-
-    public void Dispose() => ingressChanges.Dispose();
+    public void Dispose() => pending.Dispose();
 
     public List<ApiWrite> GetWrites(IngressResults desired)
     {
-        ingressChanges.ConsumeChanges();
-        var store = informer.Store;
-        if (lastChanges is null)
-            AdoptFormerIngresses(desired, store);
-        var candidates = pending;
-        candidates.UnionWith(desired.Changes.FindChangedSince(lastChanges)?.Select(id => id.Key)
-            ?? store.Objects.Select(ingress => ingress.Metadata.Key));
-        lastChanges = desired.Changes;
-        pending = [];
+        if (previous is null)
+            AdoptFormerIngresses(desired, informer.Store);
+        var changed = desired.Served.GetChangedKeys(previous?.Served ?? []);
 
-        var writes = new List<ApiWrite>();
-        foreach (var key in candidates)
+        // The addresses of a class are in the status of all its Ingresses.
+        var hasChangedClass = !ReferenceEquals(desired.Classes, previous?.Classes);
+        previous = desired;
+        return pending.GetWrites(hasChangedClass ? changed.Concat(desired.Served.Keys) : changed, (key, ingress) =>
         {
-            if (!store.TryGet(key, out var ingress))
-            {
-                published.Remove(key);
-            }
-            else if (FindNewEntries(ingress, desired) is { } entries)
-            {
-                pending.Add(key);
-                writes.Add(CreatePatch(ingress, entries));
-            }
-        }
-
-        return writes;
+            if (ingress is not null)
+                return FindNewEntries(ingress, desired) is { } entries ? CreatePatch(ingress, entries) : null;
+            published.Remove(key);
+            return null;
+        });
     }
 
     private static IReadOnlyList<LoadBalancerIngress> GetEntries(Ingress ingress) =>

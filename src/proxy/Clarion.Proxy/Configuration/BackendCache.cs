@@ -23,9 +23,7 @@ internal sealed class BackendCache(TimeProvider time, DnsBackends? dnsBackends =
     public TrieDictionary<EndpointPool> UpdateEndpointPools(RoutingSnapshot snapshot)
     {
         dnsBackends?.SetGateways(snapshot.Ports);
-        var endpoints = snapshot.Endpoints as TrieDictionary<IReadOnlyList<string>>
-            ?? new TrieDictionary<IReadOnlyList<string>>().Update(
-                snapshot.Endpoints.Select(backend => (backend.Key, (IReadOnlyList<string>?)backend.Value)));
+        var endpoints = TrieDictionary<IReadOnlyList<string>>.From(snapshot.Endpoints);
         pools = pools.Update(endpoints.FindChangedKeys(previousEndpoints)
             .Select(backend => (backend, UpdatePool(backend, endpoints.Find(backend)))));
         previousEndpoints = endpoints;

@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography.X509Certificates;
 using Clarion.Proxy.Protocols.Tls;
+using Clarion.Routing.Collections;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Proxy.Configuration;
@@ -13,28 +14,48 @@ namespace Clarion.Proxy.Configuration;
 /// </summary>
 internal sealed class CertificateCache
 {
-    private Dictionary<TlsCertificate, (ServedCertificate? Certificate, string? Error)> parsed = [];
-    private IReadOnlyDictionary<string, TlsCertificate>? lastCertificates;
-    private Dictionary<string, ServedCertificate?> byName = [];
+    /// <summary>The certificates by content, because many namespaces can have a copy of the same one.</summary>
+    private readonly Dictionary<TlsCertificate, Entry> parsed = [];
+    private readonly Dictionary<string, string> errors = new(StringComparer.Ordinal);
+    private TrieDictionary<TlsCertificate> previous = new();
+    private TrieDictionary<ServedCertificate> usable = new();
 
-    /// <summary>
-    /// Returns the snapshot's certificates by name, and evicts all other certificates from the cache. An unusable
-    /// certificate maps to null.
-    /// </summary>
-    public IReadOnlyDictionary<string, ServedCertificate?> Update(RoutingSnapshot snapshot)
+    /// <summary>Why each unusable certificate of the last snapshot cannot be loaded, by name.</summary>
+    public IReadOnlyDictionary<string, string> Errors => errors;
+
+    /// <summary>Returns the snapshot's usable certificates by name. It visits only those that have changed.</summary>
+    public TrieDictionary<ServedCertificate> Update(RoutingSnapshot snapshot)
     {
-        if (ReferenceEquals(snapshot.Certificates, lastCertificates))
-            return byName;
-        parsed = snapshot.Certificates.Values.Distinct().ToDictionary(
-            certificate => certificate,
-            certificate => parsed.TryGetValue(certificate, out var cached) ? cached : Parse(certificate));
-        byName = snapshot.Certificates.ToDictionary(entry => entry.Key, entry => parsed[entry.Value].Certificate);
-        lastCertificates = snapshot.Certificates;
-        return byName;
+        var current = TrieDictionary<TlsCertificate>.From(snapshot.Certificates);
+        var names = current.FindChangedKeys(previous).ToList();
+        usable = usable.Update(names.Select(name => (name, Acquire(name, current.Find(name)))));
+        foreach (var certificate in names.Select(name => previous.Find(name)).OfType<TlsCertificate>())
+        {
+            if (--parsed[certificate].UserCount == 0)
+                parsed.Remove(certificate);
+        }
+
+        previous = current;
+        return usable;
     }
 
-    /// <summary>Returns why a certificate of the last snapshot is unusable, or null if it is usable.</summary>
-    public string? FindError(TlsCertificate certificate) => parsed[certificate].Error;
+    /// <param name="certificate">The new version, or null if the snapshot no longer has the name.</param>
+    private ServedCertificate? Acquire(string name, TlsCertificate? certificate)
+    {
+        errors.Remove(name);
+        if (certificate is null)
+            return null;
+        if (!parsed.TryGetValue(certificate, out var entry))
+        {
+            entry = Parse(certificate);
+            parsed.Add(certificate, entry);
+        }
+
+        entry.UserCount++;
+        if (entry.Error is { } error)
+            errors.Add(name, error);
+        return entry.Certificate;
+    }
 
     /// <summary>
     /// Calls a constructor that .NET does not expose. The public factory builds its own chain, which omits a
@@ -44,7 +65,7 @@ internal sealed class CertificateCache
     private static extern SslStreamCertificateContext CreateContext(
         X509Certificate2 target, ReadOnlyCollection<X509Certificate2> intermediates, SslCertificateTrust? trust);
 
-    private static (ServedCertificate? Certificate, string? Error) Parse(TlsCertificate certificate)
+    private static Entry Parse(TlsCertificate certificate)
     {
         try
         {
@@ -52,13 +73,18 @@ internal sealed class CertificateCache
             chain.ImportFromPem(certificate.Chain);
             // The certificate is left to the garbage collector, because handshakes in progress may still use it.
             var leaf = X509Certificate2.CreateFromPem(certificate.Chain, certificate.Key);
-            return (new ServedCertificate(CreateContext(leaf, [.. chain.Skip(1)], trust: null)), null);
+            return new Entry(new ServedCertificate(CreateContext(leaf, [.. chain.Skip(1)], trust: null)), null);
         }
         catch (Exception exception)
         {
             // The controller has already validated the certificate, so this happens only if the proxy's OpenSSL does
             // not support it.
-            return (null, exception.Message);
+            return new Entry(null, exception.Message);
         }
+    }
+
+    private sealed record Entry(ServedCertificate? Certificate, string? Error)
+    {
+        public int UserCount { get; set; }
     }
 }

@@ -20,7 +20,7 @@ internal sealed class ServedSnapshot
     /// <summary>The TLS errors of the hosts of each IngressClass, by proxy port and hostname.</summary>
     private readonly Dictionary<int, TrieDictionary<ProxyError>> hostErrors = [];
 
-    private readonly IReadOnlyDictionary<string, ServedCertificate?> certificates;
+    private readonly TrieDictionary<ServedCertificate> certificates;
     private readonly TrieDictionary<EndpointPool> endpointPools;
     private readonly TlsUpstreams tlsUpstreams;
     private readonly Upstream cleartextUpstream;
@@ -40,7 +40,7 @@ internal sealed class ServedSnapshot
         foreach (var port in snapshot.Ports)
             AddPort(port, previous, pathTables);
         this.certificates = certificates.Update(snapshot);
-        if (this.certificates.Values.Contains(null))
+        if (certificates.Errors.Count > 0)
             errors.AddRange(GetCertificateErrors(snapshot, certificates));
         errors.AddRange(GetTlsErrors(snapshot));
         TrustedCas.Preload(snapshot.Ports.SelectMany(port => port.Listeners)
@@ -109,7 +109,7 @@ internal sealed class ServedSnapshot
             .Concat(port.AllListeners.SelectMany(listener => listener.Rules).SelectMany(rule => rule.Backends)
                 .Select(backend => snapshot.BackendTls.GetValueOrDefault(backend.Name ?? "")?.ClientCertificate))
             .Append(port.BackendClientCertificate).Append(port.DefaultCertificate).OfType<string>()
-        let error = snapshot.Certificates.TryGetValue(name, out var certificate) ? cache.FindError(certificate) : null
+        let error = cache.Errors.GetValueOrDefault(name)
         where error is not null
         select new ProxyError(port.Gateway, $"Cannot load certificate {name}: {error.TrimEnd('.')}.")).Distinct();
 

@@ -12,7 +12,7 @@ namespace Clarion.Proxy.Configuration;
 internal sealed class TlsUpstreams
 {
     private readonly IReadOnlyDictionary<string, BackendTlsSettings> settings;
-    private readonly IReadOnlyDictionary<string, ServedCertificate?> certificates;
+    private readonly IReadOnlyDictionary<string, ServedCertificate> certificates;
 
     /// <summary>The clients of all snapshots, so that connections outlive a change.</summary>
     private readonly ConcurrentDictionary<(BackendTlsSettings Tls, ServedCertificate? Certificate), Upstream> shared;
@@ -22,7 +22,7 @@ internal sealed class TlsUpstreams
 
     private TlsUpstreams(
         IReadOnlyDictionary<string, BackendTlsSettings> settings,
-        IReadOnlyDictionary<string, ServedCertificate?> certificates,
+        IReadOnlyDictionary<string, ServedCertificate> certificates,
         TlsUpstreams? previous)
     {
         this.settings = settings;
@@ -30,10 +30,11 @@ internal sealed class TlsUpstreams
         shared = previous?.shared ?? [];
         TrustedCas.Preload(settings.Values.Select(tls => tls.CaCertificates));
         var usedSettings = settings.Values.ToHashSet();
-        var usedCertificates = certificates.Values.Append(null).ToHashSet();
+        var usedCertificates = new Lazy<HashSet<ServedCertificate>>(() => [.. certificates.Values]);
         foreach (var key in shared.Keys)
         {
-            if (!usedSettings.Contains(key.Tls) || !usedCertificates.Contains(key.Certificate))
+            var hasOldCertificate = key.Certificate is not null && !usedCertificates.Value.Contains(key.Certificate);
+            if (hasOldCertificate || !usedSettings.Contains(key.Tls))
                 shared.TryRemove(key, out _);
         }
     }
@@ -41,7 +42,7 @@ internal sealed class TlsUpstreams
     /// <summary>Returns the instance for a snapshot, which is the previous one if nothing has changed.</summary>
     /// <param name="certificates">The snapshot's parsed certificates, by name.</param>
     public static TlsUpstreams Update(
-        TlsUpstreams? previous, RoutingSnapshot snapshot, IReadOnlyDictionary<string, ServedCertificate?> certificates)
+        TlsUpstreams? previous, RoutingSnapshot snapshot, IReadOnlyDictionary<string, ServedCertificate> certificates)
     {
         var isUnchanged = ReferenceEquals(snapshot.BackendTls, previous?.settings)
             && ReferenceEquals(certificates, previous?.certificates);

@@ -62,6 +62,10 @@ public sealed class TrieDictionary<T> : IReadOnlyDictionary<string, T>
 
     public T this[string key] => Find(key) ?? throw new KeyNotFoundException($"Key \"{key}\" not found.");
 
+    /// <summary>Returns a dictionary itself if it is a trie, and otherwise a trie with its entries.</summary>
+    public static TrieDictionary<T> From(IReadOnlyDictionary<string, T> entries) => entries as TrieDictionary<T>
+        ?? new TrieDictionary<T>().Update(entries.Select(entry => (entry.Key, (T?)entry.Value)));
+
     /// <summary>Returns the value of a key, or null if there is none.</summary>
     public T? Find(ReadOnlySpan<char> key)
     {

@@ -29,6 +29,8 @@ public sealed class PartitionedSnapshot
     /// <summary>A hash of all parts. Every controller computes the same version for the same parts.</summary>
     public string Version => Delta.To;
 
+    public int PartCount => parts.Count;
+
     /// <summary>The change from the snapshot that this snapshot was derived from.</summary>
     public SnapshotChange Delta { get; }
 

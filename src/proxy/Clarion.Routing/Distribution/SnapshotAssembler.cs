@@ -25,6 +25,8 @@ public sealed class SnapshotAssembler
     /// <summary>The version after the last change, or an empty string before the first change.</summary>
     public string Version { get; private set; } = "";
 
+    public int PartCount => parts.Count;
+
     /// <summary>The current parts, as a change that applies to any version.</summary>
     public SnapshotChange FullUpdate => new(null, Version, [.. parts.Values], []);
 
@@ -87,9 +89,19 @@ public sealed class SnapshotAssembler
         if (part.Policy is not null)
             policies[name] = part.Policy;
         if (part.Host is not null)
-            SetHost(part.Host, part.Host.Listener, part.Host.TlsListener ?? part.Host.Listener);
+            AddHost(part.Host);
         if (part.Route is not null)
             AddRoute(part.Key, part.Route);
+    }
+
+    /// <summary>Indexes the rules of a host once, because every port and the health checks need that index.</summary>
+    private void AddHost(HostPart host)
+    {
+        var cleartext = IndexRules(host.Listener);
+        SetHost(host, cleartext, host.TlsListener is null ? cleartext : IndexRules(host.TlsListener));
+
+        static GatewayListener IndexRules(GatewayListener listener) =>
+            listener with { Rules = RuleList<HttpRule>.Create(listener.Rules) };
     }
 
     /// <summary>Sets the listeners of a host, or removes the host if they are null.</summary>

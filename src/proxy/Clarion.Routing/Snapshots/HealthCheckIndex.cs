@@ -56,8 +56,7 @@ public sealed class HealthCheckIndex
     private HashSet<RouteKey> UpdatePolicies(RoutingSnapshot snapshot)
     {
         var previous = policies;
-        policies = snapshot.Policies as TrieDictionary<ProxyPolicy> ?? new TrieDictionary<ProxyPolicy>().Update(
-            snapshot.Policies.Select(entry => (entry.Key, (ProxyPolicy?)entry.Value)));
+        policies = TrieDictionary<ProxyPolicy>.From(snapshot.Policies);
         return
         [
             .. from name in policies.FindChangedKeys(previous)

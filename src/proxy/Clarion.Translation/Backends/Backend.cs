@@ -1,4 +1,7 @@
+using Clarion.Api.Meta;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Inputs;
 
 namespace Clarion.Translation.Backends;
 
@@ -12,8 +15,33 @@ namespace Clarion.Translation.Backends;
 /// </param>
 /// <param name="Tls">The settings for TLS connections to the backend, or null for plaintext.</param>
 /// <param name="Policies">All BackendTLSPolicies that target the port, including those that do not take effect.</param>
-internal sealed record Backend(
-    string? Name, bool UsesH2c, BackendTlsSettings? Tls, IReadOnlyCollection<PolicyState> Policies);
+internal sealed record Backend(string? Name, bool UsesH2c, BackendTlsSettings? Tls, ValueArray<ObjectKey> Policies)
+{
+    /// <summary>The Service whose EndpointSlices have the endpoints, unless <see cref="External"/> is set.</summary>
+    public ObjectKey Service { get; init; }
+
+    public string PortName { get; init; } = "";
+
+    /// <summary>The only endpoint if the backend is given by a DNS name or an IP address, or null.</summary>
+    public ExternalEndpoint? External { get; init; }
+
+    /// <summary>Returns a backend with the same endpoints and other TLS settings, under a separate name.</summary>
+    /// <param name="label">The text that identifies the settings. It is appended to the name in parentheses.</param>
+    public Backend CreateVariant(string label, BackendTlsSettings tls) =>
+        Name is null ? this : this with { Name = $"{Name} ({label})", Tls = tls };
+
+    /// <summary>Creates the parts of the snapshot for a backend that has a name.</summary>
+    public SnapshotPart[] CreateParts(TrackedObjects objects)
+    {
+        var endpoints = External is { } external
+            ? [external.ToString()]
+            : BackendService.SelectEndpoints(objects.GetEndpointSlices(Service), PortName);
+        var part = new SnapshotPart(new PartKey(PartKind.Endpoints, Name!), Endpoints: endpoints);
+        return Tls is null
+            ? [part]
+            : [part, new SnapshotPart(new PartKey(PartKind.BackendTls, Name!), BackendTls: Tls)];
+    }
+}
 
 /// <summary>The result of resolving a backend reference.</summary>
 /// <param name="Backend">The backend, or null if the reference cannot be resolved.</param>

@@ -2,6 +2,7 @@ using System.Net;
 using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
 using Clarion.Routing.Addresses;
+using Clarion.Routing.Snapshots;
 using Clarion.Translation.Inputs;
 
 namespace Clarion.Translation.Backends;
@@ -19,7 +20,7 @@ internal sealed class ControlPlane
     private readonly bool isBlocked;
     private readonly ILookup<int?, IpAddress> addressesByPort;
 
-    public ControlPlane(GatewayObjects objects)
+    public ControlPlane(TrackedObjects objects)
     {
         isBlocked = !objects.AllowsControlPlaneBackends;
         var spec = objects.FindService(ServiceKey)?.Spec;
@@ -54,6 +55,13 @@ internal sealed class ControlPlane
     }
 
     public bool Blocks(ObjectKey service) => isBlocked && service == ServiceKey;
+
+    /// <summary>Adds the limits that the proxies enforce to a port of a Gateway or IngressClass.</summary>
+    public GatewayPort AddTrust(GatewayPort port, Tenancy tenancy) => port with
+    {
+        ApiServerEndpoints = Endpoints,
+        Tenancy = tenancy.IsEnabled && port.Protocol is PortProtocol.Http or PortProtocol.Tls ? tenancy : null,
+    };
 
     /// <summary>Returns the names of a Service's ports that have a blocked endpoint.</summary>
     public HashSet<string> FindBlockedPorts(IEnumerable<EndpointSlice> slices) =>

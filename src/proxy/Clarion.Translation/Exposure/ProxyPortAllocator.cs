@@ -51,13 +51,9 @@ public sealed class ProxyPortAllocator
     /// Allocates a proxy port for every port of the given Gateways until the range is exhausted. All other allocations
     /// are released.
     /// </summary>
-    public void Allocate(IEnumerable<(ObjectKey Gateway, IEnumerable<ExposedPort> Ports)> gateways)
+    public void Allocate(IEnumerable<(ObjectKey Gateway, int Port)> requested)
     {
-        var desired = (
-            from entry in gateways
-            from port in entry.Ports
-            orderby entry.Gateway, port.Number
-            select (entry.Gateway, port.Number)).Distinct().ToList();
+        var desired = requested.Distinct().Order().ToList();
         foreach (var obsolete in ports.Keys.Except(desired).ToList())
         {
             usedPorts.Remove(ports[obsolete]);

@@ -13,7 +13,7 @@ internal static class ClientValidationReader
     /// there are both settings and errors, only some of the CA references were resolved.
     /// </returns>
     public static (ClientValidation? Value, IReadOnlyList<Diagnostic> Errors) Read(
-        Gateway gateway, int port, GatewayObjects objects)
+        Gateway gateway, int port, TrackedObjects objects)
     {
         if (FindValidation(gateway, port) is not { } validation)
             return (null, []);
@@ -54,7 +54,7 @@ internal static class ClientValidationReader
     }
 
     private static (string? Pem, Diagnostic? Error) ResolveCaReference(
-        Gateway gateway, CaCertificateReference reference, GatewayObjects objects)
+        Gateway gateway, CaCertificateReference reference, TrackedObjects objects)
     {
         var ns = gateway.Metadata.Namespace ?? "";
         if (GatewayObjects.GetCaCertificateKey(reference, ns) is not { } key)
@@ -68,6 +68,6 @@ internal static class ClientValidationReader
 
         return objects.FindCaCertificates(key) is { } pem
             ? (pem, null)
-            : (null, CaCertificateErrors.CreateNotFound(key, objects));
+            : (null, CaCertificateErrors.CreateNotFound(key));
     }
 }

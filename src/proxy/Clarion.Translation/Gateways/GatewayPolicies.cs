@@ -11,12 +11,11 @@ using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Gateways;
 
-/// <summary>Combines the policies of a Gateway, its class, its ListenerSets and their listeners.</summary>
+/// <summary>Combines the policies of a Gateway, its class and its own listeners.</summary>
 internal sealed class GatewayPolicies
 {
     private readonly Gateway gateway;
     private readonly TargetPolicies own;
-    private readonly Dictionary<ObjectKey, TargetPolicies> sets = [];
 
     /// <summary>The bindings that configure the Service, from the lowest precedence to the highest.</summary>
     private readonly IReadOnlyList<PolicyBinding> forService;
@@ -24,25 +23,27 @@ internal sealed class GatewayPolicies
     /// <summary>The intersection of the allowed ranges of the whole Gateway, or null if there are none.</summary>
     private readonly IReadOnlyList<Prefix>? allowedSources;
 
-    public GatewayPolicies(Gateway gateway, GatewayObjects objects, PolicyBinder binder)
+    /// <param name="limitError">The error if the Gateway exceeds a limit and has lost its listeners, or null.</param>
+    /// <param name="features">The value of <see cref="GatewayLayout.Features"/>.</param>
+    public GatewayPolicies(
+        Gateway gateway,
+        Diagnostic? limitError,
+        TargetFeatures features,
+        GatewayClassState gatewayClass,
+        PolicyBinder binder,
+        string? defaultLoadBalancerClass)
     {
         this.gateway = gateway;
-        var features = GetFeatures(ListenerSetAttachment.GetAllListeners(gateway, objects)) | TargetFeatures.Port;
+        Errors = [.. new[] { limitError, GatewaySettings.Validate(gateway), gatewayClass.Error }.OfType<Diagnostic>()];
+        features |= TargetFeatures.Port;
         if (new RequestedAddresses(gateway).NeedsLoadBalancer)
             features |= TargetFeatures.Service;
 
-        // A Gateway that exceeds a limit has lost its listeners.
-        own = objects.FindRejection("Gateway", gateway.Metadata.Key) is not null
+        own = limitError is not null
             ? TargetPolicies.None
             : binder.Bind("Gateway", gateway.Metadata.Key, features, FindListenerFeatures);
         own = binder.Foreign.Bind("Gateway", gateway.Metadata, gateway.Spec.Listeners, own);
-        foreach (var (set, isAllowed) in ListenerSetAttachment.GetListenerSets(gateway, objects))
-        {
-            if (isAllowed && objects.FindRejection("ListenerSet", set.Metadata.Key) is null)
-                sets.Add(set.Metadata.Key, BindListenerSet(set, binder));
-        }
-
-        var classDefault = binder.GetClassDefault(gateway.Spec.GatewayClassName);
+        var classDefault = gatewayClass.Policies;
         Inherited = [.. classDefault.ForObject, .. own.ForObject];
         forService = [.. classDefault.ForService, .. own.ForService];
         foreach (var ranges in Inherited.Select(binding => binding.Part!.Policy.SourceRanges?.Allow))
@@ -56,30 +57,28 @@ internal sealed class GatewayPolicies
         ServiceSettings = new GatewayServiceSettings(
             GetAllowedPeers(trustedProxies),
             FindServicePolicy(PolicyField.ExternalTrafficPolicy)?.ExternalTrafficPolicy,
-            FindServicePolicy(PolicyField.LoadBalancerClass)?.LoadBalancerClass ?? objects.DefaultLoadBalancerClass);
-        if (features.HasFlag(TargetFeatures.Service) && ServiceSettings.ExternalTrafficPolicy == "Cluster")
-            binder.NodeIPWarnings.AddGateway(gateway.Metadata.Key, classDefault, own, sets);
+            FindServicePolicy(PolicyField.LoadBalancerClass)?.LoadBalancerClass ?? defaultLoadBalancerClass);
+        HidesClientIP = features.HasFlag(TargetFeatures.Service) && ServiceSettings.ExternalTrafficPolicy == "Cluster";
     }
+
+    public Gateway Gateway => gateway;
+
+    /// <summary>The errors of the Gateway's size, its parameters and its class. Each disables the Gateway.</summary>
+    public IReadOnlyList<Diagnostic> Errors { get; }
+
+    /// <summary>The policies that target the Gateway or its own listeners.</summary>
+    public TargetPolicies Own => own;
+
+    /// <summary>Whether the nodes replace the client's IP, because of <c>externalTrafficPolicy</c>.</summary>
+    public bool HidesClientIP { get; }
 
     /// <summary>The bindings to the class and the whole Gateway, from the lowest precedence to the highest.</summary>
     public IReadOnlyList<PolicyBinding> Inherited { get; }
 
     public GatewayServiceSettings ServiceSettings { get; }
 
-    /// <summary>Returns the effects of other products' policies on the Gateway or a ListenerSet.</summary>
-    /// <param name="set">The ListenerSet, or null for the Gateway.</param>
-    public IReadOnlyList<Diagnostic> GetForeignDiagnostics(ListenerSet? set) =>
-        set is null ? own.ForeignDiagnostics : sets.GetValueOrDefault(set.Metadata.Key)?.ForeignDiagnostics ?? [];
-
-    /// <param name="set">The ListenerSet that defines the listener, or null if the Gateway defines it.</param>
-    public ListenerPolicies GetForListener(Listener listener, ListenerSet? set)
-    {
-        if (set is null)
-            return new ListenerPolicies(Inherited, [.. own.GetForSection(listener.Name)]);
-        return sets.TryGetValue(set.Metadata.Key, out var policies)
-            ? new ListenerPolicies(Inherited, policies.GetEffective(listener.Name))
-            : ListenerPolicies.None;
-    }
+    /// <summary>Returns the policies for a listener in the Gateway's own spec.</summary>
+    public ListenerPolicies GetForListener(Listener listener) => new(Inherited, [.. own.GetForSection(listener.Name)]);
 
     /// <summary>Returns a copy of a port with the policies and their settings.</summary>
     public GatewayPort ApplyTo(GatewayPort port)
@@ -104,10 +103,10 @@ internal sealed class GatewayPolicies
         : null;
 
     /// <summary>
-    /// Returns a warning if the existing Service has another <c>loadBalancerClass</c>, which is immutable. The warning
-    /// is also added to the status of a policy that targets the Gateway.
+    /// Returns a warning if the existing Service has another <c>loadBalancerClass</c>, which is immutable, and the
+    /// binding that requests the class, if there is one.
     /// </summary>
-    public Diagnostic? CheckLoadBalancerClass(Service service)
+    public (Diagnostic Warning, PolicyBinding? Source)? CheckLoadBalancerClass(Service service)
     {
         var requested = ServiceSettings.LoadBalancerClass;
         if (requested is null || service.Spec.Type != "LoadBalancer" || service.Spec.LoadBalancerClass == requested)
@@ -120,21 +119,16 @@ internal sealed class GatewayPolicies
             $"{subject} has no effect, because the class of the existing Service {service.Metadata.Key} cannot be "
                 + "changed.",
             "Delete the Service so that it is created again, which can change the Gateway's IP.");
-        if (binding is { Scope.Kind: "Gateway" })
-            binding.Warnings.Add(warning);
-        return warning;
+        return (warning, binding);
     }
 
-    private static TargetPolicies BindListenerSet(ListenerSet set, PolicyBinder binder)
-    {
-        var listeners = set.Spec.Listeners;
-        var policies = binder.Bind(
-            "ListenerSet", set.Metadata.Key, GetFeatures(listeners),
-            name => listeners.FirstOrDefault(entry => entry.Name == name) is { } found ? GetFeatures([found]) : null);
-        return binder.Foreign.Bind("ListenerSet", set.Metadata, listeners, policies);
-    }
+    /// <summary>Creates the warning for source ranges behind a Gateway with <see cref="HidesClientIP"/>.</summary>
+    public static Diagnostic CreateNodeIPWarning(ObjectKey gateway) => RoutingReason.SettingIgnored.ToDiagnostic(
+        $"spec.sourceRanges may check the IP of a node instead of the client, because Gateway {gateway} has "
+            + "externalTrafficPolicy Cluster.",
+        "Set spec.service.externalTrafficPolicy to Local in the Gateway's TrafficPolicy.");
 
-    private static TargetFeatures GetFeatures(IEnumerable<Listener> listeners) => listeners.Aggregate(
+    public static TargetFeatures GetFeatures(IEnumerable<Listener> listeners) => listeners.Aggregate(
         TargetFeatures.None, (features, listener) => features | (listener.Protocol, listener.Tls?.Mode) switch
         {
             ("HTTP", _) => TargetFeatures.HttpRoute,

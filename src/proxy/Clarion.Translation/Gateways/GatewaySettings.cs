@@ -25,7 +25,7 @@ internal static class GatewaySettings
     public static Diagnostic? ValidateClass(GatewayClass gatewayClass, Func<ObjectKey, bool> policyExists)
     {
         var name = gatewayClass.Metadata.Name;
-        var policy = PolicyIndex.FindClassDefault(gatewayClass);
+        var policy = TargetedPolicy.FindClassDefault(gatewayClass);
         if (policy is null && gatewayClass.Spec.ParametersRef is not null)
         {
             return RoutingReason.InvalidParameters.ToDiagnostic(

@@ -1,5 +1,7 @@
+using Clarion.Api.Core;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Backends;
 using Clarion.Translation.Exposure;
@@ -9,252 +11,215 @@ using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Gateways;
 
-/// <summary>Holds the state of a Clarion-managed Gateway during one translation.</summary>
+/// <summary>A Gateway together with its ListenerSets and its Service. It does not depend on any route.</summary>
 internal sealed class GatewayState
 {
     private const string BackendCertificateField = "spec.tls.backend.clientCertificateRef";
 
     private readonly Gateway gateway;
-    private readonly Diagnostic? limitError;
-    private readonly Diagnostic? settingsError;
-    private readonly Diagnostic? classError;
     private readonly GatewayPolicies policies;
-    private readonly Diagnostic? serviceWarning;
+    private readonly ImmutableArray<ListenerState> ownListeners;
     private readonly RequestedAddresses requestedAddresses;
     private readonly IReadOnlyList<GatewayAddress> addresses = [];
-    private readonly Func<ObjectKey, int, int?> findProxyPort;
-    private readonly ListenerCertificate? backendClientCertificate;
-    private readonly Diagnostic? backendClientCertificateError;
-    private readonly Diagnostic? backendClientCertificateWarning;
-    private readonly ILookup<(int Port, PortProtocol Protocol), ListenerState> guardedListeners;
+    private readonly IReadOnlyList<Condition> conditions;
+    private readonly int attachedSetCount;
+    private readonly ListenerCertificate? backendCertificate;
+    private readonly Diagnostic? backendCertificateError;
+
+    /// <summary>The accepted listeners, including those of ListenerSets. Empty if the Gateway is rejected.</summary>
+    private readonly List<ListenerState> served;
 
     /// <summary>The reason why the Gateway's Service cannot be written, or null if none is known.</summary>
     private readonly Diagnostic? serviceError;
 
-    public GatewayState(Gateway gateway, GatewayObjects objects, BackendResolver backends, PolicyBinder binder)
+    /// <summary>The reason why the Gateway is not accepted or not programmed, or null.</summary>
+    private readonly Diagnostic? programmingError;
+
+    /// <param name="sets">The ListenerSets that reference the Gateway, in any order.</param>
+    public GatewayState(
+        GatewayPolicies policies,
+        RouteParent own,
+        IReadOnlyCollection<ListenerSetState> sets,
+        TrackedObjects objects,
+        ControlPlane controlPlane)
     {
-        this.gateway = gateway;
-        limitError = objects.FindRejection("Gateway", Key)?.Error;
-        findProxyPort = objects.FindProxyPort;
+        this.policies = policies;
+        gateway = policies.Gateway;
+        ownListeners = own.Listeners;
+        attachedSetCount = sets.Count(set => set.IsAttached);
         requestedAddresses = new RequestedAddresses(gateway);
-        var gatewayClass = objects.Classes.First(candidate => candidate.Metadata.Name == gateway.Spec.GatewayClassName);
-        settingsError = GatewaySettings.Validate(gateway);
-        classError = GatewaySettings.ValidateClass(gatewayClass, binder.Exists);
-        policies = new GatewayPolicies(gateway, objects, binder);
-        Listeners =
-        [
-            .. gateway.Spec.Listeners.Select(listener => new ListenerState(
-                listener, gateway, null, FindConflict(listener, gateway.Spec.Listeners), objects, backends,
-                policies.GetForListener(listener, null))),
-        ];
-        ListenerSets = [.. ReadListenerSets(objects, backends)];
-        guardedListeners = AllListeners.Where(listener => listener.NeedsGuard && listener.HasAssignedHostname)
-            .ToLookup(listener => (listener.Port, listener.Protocol));
-        ExposedPorts = [.. ExposedPort.FromListeners(ListenerSetAttachment.GetAllListeners(gateway, objects))];
         if (gateway.Spec.Tls?.Backend?.ClientCertificateRef is { } reference)
         {
-            (backendClientCertificate, backendClientCertificateError) = ListenerCertificate.Resolve(
-                ("Gateway", gateway.Metadata.Namespace ?? ""), reference, "tls.backend.clientCertificateRef",
+            (backendCertificate, backendCertificateError) = ListenerCertificate.Resolve(
+                ("Gateway", Key.Namespace), reference, "tls.backend.clientCertificateRef",
                 RoutingReason.InvalidClientCertificateRef, objects);
-            backendClientCertificateWarning = backendClientCertificate?.FindValidityProblem(objects.Now);
         }
 
-        var serviceKey = GatewayService.FindKey(gateway, objects.FindService);
-        var service = objects.FindService(serviceKey);
-        if (objects.FindServiceWriteError(serviceKey) is { } apiError)
-            serviceError = RoutingReason.WriteRejected.ToDiagnostic(apiError);
-        if (service is null)
-            return;
-        if (GatewayService.IsOwnedBy(gateway, service.Metadata))
+        (var service, serviceError) = FindService(objects);
+        if (service is not null)
         {
             addresses = requestedAddresses.GetAssigned(service);
-            ServiceAddresses = ExternalNames.GetGatewayAddresses(service);
-            serviceWarning = policies.CheckLoadBalancerClass(service);
+            ServiceWarning = policies.CheckLoadBalancerClass(service);
         }
-        else
-        {
-            serviceError = RoutingReason.AddressNotAssigned.ToDiagnostic(
-                $"Gateway {Key} cannot get an address because another Service {serviceKey} already exists.",
-                "Delete that Service or rename the Gateway.");
-        }
+
+        List<ListenerState> all = [.. ownListeners, .. sets.OrderBy(set => set.Age).SelectMany(set => set.Listeners)];
+        List<Diagnostic> errors = [.. policies.Errors, .. RoutingDiagnostics.ToList(requestedAddresses.Validate())];
+        var acceptanceError = errors.FirstOrDefault();
+        if (all.TrueForAll(listener => listener.Error is not null))
+            acceptanceError ??= CreateInvalidListenersError();
+        served = acceptanceError is null ? all.FindAll(listener => listener.Error is null) : [];
+        Verdict = new GatewayVerdict(acceptanceError is null, FindMissingResource(objects), backendCertificate?.Name);
+        programmingError = acceptanceError ?? Verdict.MissingResource;
+        Ports = CreatePorts(all, service, objects, controlPlane);
+
+        List<Diagnostic> ignored =
+        [
+            .. IgnoredGatewayFields.Find(gateway, all.ConvertAll(listener => listener.Spec), addresses),
+            .. RoutingDiagnostics.ToList(ServiceWarning?.Warning),
+        ];
+        conditions = CreateConditions(acceptanceError, ignored);
+        Diagnostics = CreateDiagnostics(errors, ignored);
     }
 
     public ObjectKey Key => gateway.Metadata.Key;
 
-    /// <summary>All IPs of the Gateway's Service, including those that the Gateway's status does not list.</summary>
-    public IReadOnlyList<string> ServiceAddresses { get; } = [];
-
-    /// <summary>The listeners in the Gateway's own spec, without those of ListenerSets.</summary>
-    public ImmutableArray<ListenerState> Listeners { get; }
-
-    /// <summary>All ListenerSets that reference the Gateway, including those that it does not allow.</summary>
-    public ImmutableArray<ListenerSetState> ListenerSets { get; }
+    public GatewayVerdict Verdict { get; }
 
     /// <summary>The Gateway's entries in the routing snapshot.</summary>
-    public IEnumerable<GatewayPort> Ports =>
-        from listener in ServedListeners
-        group listener by (listener.Port, IsUdp: listener.Protocol == PortProtocol.Udp) into portListeners
-        let proxyPort = findProxyPort(Key, portListeners.Key.Port)
-        where proxyPort is not null
-        select policies.ApplyTo(new GatewayPort(Key.ToString(), portListeners.Key.Port, proxyPort.Value,
-        [
-            .. portListeners.Select(listener => listener.ToSnapshot()),
-            .. CreateGuards([.. portListeners]),
-        ], portListeners.First().Protocol)
-        {
-            BackendClientCertificate = backendClientCertificate?.Name,
-        });
+    public IReadOnlyList<GatewayPort> Ports { get; }
+
+    /// <summary>The part with the <see cref="Ports"/>, or nothing if there are none.</summary>
+    public IEnumerable<SnapshotPart> Parts =>
+        Ports.Count > 0 ? [new SnapshotPart(new PartKey(PartKind.Gateway, Key.ToString()), Ports)] : [];
 
     /// <summary>The policies that <see cref="Ports"/> refers to.</summary>
-    public IEnumerable<PolicyPart> PolicyParts => ProgrammedListeners
+    public IEnumerable<PolicyPart> PolicyParts => served
+        .Where(listener => Ports.Any(port => port.Port == listener.Port))
         .SelectMany(listener => policies.Inherited.Concat(listener.Policies.Own))
         .Select(binding => binding.Part!).DistinctBy(part => part.Name);
 
-    public GatewayServiceSettings ServiceSettings => policies.ServiceSettings;
-
-    /// <summary>The name of the certificate that the proxies present to backends, or null.</summary>
-    public string? BackendClientCertificateName => backendClientCertificate?.Name;
-
-    /// <summary>The authorization servers that the listeners call, independently of any route.</summary>
-    public IEnumerable<Backend> AuthBackends => ServedListeners.SelectMany(listener => listener.Auth.Backends);
-
-    /// <summary>The ports of the Gateway's Service.</summary>
-    public ImmutableArray<ExposedPort> ExposedPorts { get; }
+    /// <summary>The servers that the listeners and their policies call, independently of any route.</summary>
+    public IEnumerable<Backend> Backends =>
+        served.SelectMany(listener => listener.Auth.Backends).Concat(PolicyParts.SelectMany(part => part.Backends));
 
     /// <summary>The certificates that the proxies present to clients and to backends.</summary>
-    public IEnumerable<ListenerCertificate> Certificates => ServedListeners
-        .SelectMany(listener => listener.Certificates)
-        .Append(FindAcceptanceError() is null ? backendClientCertificate : null)
-        .Concat(DefaultCertificates)
+    public IEnumerable<ListenerCertificate> Certificates => served.SelectMany(listener => listener.Certificates)
+        .Append(Verdict.IsAccepted ? backendCertificate : null)
+        .Concat(served.Select(listener => (listener.Port, listener.Protocol)).Distinct()
+            .Select(port => policies.FindDefaultCertificate(port.Port, port.Protocol)))
         .OfType<ListenerCertificate>();
 
-    /// <summary>The certificates whose validity affects a status, even on listeners that are not served.</summary>
-    public IEnumerable<ListenerCertificate> ReportedCertificates => AllListeners
-        .SelectMany(listener => listener.Certificates).Append(backendClientCertificate).Concat(DefaultCertificates)
-        .OfType<ListenerCertificate>();
+    /// <inheritdoc cref="GatewayPolicies.CheckLoadBalancerClass"/>
+    public (Diagnostic Warning, PolicyBinding? Source)? ServiceWarning { get; }
 
-    public GatewayStatus Status
+    /// <summary>The problems of the Gateway and its own listeners.</summary>
+    public IReadOnlyList<Diagnostic> Diagnostics { get; }
+
+    /// <param name="countRoutes">Returns the number of routes with usable rules on a listener.</param>
+    public GatewayStatus CreateStatus(Func<ListenerId, int> countRoutes) => new(
+        addresses,
+        conditions,
+        ListenerState.CreateStatuses(ownListeners, gateway.Metadata.Generation, programmingError, countRoutes),
+        gateway.Spec.AllowedListeners is null ? null : attachedSetCount);
+
+    /// <returns>The Service if the Gateway owns it, and the reason why it cannot be written or null.</returns>
+    private (Service? Service, Diagnostic? Error) FindService(TrackedObjects objects)
     {
-        get
+        var key = GatewayService.FindKey(gateway, objects.FindService);
+        var service = objects.FindService(key);
+        if (service is not null && !GatewayService.IsOwnedBy(gateway, service.Metadata))
         {
-            var generation = gateway.Metadata.Generation;
-            var acceptanceError = FindAcceptanceError();
-            var programmingError = acceptanceError ?? FindMissingResource();
-            var denials = PolicyBinding.FindDenials(policies.Inherited);
-            var hasInvalidListeners = Listeners.Any(listener => listener.Error is not null);
-            var accepted = StatusConditions.Create("Accepted", generation, acceptanceError)
-                .WithWarnings(hasInvalidListeners ? [CreateInvalidListenersError()] : denials);
+            return (null, RoutingReason.AddressNotAssigned.ToDiagnostic(
+                $"Gateway {Key} cannot get an address because another Service {key} already exists.",
+                "Delete that Service or rename the Gateway."));
+        }
 
-            List<Condition> conditions =
-                [accepted, StatusConditions.Create("Programmed", generation, programmingError)];
-            if (gateway.Spec.Tls?.Backend?.ClientCertificateRef is not null)
-                conditions.Add(StatusConditions.Create("ResolvedRefs", generation, backendClientCertificateError));
+        var apiError = objects.FindServiceWriteError(key);
+        return (service, apiError is null ? null : RoutingReason.WriteRejected.ToDiagnostic(apiError));
+    }
 
-            if (ServedListeners.Any(listener => listener.AllowsInsecureFallback))
+    private List<GatewayPort> CreatePorts(
+        List<ListenerState> all, Service? service, TrackedObjects objects, ControlPlane controlPlane)
+    {
+        var guarded = all.Where(listener => listener.NeedsGuard && listener.HasAssignedHostname)
+            .ToLookup(listener => (listener.Port, listener.Protocol));
+        var ports = new List<GatewayPort>();
+        foreach (var listeners in served.GroupBy(entry => (entry.Port, IsUdp: entry.Protocol == PortProtocol.Udp)))
+        {
+            var number = listeners.Key.Port;
+            var protocol = listeners.First().Protocol;
+            if (objects.FindProxyPort(Key, number) is not { } proxyPort)
+                continue;
+
+            // A served listener keeps its hostname.
+            var guards = guarded[(number, protocol)]
+                .ExceptBy(listeners.Select(listener => listener.Hostname), listener => listener.Hostname);
+            IReadOnlyList<GatewayListener> entries =
+                [.. listeners.Select(listener => listener.ToSnapshot()), .. guards.Select(guard => guard.ToGuard())];
+            var port = new GatewayPort(Key.ToString(), number, proxyPort, entries, protocol)
             {
-                conditions.Add(StatusConditions.Create("InsecureFrontendValidationMode", generation) with
-                {
-                    Reason = "ConfigurationChanged",
-                    Message = "Clients without a valid certificate are accepted because tls.frontend sets the "
-                        + "validation mode AllowInsecureFallback.",
-                });
-            }
+                BackendClientCertificate = backendCertificate?.Name,
+                Addresses = service is null ? [] : ExternalNames.GetGatewayAddresses(service),
+            };
+            ports.Add(controlPlane.AddTrust(policies.ApplyTo(port), objects.Tenancy));
+        }
 
-            // The Accepted condition has no room for the denials while it reports another problem.
-            var ignored = FindIgnoredSettings();
-            if (acceptanceError is not null || hasInvalidListeners)
-                ignored.AddRange(denials);
-            conditions.AddRange(
+        return ports;
+    }
+
+    private List<Condition> CreateConditions(Diagnostic? acceptanceError, List<Diagnostic> ignored)
+    {
+        var generation = gateway.Metadata.Generation;
+        var denials = PolicyBinding.FindDenials(policies.Inherited);
+        var hasInvalidListeners = ownListeners.Any(listener => listener.Error is not null);
+        var accepted = StatusConditions.Create("Accepted", generation, acceptanceError)
+            .WithWarnings(hasInvalidListeners ? [CreateInvalidListenersError()] : denials);
+
+        List<Condition> result = [accepted, StatusConditions.Create("Programmed", generation, programmingError)];
+        if (gateway.Spec.Tls?.Backend?.ClientCertificateRef is not null)
+            result.Add(StatusConditions.Create("ResolvedRefs", generation, backendCertificateError));
+
+        if (served.Exists(listener => listener.AllowsInsecureFallback))
+        {
+            result.Add(StatusConditions.Create("InsecureFrontendValidationMode", generation) with
+            {
+                Reason = "ConfigurationChanged",
+                Message = "Clients without a valid certificate are accepted because tls.frontend sets the "
+                    + "validation mode AllowInsecureFallback.",
+            });
+        }
+
+        // The Accepted condition has no room for the denials while it reports another problem.
+        var warnings = acceptanceError is not null || hasInvalidListeners ? [.. ignored, .. denials] : ignored;
+        return
+        [
+            .. result,
+            .. StatusConditions.CreateWarning(StatusConditions.SettingsIgnored, generation, warnings),
+            .. StatusConditions.CreateWarning(
+                StatusConditions.CertificateNotValid, generation,
+                RoutingDiagnostics.ToList(backendCertificate?.ValidityProblem)),
+            .. StatusConditions.CreateWarning(
+                StatusConditions.ForeignPolicy, generation, policies.Own.ForeignDiagnostics),
+        ];
+    }
+
+    private IReadOnlyList<Diagnostic> CreateDiagnostics(List<Diagnostic> errors, List<Diagnostic> ignored) =>
+        RoutingDiagnostics.ForObject(
+            "Gateway",
+            Key,
             [
-                .. StatusConditions.CreateWarning(StatusConditions.SettingsIgnored, generation, ignored),
-                .. StatusConditions.CreateWarning(
-                    StatusConditions.CertificateNotValid, generation,
-                    RoutingDiagnostics.ToList(backendClientCertificateWarning)),
-                .. StatusConditions.CreateWarning(
-                    StatusConditions.ForeignPolicy, generation, policies.GetForeignDiagnostics(null)),
+                .. errors,
+                programmingError,
+                backendCertificateError?.AtField(BackendCertificateField),
+                backendCertificate?.ValidityProblem?.AtField(BackendCertificateField),
+                .. PolicyBinding.FindDenials(policies.Inherited),
+                .. ignored,
+                .. policies.Own.ForeignDiagnostics,
+                .. ListenerState.GetDiagnostics(ownListeners),
             ]);
 
-            return new GatewayStatus(
-                addresses,
-                conditions,
-                [.. Listeners.Select(listener => listener.CreateStatus(generation, programmingError, Listeners))],
-                gateway.Spec.AllowedListeners is null ? null : ListenerSets.Count(set => set.IsAttached));
-        }
-    }
-
-    /// <summary>The problems of the Gateway and its own listeners. They do not depend on any route.</summary>
-    public IReadOnlyList<Diagnostic> Diagnostics => RoutingDiagnostics.ForObject(
-        "Gateway",
-        Key,
-        [
-            limitError, settingsError, classError, requestedAddresses.Validate(),
-            FindAcceptanceError() ?? FindMissingResource(),
-            backendClientCertificateError?.AtField(BackendCertificateField),
-            backendClientCertificateWarning?.AtField(BackendCertificateField),
-            .. PolicyBinding.FindDenials(policies.Inherited),
-            .. FindIgnoredSettings(),
-            .. policies.GetForeignDiagnostics(null),
-            .. ListenerState.GetDiagnostics(Listeners),
-        ]);
-
-    /// <summary>The problems of each ListenerSet that references the Gateway.</summary>
-    public IEnumerable<(ObjectKey Set, IReadOnlyList<Diagnostic> Diagnostics)> ListenerSetDiagnostics
-    {
-        get
-        {
-            var isAccepted = FindAcceptanceError() is null;
-            var missingResource = FindMissingResource();
-            return ListenerSets.Select(set => (set.Key, set.GetDiagnostics(Key, isAccepted, missingResource)));
-        }
-    }
-
-    /// <summary>The status of each ListenerSet that references the Gateway, by the ListenerSet's key.</summary>
-    public IEnumerable<KeyValuePair<ObjectKey, ListenerSetStatus>> ListenerSetStatuses
-    {
-        get
-        {
-            var isAccepted = FindAcceptanceError() is null;
-            var missingResource = FindMissingResource();
-            return ListenerSets.Select(
-                set => KeyValuePair.Create(set.Key, set.CreateStatus(Key, isAccepted, missingResource)));
-        }
-    }
-
-    private IEnumerable<ListenerState> AllListeners => Listeners.Concat(ListenerSets.SelectMany(set => set.Listeners));
-
-    private IEnumerable<ListenerState> ServedListeners =>
-        FindAcceptanceError() is null ? AllListeners.Where(listener => listener.Error is null) : [];
-
-    private IEnumerable<ListenerState> ProgrammedListeners =>
-        ServedListeners.Where(listener => findProxyPort(Key, listener.Port) is not null);
-
-    private IEnumerable<ListenerCertificate?> DefaultCertificates =>
-        ServedListeners.Select(listener => (listener.Port, listener.Protocol)).Distinct()
-            .Select(port => policies.FindDefaultCertificate(port.Port, port.Protocol));
-
-    /// <summary>Creates the guards for a port. A served listener keeps its hostname.</summary>
-    /// <param name="served">The served listeners of the port. There is at least one.</param>
-    private IEnumerable<GatewayListener> CreateGuards(List<ListenerState> served) =>
-        guardedListeners[(served[0].Port, served[0].Protocol)]
-            .ExceptBy(served.Select(listener => listener.Hostname), listener => listener.Hostname)
-            .Select(listener => listener.ToGuard());
-
-    private List<Diagnostic> FindIgnoredSettings() =>
-    [
-        .. IgnoredGatewayFields.Find(gateway, [.. AllListeners.Select(entry => entry.Spec)], addresses),
-        .. RoutingDiagnostics.ToList(serviceWarning),
-    ];
-
-    /// <summary>Returns the error that disables the whole Gateway, or null if the Gateway is accepted.</summary>
-    private Diagnostic? FindAcceptanceError()
-    {
-        if ((limitError ?? settingsError ?? classError ?? requestedAddresses.Validate()) is { } error)
-            return error;
-        return AllListeners.All(listener => listener.Error is not null) ? CreateInvalidListenersError() : null;
-    }
-
     /// <summary>Returns an error for an address, proxy port or endpoint that the Gateway lacks, or null.</summary>
-    private Diagnostic? FindMissingResource()
+    private Diagnostic? FindMissingResource(TrackedObjects objects)
     {
         if (requestedAddresses.FindUnassigned(addresses) is { } address)
         {
@@ -265,7 +230,7 @@ internal sealed class GatewayState
         if (!requestedAddresses.HasRequiredAddress(addresses))
             return CreateAddressError(RoutingReason.AddressNotAssigned, $"Gateway {Key} has no address yet.");
 
-        if (ServedListeners.FirstOrDefault(listener => findProxyPort(Key, listener.Port) is null) is { } unserved)
+        if (served.Find(listener => objects.FindProxyPort(Key, listener.Port) is null) is { } unserved)
         {
             return RoutingReason.NoResources.ToDiagnostic(
                 $"No proxy port is available for port {unserved.Port} of Gateway {Key}.");
@@ -288,67 +253,13 @@ internal sealed class GatewayState
 
     private Diagnostic CreateInvalidListenersError()
     {
-        var names = Listeners.Where(listener => listener.Error is not null).Select(listener => listener.Name);
+        var names = ownListeners.Where(listener => listener.Error is not null).Select(listener => listener.Name);
         return RoutingReason.ListenersNotValid.ToDiagnostic(
             $"Gateway {Key} has invalid listeners: {string.Join(", ", names)}.");
     }
-
-    /// <summary>
-    /// Reads the ListenerSets. In a conflict, the Gateway's own listeners take precedence, then those of older sets.
-    /// </summary>
-    private IEnumerable<ListenerSetState> ReadListenerSets(GatewayObjects objects, BackendResolver backends)
-    {
-        List<Listener> earlierListeners = [.. gateway.Spec.Listeners];
-        foreach (var (set, isAllowed) in ListenerSetAttachment.GetListenerSets(gateway, objects))
-        {
-            // The listeners of a rejected set serve nothing and count toward no limit, so they must not get copies
-            // of the Gateway's CA bundles.
-            var setError = objects.FindRejection("ListenerSet", set.Metadata.Key)?.Error;
-            var parent = setError is null ? gateway : gateway with { Spec = gateway.Spec with { Tls = null } };
-            var listeners = ImmutableArray.CreateBuilder<ListenerState>();
-            foreach (var listener in isAllowed ? set.Spec.Listeners : [])
-            {
-                var conflict = FindConflict(listener, earlierListeners);
-                var listenerPolicies = policies.GetForListener(listener, set);
-                listeners.Add(new ListenerState(listener, parent, set, conflict, objects, backends, listenerPolicies)
-                {
-                    IsOverLimit = setError is not null,
-                });
-                if (conflict is null && listeners[^1].HasAssignedHostname)
-                    earlierListeners.Add(listener);
-            }
-
-            yield return new ListenerSetState(set, isAllowed, listeners.ToImmutable(), setError)
-            {
-                ForeignDiagnostics = policies.GetForeignDiagnostics(set),
-            };
-        }
-    }
-
-    private static Diagnostic? FindConflict(Listener listener, IReadOnlyList<Listener> listeners)
-    {
-        var onSamePort = listeners.Where(other => !ReferenceEquals(other, listener) && other.Port == listener.Port
-            && (other.Protocol == "UDP") == (listener.Protocol == "UDP")).ToList();
-        if (onSamePort.Find(other => GetProtocolFamily(other) != GetProtocolFamily(listener)) is { } incompatible)
-        {
-            return RoutingReason.ProtocolConflict.ToDiagnostic(
-                $"Listeners \"{listener.Name}\" ({listener.Protocol}) and \"{incompatible.Name}\" "
-                    + $"({incompatible.Protocol}) use incompatible protocols on port {listener.Port}.");
-        }
-
-        var hostname = listener.Hostname ?? "";
-        var duplicate = onSamePort.Find(other =>
-            string.Equals(other.Hostname ?? "", hostname, StringComparison.OrdinalIgnoreCase));
-        if (duplicate is null)
-            return null;
-
-        var description = hostname.Length == 0 ? "no hostname" : $"hostname \"{hostname}\"";
-        return RoutingReason.HostnameConflict.ToDiagnostic(
-            $"Listeners \"{listener.Name}\" and \"{duplicate.Name}\" both use port {listener.Port} with "
-                + $"{description}.");
-    }
-
-    /// <summary>Treats HTTPS and TLS as one protocol: they can share a port because SNI selects the listener.</summary>
-    private static string GetProtocolFamily(Listener listener) =>
-        listener.Protocol == "HTTPS" ? "TLS" : listener.Protocol;
 }
+
+/// <summary>The little that ListenerSets and routes need of a <see cref="GatewayState"/>. It rarely changes.</summary>
+/// <param name="MissingResource">The address or proxy port that the Gateway still lacks, or null.</param>
+/// <param name="BackendCertificate">The name of the certificate that the proxies present to backends, or null.</param>
+internal sealed record GatewayVerdict(bool IsAccepted, Diagnostic? MissingResource, string? BackendCertificate);

@@ -1,70 +1,99 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
+using Clarion.Routing.Snapshots;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Inputs;
+using Clarion.Translation.Policies;
 using Clarion.Translation.Reasons;
 using Clarion.Translation.Validation;
 
 namespace Clarion.Translation.Gateways;
 
-/// <summary>Holds the state of a ListenerSet during one translation.</summary>
-/// <param name="isAllowed">Whether the Gateway's <c>allowedListeners</c> allows the ListenerSet.</param>
-/// <param name="listeners">The set's listeners. Empty if the set is not allowed.</param>
-/// <param name="limitError">The error if the set exceeds a limit. Its listeners then only block traffic.</param>
-internal sealed class ListenerSetState(
-    ListenerSet set, bool isAllowed, ImmutableArray<ListenerState> listeners, Diagnostic? limitError)
+/// <summary>A ListenerSet with its validated listeners, of which it has none if it is not allowed.</summary>
+internal sealed record ListenerSetState(
+    SelectedListenerSet Selected, ImmutableArray<ListenerState> Listeners, TargetPolicies Policies)
+    : RouteParent(Selected.Gateway, Listeners)
 {
-    public ObjectKey Key => set.Metadata.Key;
+    public ObjectKey Key => Selected.Set.Metadata.Key;
 
-    public ImmutableArray<ListenerState> Listeners => listeners;
-
-    /// <summary>The effects of other products' policies on the set.</summary>
-    public IReadOnlyList<Diagnostic> ForeignDiagnostics { get; init; } = [];
+    /// <inheritdoc cref="SelectedListenerSet.Age"/>
+    public (DateTimeOffset? CreatedAt, ObjectKey Key) Age => Selected.Age;
 
     /// <summary>Whether the set adds at least one usable listener to the Gateway.</summary>
-    public bool IsAttached => limitError is null && listeners.Any(listener => listener.CanServe);
+    public bool IsAttached => Selected.LimitError is null && Listeners.Any(listener => listener.CanServe);
 
-    /// <param name="missingResource">The address or proxy port that the Gateway still lacks, or null.</param>
-    public ListenerSetStatus CreateStatus(ObjectKey gateway, bool isGatewayAccepted, Diagnostic? missingResource)
+    public static ListenerSetState Create(
+        SelectedListenerSet selected,
+        IReadOnlyCollection<SetConflict> conflicts,
+        GatewayPolicies gatewayPolicies,
+        PolicyBinder binder,
+        TrackedObjects objects,
+        BackendResolver backends)
     {
-        var generation = set.Metadata.Generation;
-        var acceptanceError = FindAcceptanceError(gateway, isGatewayAccepted);
-        var programmingError = acceptanceError ?? missingResource;
-        var reportedListeners = limitError is null ? listeners : [];
-        return new ListenerSetStatus(
+        var isOverLimit = selected.LimitError is not null;
+        var policies = selected.IsAllowed && !isOverLimit ? Bind(selected.Set, binder) : TargetPolicies.None;
+
+        // The listeners of a rejected set serve nothing and count toward no limit, so they must not get copies of the
+        // Gateway's CA bundles.
+        var gateway = gatewayPolicies.Gateway;
+        if (isOverLimit)
+            gateway = gateway with { Spec = gateway.Spec with { Tls = null } };
+        var listeners = selected.Listeners.Select((listener, index) => new ListenerState(
+            listener, gateway, selected.Set, conflicts.FirstOrDefault(entry => entry.Index == index)?.Error, objects,
+            backends, GetPolicies(listener))
+        {
+            IsOverLimit = isOverLimit,
+        });
+        return new ListenerSetState(selected, [.. listeners], policies);
+
+        ListenerPolicies GetPolicies(Listener listener) => isOverLimit
+            ? ListenerPolicies.None
+            : new ListenerPolicies(gatewayPolicies.Inherited, policies.GetEffective(listener.Name));
+    }
+
+    /// <param name="countRoutes">Returns the number of routes with usable rules on a listener.</param>
+    public StatusReport<ListenerSetStatus> CreateReport(GatewayVerdict gateway, Func<ListenerId, int> countRoutes)
+    {
+        var generation = Selected.Set.Metadata.Generation;
+        var acceptanceError = FindAcceptanceError(gateway.IsAccepted);
+        var programmingError = acceptanceError ?? gateway.MissingResource;
+        var reported = Selected.LimitError is null ? Listeners : [];
+        List<Diagnostic> ignored = [.. IgnoredAnnotations.Find("ListenerSet", Selected.Set.Metadata)];
+        var foreign = Policies.ForeignDiagnostics;
+        var status = new ListenerSetStatus(
             [
                 StatusConditions.Create("Accepted", generation, acceptanceError),
                 StatusConditions.Create("Programmed", generation, programmingError),
-                .. StatusConditions.CreateWarning(StatusConditions.SettingsIgnored, generation, FindIgnoredSettings()),
-                .. StatusConditions.CreateWarning(StatusConditions.ForeignPolicy, generation, ForeignDiagnostics),
+                .. StatusConditions.CreateWarning(StatusConditions.SettingsIgnored, generation, ignored),
+                .. StatusConditions.CreateWarning(StatusConditions.ForeignPolicy, generation, foreign),
             ],
-            [.. reportedListeners.Select(listener => listener.CreateStatus(generation, programmingError, listeners))]);
+            ListenerState.CreateStatuses(reported, generation, programmingError, countRoutes));
+        return new StatusReport<ListenerSetStatus>(status, RoutingDiagnostics.ForObject(
+            "ListenerSet", Key, [programmingError, .. ignored, .. foreign, .. ListenerState.GetDiagnostics(reported)]));
     }
 
-    /// <inheritdoc cref="CreateStatus"/>
-    public IReadOnlyList<Diagnostic> GetDiagnostics(
-        ObjectKey gateway, bool isGatewayAccepted, Diagnostic? missingResource) => RoutingDiagnostics.ForObject(
-        "ListenerSet",
-        Key,
-        [
-            FindAcceptanceError(gateway, isGatewayAccepted) ?? missingResource,
-            .. FindIgnoredSettings(),
-            .. ForeignDiagnostics,
-            .. ListenerState.GetDiagnostics(limitError is null ? listeners : []),
-        ]);
-
-    private List<Diagnostic> FindIgnoredSettings() => [.. IgnoredAnnotations.Find("ListenerSet", set.Metadata)];
-
-    private Diagnostic? FindAcceptanceError(ObjectKey gateway, bool isGatewayAccepted)
+    private static TargetPolicies Bind(ListenerSet set, PolicyBinder binder)
     {
-        if (!isAllowed)
+        var listeners = set.Spec.Listeners;
+        var policies = binder.Bind("ListenerSet", set.Metadata.Key, GatewayPolicies.GetFeatures(listeners), name =>
+            listeners.FirstOrDefault(entry => entry.Name == name) is { } found
+                ? GatewayPolicies.GetFeatures([found])
+                : null);
+        return binder.Foreign.Bind("ListenerSet", set.Metadata, listeners, policies);
+    }
+
+    private Diagnostic? FindAcceptanceError(bool isGatewayAccepted)
+    {
+        if (!Selected.IsAllowed)
         {
             return RoutingReason.NotAllowed.ToDiagnostic(
-                $"Gateway {gateway} does not allow ListenerSets from namespace {Key.Namespace}.");
+                $"Gateway {Gateway} does not allow ListenerSets from namespace {Key.Namespace}.");
         }
 
-        if (limitError is not null)
+        if (Selected.LimitError is { } limitError)
             return limitError;
         if (!isGatewayAccepted)
-            return RoutingReason.ParentNotAccepted.ToDiagnostic($"Parent Gateway {gateway} is not accepted.");
+            return RoutingReason.ParentNotAccepted.ToDiagnostic($"Parent Gateway {Gateway} is not accepted.");
         if (!IsAttached)
             return RoutingReason.ListenersNotValid.ToDiagnostic($"ListenerSet {Key} has no valid listeners.");
         return null;

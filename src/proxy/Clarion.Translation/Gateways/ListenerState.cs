@@ -11,7 +11,7 @@ using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Gateways;
 
-/// <summary>Holds the state of a listener and counts its attached routes.</summary>
+/// <summary>A validated listener of a Gateway or ListenerSet.</summary>
 internal sealed class ListenerState
 {
     private readonly Listener listener;
@@ -32,7 +32,7 @@ internal sealed class ListenerState
         Gateway gateway,
         ListenerSet? set,
         Diagnostic? conflict,
-        GatewayObjects objects,
+        TrackedObjects objects,
         BackendResolver backends,
         ListenerPolicies policies)
     {
@@ -63,8 +63,7 @@ internal sealed class ListenerState
             referenceErrors.AddRange(certificateErrors);
         }
 
-        certificateProblems =
-            [.. Certificates.Select(certificate => certificate.FindValidityProblem(objects.Now)).OfType<Diagnostic>()];
+        certificateProblems = [.. Certificates.Select(certificate => certificate.ValidityProblem).OfType<Diagnostic>()];
         // A reference that cannot be resolved has its own error, and may be the one for the hostname.
         HasUncoveredHostname = Hostname.Length > 0 && Certificates.Count > 0 && !HasUnresolvedReference
             && !Certificates.Any(certificate => certificate.CoversAny(Hostname));
@@ -159,9 +158,6 @@ internal sealed class ListenerState
     /// <summary>Whether a reference has an error, such as a missing Secret.</summary>
     public bool HasUnresolvedReference => referenceErrors.Count > 0;
 
-    /// <summary>The number of attached routes that have usable rules.</summary>
-    public int AttachedRouteCount { get; set; }
-
     private ImmutableArray<RouteGroupKind> SupportedKinds { get; }
 
     private bool IsTls => Protocol == PortProtocol.Tls;
@@ -208,8 +204,11 @@ internal sealed class ListenerState
     /// Returns whether multi-tenancy lets a namespace use a hostname on this listener. It restricts neither the
     /// Gateway's own namespace nor TCP and UDP, which have no hostnames.
     /// </summary>
-    public bool IsAssigned(string ns, string hostname) =>
-        tenancy.Allows(ns, hostname) || ns == GatewayKey.Namespace || Protocol is PortProtocol.Tcp or PortProtocol.Udp;
+    public static bool IsAssigned(Listener listener, Gateway gateway, string ns, string hostname, Tenancy tenancy) =>
+        tenancy.Allows(ns, hostname) || ns == gateway.Metadata.Key.Namespace || listener.Protocol is "TCP" or "UDP";
+
+    /// <inheritdoc cref="IsAssigned(Listener, Gateway, string, string, Tenancy)"/>
+    public bool IsAssigned(string ns, string hostname) => IsAssigned(listener, gateway, ns, hostname, tenancy);
 
     /// <summary>Returns the problems of the listeners of one Gateway or ListenerSet.</summary>
     public static IEnumerable<Diagnostic> GetDiagnostics(IEnumerable<ListenerState> listeners) =>
@@ -217,10 +216,16 @@ internal sealed class ListenerState
         from diagnostic in entry.Item.GetDiagnostics()
         select diagnostic.AtField(RoutingDiagnostics.GetListenerField(entry.Index));
 
+    /// <summary>Creates the statuses of the listeners of one Gateway or ListenerSet.</summary>
     /// <param name="parentError">The reason why the Gateway or ListenerSet is not programmed, or null.</param>
-    /// <param name="siblings">All listeners of the same Gateway or ListenerSet.</param>
-    public ListenerStatus CreateStatus(
-        long? generation, Diagnostic? parentError, IReadOnlyCollection<ListenerState> siblings)
+    /// <param name="countRoutes">Returns the number of routes with usable rules on a listener.</param>
+    public static List<ListenerStatus> CreateStatuses(
+        IReadOnlyCollection<ListenerState> listeners, long? generation, Diagnostic? parentError,
+        Func<ListenerId, int> countRoutes) =>
+        [.. listeners.Select(entry => entry.CreateStatus(generation, parentError, listeners, countRoutes(entry.Id)))];
+
+    private ListenerStatus CreateStatus(
+        long? generation, Diagnostic? parentError, IReadOnlyCollection<ListenerState> siblings, int routeCount)
     {
         var isConflict =
             Error?.Code is nameof(RoutingReason.HostnameConflict) or nameof(RoutingReason.ProtocolConflict);
@@ -255,7 +260,7 @@ internal sealed class ListenerState
             .. StatusConditions.CreateWarning(StatusConditions.CertificateNotValid, generation, certificateProblems),
         ];
         return new ListenerStatus(
-            Name, SupportedKinds, AttachedRouteCount, StatusConditions.Shorten(conditions, siblings.Count));
+            Name, SupportedKinds, routeCount, StatusConditions.Shorten(conditions, siblings.Count));
     }
 
     private static Diagnostic CreateUnsupportedProtocolError(Listener listener)

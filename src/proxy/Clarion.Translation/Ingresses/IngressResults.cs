@@ -1,7 +1,10 @@
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Ingresses.Admission;
+using Clarion.Translation.Ingresses.Building;
 using Clarion.Translation.Ingresses.Classes;
+using Clarion.Translation.Reasons;
 using Clarion.Translation.Routes;
 
 namespace Clarion.Translation.Ingresses;
@@ -10,17 +13,12 @@ namespace Clarion.Translation.Ingresses;
 /// <param name="Classes">Clarion's IngressClasses, by name.</param>
 /// <param name="Served">The Ingresses of those classes.</param>
 /// <param name="WithProblems">The entries of <paramref name="Served"/> that have a problem.</param>
-/// <param name="Changes">The Ingresses that have changed since earlier results.</param>
 public sealed record IngressResults(
-    ImmutableDictionary<string, IngressClassResult> Classes,
-    ImmutableDictionary<ObjectKey, IngressResult> Served,
-    ImmutableDictionary<ObjectKey, IngressResult> WithProblems,
-    RouteChangeLog Changes)
+    SnapshotDictionary<string, IngressClassResult> Classes,
+    SnapshotDictionary<ObjectKey, IngressResult> Served,
+    SnapshotDictionary<ObjectKey, IngressResult> WithProblems)
 {
-    public static IngressResults Empty { get; } = new([], [], [], new RouteChangeLog());
-
-    /// <summary>The next time at which a certificate expires or becomes valid, or null if there is none.</summary>
-    public DateTimeOffset? ValidUntil { get; init; }
+    public static IngressResults Empty { get; } = new([], [], []);
 }
 
 /// <summary>The result for an Ingress that Clarion serves.</summary>
@@ -41,4 +39,25 @@ public sealed record IngressResult(
 
     /// <summary>A Service that <c>auth-url</c> would select if the operator listed it, or null.</summary>
     public ObjectKey? UnlistedAuthService { get; init; }
+
+    /// <param name="hosts">The hosts and aliases of the Ingress, without repetitions.</param>
+    /// <param name="hasTooManyChecks">Whether the Ingress's namespace exceeds the limit for health checks.</param>
+    internal static IngressResult Create(IngressState state, List<AliasedHost> hosts, bool hasTooManyChecks)
+    {
+        var built = hosts.Select(host => host.Own).OfType<IngressHost>().ToList();
+        List<Diagnostic> problems = [.. state.Errors, .. hosts.SelectMany(host => host.GetProblems(state))];
+        if (hasTooManyChecks && built.SelectMany(IngressHealthChecks.Find).Any(check => check.Ingress == state.Key))
+            problems.Add(HealthChecks.CreateLimitWarning(state.Id));
+        var annotationErrors = state.Mode == IngressMode.Served ? state.AnnotationErrors : [];
+        return new IngressResult(
+            state.Ingress, state.Class.Name, state.WritesStatus,
+            RoutingDiagnostics.ForObject(IngressNames.Kind, state.Key, problems))
+        {
+            AnnotationProblems = RoutingDiagnostics.ForObject(IngressNames.Kind, state.Key, annotationErrors),
+            IsRejected = state.HasRejectedRule && !state.Hosts.Any(spec => spec.HasRule),
+            Protection = state.OwnProtection,
+            UnlistedAuthService = built.Select(host => host.FindAuth(state)?.UnlistedService)
+                .FirstOrDefault(service => service is not null),
+        };
+    }
 }

@@ -15,11 +15,8 @@ internal static class CaCertificateErrors
             "Reference a ConfigMap or a ClusterTrustBundle in caCertificateRefs.");
 
     /// <param name="key">The key of a ConfigMap or, with an empty namespace, of a ClusterTrustBundle.</param>
-    public static Diagnostic CreateNotFound(ObjectKey key, GatewayObjects objects)
+    public static Diagnostic CreateNotFound(ObjectKey key)
     {
-        if (objects.IsCaBundlePending(key))
-            return ListenerCertificate.CreatePendingError(RoutingReason.InvalidCACertificateRef, $"CA bundle {key}");
-
         if (key.Namespace.Length == 0)
         {
             return RoutingReason.InvalidCACertificateRef.ToDiagnostic(

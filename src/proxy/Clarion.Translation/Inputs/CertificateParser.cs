@@ -11,15 +11,16 @@ namespace Clarion.Translation.Inputs;
 public sealed record CertificateParser(
     Func<string, string, TlsCertificate?> ParseKeyPair, Func<string, string?> ParseCaBundle)
 {
-    /// <summary>Returns whether two Secrets have the same chain and key.</summary>
-    public static bool HasSameContent(Secret first, Secret second) => GetEncoded(first) == GetEncoded(second);
-
     /// <summary>Returns a Secret's chain and key, or null if either is missing or unusable.</summary>
     public TlsCertificate? Parse(Secret secret)
     {
         var (chain, key) = GetEncoded(secret);
         return Base64.IsValid(chain) && Base64.IsValid(key) ? ParseKeyPair(Decode(chain), Decode(key)) : null;
     }
+
+    /// <summary>Parses the entries of a Secret that was read by name.</summary>
+    internal TlsCertificate? Parse(ObjectContent secret) => ParseKeyPair(
+        secret.Entries!.GetValueOrDefault("tls.crt", ""), secret.Entries!.GetValueOrDefault("tls.key", ""));
 
     /// <summary>Returns the approximate size of a Secret's chain and key in bytes, without decoding them.</summary>
     internal static int GetSize(Secret secret)

@@ -3,7 +3,6 @@ using Clarion.Api.Discovery;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Policies;
-using Clarion.Api.Vocabulary;
 using Clarion.Primitives.Selectors;
 using Clarion.Routing.Snapshots;
 
@@ -17,7 +16,7 @@ public sealed record GatewayObjects
     {
         Classes = [], Gateways = [], ListenerSets = [], HttpRoutes = [], GrpcRoutes = [], TlsRoutes = [],
         TcpRoutes = [], UdpRoutes = [], BackendTlsPolicies = [], ReferenceGrants = [], GetNamespaceLabels = _ => null,
-        FindService = _ => null, GetEndpointSlices = _ => [], FindCertificate = _ => null,
+        FindService = _ => null, GetEndpointSlices = _ => [], FindTlsSecret = _ => null,
         FindCaCertificates = _ => null,
         FindProxyPort = (_, _) => null,
     };
@@ -58,8 +57,8 @@ public sealed record GatewayObjects
     public IEnumerable<(ForeignPolicyKind Kind, ForeignPolicy Policy)> ForeignPolicies { get; init; } = [];
 
     /// <summary>
-    /// Returns the content of a Secret of any type. A lookup makes the controller track the Secret until a full
-    /// translation no longer looks it up, so look up only what a served object may reference.
+    /// Returns the content of a Secret of any type. A lookup makes the controller track the Secret for as long as
+    /// the translation uses it, so look up only what a served object may reference.
     /// </summary>
     public Func<ObjectKey, ObjectContent> FindSecretContent { get; init; } = _ => ObjectContent.NotFound;
 
@@ -77,32 +76,14 @@ public sealed record GatewayObjects
 
     public required Func<ObjectKey, IEnumerable<EndpointSlice>> GetEndpointSlices { get; init; }
 
-    /// <summary>
-    /// Returns the certificate in a TLS Secret, or null if the Secret does not exist or has no valid certificate and
-    /// key.
-    /// </summary>
-    public required Func<ObjectKey, TlsCertificate?> FindCertificate { get; init; }
-
-    /// <summary>
-    /// Returns whether a Secret of type <c>kubernetes.io/tls</c> exists. Error messages use this to distinguish a
-    /// missing Secret from an invalid one.
-    /// </summary>
-    public Func<ObjectKey, bool> TlsSecretExists { get; init; } = _ => false;
+    /// <summary>Parses a Secret of type <c>kubernetes.io/tls</c>, or returns null if there is none.</summary>
+    public required Func<ObjectKey, TlsSecret?> FindTlsSecret { get; init; }
 
     /// <summary>
     /// Returns the PEM CA certificates in the <c>ca.crt</c> entry of a ConfigMap. An object key without a namespace
     /// refers to a ClusterTrustBundle instead. Returns null if the object does not exist or has no valid certificates.
     /// </summary>
     public required Func<ObjectKey, string?> FindCaCertificates { get; init; }
-
-    /// <summary>Returns the reason why a TLS Secret cannot be read, or null.</summary>
-    public Func<ObjectKey, string?> FindTlsSecretError { get; init; } = _ => null;
-
-    /// <summary>Returns whether a TLS Secret is waiting to be parsed in a later translation.</summary>
-    public Func<ObjectKey, bool> IsTlsSecretPending { get; init; } = _ => false;
-
-    /// <summary>Returns whether a CA bundle is waiting to be parsed in a later translation.</summary>
-    public Func<ObjectKey, bool> IsCaBundlePending { get; init; } = _ => false;
 
     /// <summary>
     /// Returns the key to pass to <see cref="FindCaCertificates"/>, or null if the reference has an unsupported kind.
@@ -124,6 +105,12 @@ public sealed record GatewayObjects
     /// <summary>Returns the proxy port for a Gateway port, or null if none is allocated.</summary>
     public required Func<ObjectKey, int, int?> FindProxyPort { get; init; }
 
+    /// <summary>
+    /// Receives the ports of all Gateways and IngressClasses whenever they change, and updates the results of
+    /// <see cref="FindProxyPort"/>.
+    /// </summary>
+    public Action<IReadOnlyCollection<PortRequest>> AllocateProxyPorts { get; init; } = _ => { };
+
     /// <summary>The time at which the validity periods of certificates are checked.</summary>
     public DateTimeOffset Now { get; init; }
 
@@ -132,9 +119,6 @@ public sealed record GatewayObjects
 
     /// <summary>Whether the API server and the kubelet's port can be backends.</summary>
     public bool AllowsControlPlaneBackends { get; init; }
-
-    /// <summary>Whether Ingresses can use backends by DNS name, and JWKS URLs can have private addresses.</summary>
-    internal bool TrustsDestinations => AllowsExternalNames || !Tenancy.IsEnabled;
 
     /// <summary>
     /// The <c>loadBalancerClass</c> of the Services of Gateways and IngressClasses, unless a TrafficPolicy sets one.
@@ -156,31 +140,22 @@ public sealed record GatewayObjects
     /// <summary>Returns the text that <see cref="FindCaCertificates"/> would parse, or null if there is none.</summary>
     public Func<ObjectKey, string?> FindCaBundleText { get; init; } = _ => null;
 
-    /// <summary>The objects of any kind that exceed a limit. Null before <c>Admission</c>.</summary>
-    internal IReadOnlyDictionary<RouteId, Rejection>? Rejections { get; init; }
-
-    /// <summary>The usage of each namespace. Null before <c>Admission</c>.</summary>
-    internal Dictionary<string, NamespaceUsage>? Usage { get; init; }
-
-    /// <summary>The index of <see cref="ReferenceGrants"/>. Null before <c>Admission</c>.</summary>
-    internal GrantIndex? Grants { get; init; }
-
-    /// <summary>The ListenerSets of each Gateway. Null before <c>Admission</c>.</summary>
-    internal ILookup<ObjectKey?, ListenerSet>? ListenerSetsByParent { get; init; }
-
-    /// <summary>Returns the Gateways whose class Clarion manages.</summary>
-    public IEnumerable<Gateway> GetManagedGateways()
+    /// <summary>Returns the objects of all lists as the changes that add them, oldest first.</summary>
+    /// <remarks>The number of Secrets that are read by name is limited, and older objects read theirs first.</remarks>
+    internal TranslationChanges ListAll()
     {
-        var classNames = GetManagedClasses().Select(entry => entry.Metadata.Name).ToHashSet(StringComparer.Ordinal);
-        return Gateways.Where(gateway => classNames.Contains(gateway.Spec.GatewayClassName));
+        (string Kind, IEnumerable<IObject> Items)[] lists =
+        [
+            ("GatewayClass", Classes), ("Gateway", Gateways), ("ListenerSet", ListenerSets),
+            ("BackendTLSPolicy", BackendTlsPolicies), ("TrafficPolicy", TrafficPolicies),
+            ("ReferenceGrant", ReferenceGrants), ("IngressClass", Ingress.Classes), ("Ingress", Ingress.Ingresses),
+        ];
+        var all = lists.SelectMany(list => list.Items, (list, item) => (list.Kind, Item: item))
+            .Concat(Routes.Select(route => (route.Kind, Item: (IObject)route.Route)))
+            .OrderBy(entry => entry.Item.Metadata.CreationTimestamp).ThenBy(entry => entry.Item.Metadata.Key);
+        var changes = new TranslationChanges();
+        foreach (var (kind, item) in all)
+            changes.Add(kind, item.Metadata.Key, item);
+        return changes;
     }
-
-    internal Rejection? FindRejection(string kind, ObjectKey key) =>
-        Rejections?.GetValueOrDefault(new RouteId(kind, key));
-
-    internal NamespaceUsage GetUsage(string ns) =>
-        Usage!.TryGetValue(ns, out var usage) ? usage : Usage[ns] = new NamespaceUsage(ns, Limits);
-
-    internal ImmutableArray<GatewayClass> GetManagedClasses() =>
-        [.. Classes.Where(entry => entry.Spec.ControllerName == ControllerNames.Gateway)];
 }

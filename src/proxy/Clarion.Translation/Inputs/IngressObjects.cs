@@ -12,10 +12,10 @@ public sealed record IngressObjects(
     public static IngressObjects Empty { get; } = new([], [], "");
 
     /// <summary>
-    /// The source of the Services and Secrets that Ingresses reference, or null to use the enclosing objects. A
-    /// separate source lets the controller recognize the changes that belong in <see cref="IngressChanges"/>.
+    /// Parses a TLS Secret, which can have any type as in ingress-nginx. Null selects
+    /// <see cref="GatewayObjects.FindTlsSecret"/>.
     /// </summary>
-    public GatewayObjects? References { get; init; }
+    public Func<ObjectKey, TlsSecret?>? FindTlsSecret { get; init; }
 
     /// <summary>
     /// Returns the CA certificates in PEM text, or null if it is invalid. The default assumes that the text is valid.
@@ -27,20 +27,4 @@ public sealed record IngressObjects(
     /// invalid. The default assumes that it is valid.
     /// </summary>
     public Func<ObjectContent, TlsCertificate?> ParseCertificate { get; init; } = _ => new TlsCertificate("", "");
-}
-
-/// <summary>The changes that affect only Ingresses. A change to an IngressClass needs a full translation.</summary>
-public sealed class IngressChanges
-{
-    /// <summary>The new version of each changed Ingress, or null if the Ingress was deleted.</summary>
-    public Dictionary<ObjectKey, Ingress?> Ingresses { get; } = [];
-
-    /// <summary>
-    /// The changed Services that were read only from <see cref="IngressObjects.References"/>, such as new Services. A
-    /// change to a Service that was resolved as a backend needs a full translation.
-    /// </summary>
-    public HashSet<ObjectKey> Services { get; } = [];
-
-    /// <summary>The TLS Secrets that were created, changed or deleted.</summary>
-    public HashSet<ObjectKey> Secrets { get; } = [];
 }

@@ -8,15 +8,29 @@ using Clarion.Translation.Reasons;
 namespace Clarion.Translation.Inputs;
 
 /// <summary>A certificate that a listener presents to clients, or that a Gateway presents to backends.</summary>
-internal sealed record ListenerCertificate(ObjectKey Secret, TlsCertificate Value)
+/// <param name="Names">The value of <see cref="TlsCertificate.Names"/>.</param>
+internal sealed record ListenerCertificate(CertificateSource Source, ValueArray<string>? Names)
 {
+    public ObjectKey Secret => Source.Secret;
+
+    /// <summary>The problem if the certificate is outside its validity period or expires soon, or null.</summary>
+    public Diagnostic? ValidityProblem { get; private init; }
+
     /// <summary>The NAMESPACE/NAME of the certificate's Secret.</summary>
     public string Name => Secret.ToString();
+
+    /// <param name="hasPassed">Returns whether a time is in the past.</param>
+    public static ListenerCertificate Create(
+        CertificateSource source, TlsCertificate value, Func<DateTimeOffset, bool> hasPassed)
+    {
+        var certificate = new ListenerCertificate(source, value.Names);
+        return certificate with { ValidityProblem = certificate.FindValidityProblem(value, hasPassed) };
+    }
 
     /// <summary>Resolves all <c>tls.certificateRefs</c> of a listener that terminates TLS.</summary>
     /// <returns>The valid certificates in order, and an error for each invalid reference.</returns>
     public static (IReadOnlyList<ListenerCertificate> Certificates, IReadOnlyList<Diagnostic> Errors) ResolveAll(
-        (string Kind, string Namespace) owner, Listener listener, GatewayObjects objects)
+        (string Kind, string Namespace) owner, Listener listener, TrackedObjects objects)
     {
         const string Field = "tls.certificateRefs";
         if (listener.Tls?.CertificateRefs is not { Count: > 0 } references)
@@ -43,7 +57,7 @@ internal sealed record ListenerCertificate(ObjectKey Secret, TlsCertificate Valu
         SecretObjectReference reference,
         string field,
         RoutingReason invalidReason,
-        GatewayObjects objects)
+        TrackedObjects objects)
     {
         if (reference is not { Group: null or "", Kind: null or "Secret" })
         {
@@ -55,19 +69,23 @@ internal sealed record ListenerCertificate(ObjectKey Secret, TlsCertificate Valu
         var secretKey = new ObjectKey(reference.Namespace ?? owner.Namespace, reference.Name);
         if (ReferenceGrantValidator.Validate(objects, owner, "Secret", secretKey) is { } error)
             return (null, error);
-        if (objects.FindCertificate(secretKey) is { } certificate)
-            return (new ListenerCertificate(secretKey, certificate with { Secret = $"{secretKey}" }), null);
+        var acceptsAnyType = owner.Kind is "Ingress" or "IngressClass";
+        var (certificate, unusable) = objects.FindCertificate(new CertificateSource(secretKey, acceptsAnyType));
+        if (certificate is not null)
+            return (certificate, null);
+        if (unusable is { IsPending: true })
+        {
+            var detail = $"Secret {secretKey} has not been loaded yet.";
+            return (null, invalidReason.ToDiagnostic(detail, "Wait a few seconds."));
+        }
 
-        if (objects.IsTlsSecretPending(secretKey))
-            return (null, CreatePendingError(invalidReason, $"Secret {secretKey}"));
-
-        if (objects.FindTlsSecretError(secretKey) is { } cause)
+        if (unusable?.Error is { } cause)
         {
             return (null, invalidReason.ToDiagnostic(
                 $"Cannot read Secret {secretKey}: {cause.TrimEnd('.')}.", "Use a Secret of type kubernetes.io/tls."));
         }
 
-        if (objects.TlsSecretExists(secretKey))
+        if (unusable is not null)
         {
             return (null, invalidReason.ToDiagnostic(
                 $"Secret {secretKey} does not contain a usable certificate and private key.",
@@ -79,12 +97,6 @@ internal sealed record ListenerCertificate(ObjectKey Secret, TlsCertificate Valu
             $"Secret {secretKey} not found.", $"Create a kubernetes.io/tls Secret or correct {field}.")
             .WithRelated("Secret", secretKey));
     }
-
-    /// <summary>Creates the error for certificates that the controller has not parsed yet.</summary>
-    /// <param name="source">The kind and name of the object that contains the certificates.</param>
-    public static Diagnostic CreatePendingError(RoutingReason reason, string source) => reason.ToDiagnostic(
-        $"{source} is waiting to be loaded because many certificates changed at the same time.",
-        "Wait a few seconds.");
 
     /// <summary>Creates the error for a host that none of the certificates covers.</summary>
     /// <param name="certificates">At least one certificate.</param>
@@ -99,38 +111,26 @@ internal sealed record ListenerCertificate(ObjectKey Secret, TlsCertificate Valu
     }
 
     /// <summary>Returns whether the certificate names a host or its wildcard. Unknown names match any host.</summary>
-    public bool Covers(string host) => Value.Names is not { } names
+    public bool Covers(string host) => Names is not { } names
         || names.AsSpan().BinarySearch(host, StringComparer.Ordinal) >= 0
         || names.AsSpan().BinarySearch(HostKey.GetWildcard(host), StringComparer.Ordinal) >= 0;
 
     /// <summary>Returns whether the certificate covers a host, or at least one of the names of a wildcard.</summary>
     public bool CoversAny(string host) => Covers(host)
-        || (host is ['*', ..] && Value.Names!.Value.Any(name => HostnameMatcher.Covers(host, name)));
+        || (host is ['*', ..] && Names!.Value.Any(name => HostnameMatcher.Covers(host, name)));
 
-    /// <summary>
-    /// Returns a problem if the certificate is outside its validity period (RFC 5280, 4.1.2.5) or expires soon.
-    /// </summary>
-    public Diagnostic? FindValidityProblem(DateTimeOffset now)
+    /// <summary>Checks the validity period (RFC 5280, section 4.1.2.5) and the time for the renewal.</summary>
+    private Diagnostic? FindValidityProblem(TlsCertificate value, Func<DateTimeOffset, bool> hasPassed)
     {
-        if (Value.Validity is not var (notBefore, notAfter))
+        if (value.Validity is not var (notBefore, notAfter))
             return null;
-        if (now > notAfter)
+        if (hasPassed(notAfter))
             return Describe(RoutingReason.CertificateExpired, $"expired at {Format(notAfter)}");
-        if (now < notBefore)
+        if (!hasPassed(notBefore))
             return Describe(RoutingReason.CertificateNotYetValid, $"is not valid before {Format(notBefore)}");
-        return now > Value.RenewalDeadline
+        return hasPassed(value.RenewalDeadline!.Value)
             ? Describe(RoutingReason.CertificateExpiring, $"expires at {Format(notAfter)}")
             : null;
-    }
-
-    /// <summary>Returns when the result of <see cref="FindValidityProblem"/> changes, or null for never.</summary>
-    public DateTimeOffset? FindNextValidityChange(DateTimeOffset now)
-    {
-        if (Value.Validity is not var (notBefore, notAfter) || now > notAfter)
-            return null;
-        if (now < notBefore)
-            return notBefore;
-        return now > Value.RenewalDeadline ? notAfter : Value.RenewalDeadline;
     }
 
     private Diagnostic Describe(RoutingReason reason, string predicate) =>

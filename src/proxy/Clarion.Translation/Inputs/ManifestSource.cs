@@ -24,8 +24,6 @@ public sealed class ManifestSource(Func<string, ObjectKey, bool> isAbsent) : IOb
     /// <summary>The objects that translations have looked up and that were assumed to be valid.</summary>
     public HashSet<(string Kind, ObjectKey Key)> Assumed { get; } = [];
 
-    public IReferenceSource IngressReferences => this;
-
     /// <summary>Adds objects. The first object with a name takes precedence.</summary>
     public void Add<T>(ObjectKind<T> kind, params IEnumerable<T> items)
         where T : class, IObject
@@ -35,7 +33,7 @@ public sealed class ManifestSource(Func<string, ObjectKey, bool> isAbsent) : IOb
             objects.TryAdd(item.Metadata.Key, item);
     }
 
-    /// <summary>Returns the input of a full translation, in which every listener has a proxy port.</summary>
+    /// <summary>Returns the input of a translation, in which every listener has a proxy port.</summary>
     public GatewayObjects Load(CertificateParser parser, string componentNamespace)
     {
         TlsCertificate? ParseKeyPair(string chain, string key)
@@ -46,8 +44,8 @@ public sealed class ManifestSource(Func<string, ObjectKey, bool> isAbsent) : IOb
 
         string? ParseCaBundle(string text) => text == AssumedPem ? "" : parser.ParseCaBundle(text);
 
-        var loader = new InputLoader(new CertificateParser(ParseKeyPair, ParseCaBundle), componentNamespace);
-        return loader.Load(this, isFullTranslation: true) with { FindProxyPort = (_, port) => port };
+        var loader = new InputLoader(this, new CertificateParser(ParseKeyPair, ParseCaBundle), componentNamespace);
+        return loader.Load() with { FindProxyPort = (_, port) => port };
     }
 
     public IEnumerable<T> List<T>(ObjectKind<T> kind)
@@ -75,6 +73,8 @@ public sealed class ManifestSource(Func<string, ObjectKey, bool> isAbsent) : IOb
 
     public ObjectContent FindConfigMapContent(ObjectKey key) => AssumeContent(Kinds.ConfigMap.Kind, key);
 
+    public ObjectContent FindOpaqueTlsSecret(ObjectKey key) => ObjectContent.NotFound;
+
     public IEnumerable<EndpointSlice> GetEndpointSlices(ObjectKey service) => [];
 
     private Dictionary<ObjectKey, IObject> GetObjects<T>(ObjectKind<T> kind)
@@ -98,7 +98,7 @@ public sealed class ManifestSource(Func<string, ObjectKey, bool> isAbsent) : IOb
     private IObject CreateAssumed(string kind) => kind switch
     {
         "Namespace" => new Namespace(),
-        // The translation indexes the ports of each instance, so all names share one.
+        // The list of ports is large, so all names share one instance.
         "Service" => assumedService ??= CreateServiceWithAllPorts(),
         "ConfigMap" => new CaConfigMap { Data = new CaConfigMapData(AssumedPem) },
         "ClusterTrustBundle" => new ClusterTrustBundle { Spec = new ClusterTrustBundleSpec(TrustBundle: AssumedPem) },

@@ -12,9 +12,6 @@ internal sealed class NamespaceRule
     private readonly string ownerNamespace;
     private readonly Selector? selector;
 
-    /// <summary>The selector's result for each namespace, because the length of a selector has no limit.</summary>
-    private readonly Dictionary<string, bool> selections = new(StringComparer.Ordinal);
-
     /// <param name="rule">
     /// The <c>namespaces</c> field of <c>allowedRoutes</c> or <c>allowedListeners</c>, or null if it is not set.
     /// </param>
@@ -55,19 +52,7 @@ internal sealed class NamespaceRule
     {
         "All" => true,
         "Same" => ns == ownerNamespace,
-        "Selector" => IsSelected(ns, getNamespaceLabels),
+        "Selector" => selector is not null && getNamespaceLabels(ns) is { } labels && selector.Matches(labels),
         _ => false,
     };
-
-    /// <summary>A change to the labels needs a full translation, which creates new rules.</summary>
-    private bool IsSelected(string ns, Func<string, LabelSet?> getNamespaceLabels)
-    {
-        if (!selections.TryGetValue(ns, out var isSelected))
-        {
-            isSelected = selector is not null && getNamespaceLabels(ns) is { } labels && selector.Matches(labels);
-            selections.Add(ns, isSelected);
-        }
-
-        return isSelected;
-    }
 }

@@ -1,4 +1,5 @@
 using Clarion.Api;
+using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Translation.Reasons;
 
@@ -14,7 +15,7 @@ internal static class ReferenceGrantValidator
     /// <param name="from">The kind and namespace of the object that contains the reference.</param>
     /// <returns>A RefNotPermitted error, or null if the reference is allowed.</returns>
     public static Diagnostic? Validate(
-        GatewayObjects objects, (string Kind, string Namespace) from, string targetKind, ObjectKey target)
+        TrackedObjects objects, (string Kind, string Namespace) from, string targetKind, ObjectKey target)
     {
         if (target.Namespace == from.Namespace || Allows(objects, from, targetKind, target))
             return null;
@@ -31,7 +32,7 @@ internal static class ReferenceGrantValidator
     }
 
     private static bool Allows(
-        GatewayObjects objects, (string Kind, string Namespace) from, string targetKind, ObjectKey target)
+        TrackedObjects objects, (string Kind, string Namespace) from, string targetKind, ObjectKey target)
     {
         var group = from.Kind switch
         {
@@ -39,6 +40,20 @@ internal static class ReferenceGrantValidator
             "Ingress" => Kinds.Ingress.Group,
             _ => Kinds.GatewayGroup,
         };
-        return (objects.Grants ?? new GrantIndex(objects.ReferenceGrants)).Allows(group, from, targetKind, target);
+        var grant = new Grant(group, from.Kind, from.Namespace, targetKind, target);
+        return objects.HasGrant(grant) || objects.HasGrant(grant with { Target = new ObjectKey(target.Namespace, "") });
     }
+}
+
+/// <summary>One kind of reference that a ReferenceGrant allows, to an object in the core API group.</summary>
+/// <param name="Target">The referenced object. An empty name stands for every object in the namespace.</param>
+internal readonly record struct Grant(
+    string? Group, string Kind, string? Namespace, string TargetKind, ObjectKey Target)
+{
+    public static IEnumerable<Grant> GetAll(ReferenceGrant grant) =>
+        from source in grant.Spec.From
+        from target in grant.Spec.To
+        where target.Group.Length == 0
+        let key = new ObjectKey(grant.Metadata.Key.Namespace, target.Name ?? "")
+        select new Grant(source.Group, source.Kind, source.Namespace, target.Kind, key);
 }

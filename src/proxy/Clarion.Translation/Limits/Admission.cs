@@ -1,149 +1,69 @@
-using Clarion.Api;
-using Clarion.Api.Gateways;
-using Clarion.Api.Meta;
-using Clarion.Translation.Gateways;
 using Clarion.Translation.Inputs;
-using Clarion.Translation.Policies;
+using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Limits;
 
 /// <summary>
-/// Decides which objects fit into the <see cref="NamespaceLimits"/>, before any of them is translated. Gateways and
-/// ListenerSets come first, then policies, and then routes and Ingresses, each from the oldest to the newest.
+/// Decides which objects of a namespace fit into its <see cref="NamespaceLimits"/>. Gateways and ListenerSets come
+/// first, then policies, and then routes and Ingresses, each from the oldest to the newest.
 /// </summary>
-/// <remarks>
-/// A rejected Gateway or ListenerSet loses its listeners, so that no later step allocates a port or parses a
-/// certificate for them.
-/// </remarks>
-public sealed class Admission
+internal static class Admission
 {
-    /// <summary>The limit for the guard listeners of one namespace's rejected ListenerSets.</summary>
-    private const int MaxGuardListeners = 1_000;
+    /// <summary>The limit for the guards of one namespace's rejected routes and Ingresses.</summary>
+    private const long MaxGuardBytes = 8 * NamespaceLimits.Mebibyte;
 
-    private readonly GatewayObjects objects;
-    private readonly Dictionary<RouteId, Rejection> rejections = [];
-    private readonly Dictionary<string, int> guardCounts = new(StringComparer.Ordinal);
+    /// <summary>Returns the Gateways, ListenerSets and policies that do not fit.</summary>
+    public static List<(ResourceId Id, Rejection Rejection)> RejectParents(
+        string ns, NamespaceLimits limits, IEnumerable<SizedObject> parents) =>
+        [.. AddAll(new NamespaceUsage(ns, limits), parents).Select(entry => (entry.Object.Id, entry.Rejection))];
 
-    /// <summary>The ports of the admitted Gateways and ListenerSets.</summary>
-    private readonly HashSet<(ObjectKey Gateway, int Port, bool IsUdp)> admittedPorts = [];
-
-    private PolicyIndex Policies => field ??= new PolicyIndex(objects);
-
-    private Admission(GatewayObjects input)
+    /// <summary>Returns the routes and Ingresses that do not fit into what the other objects leave.</summary>
+    public static List<(ResourceId Id, Rejection Rejection)> RejectRoutes(
+        string ns, NamespaceLimits limits, IEnumerable<SizedObject> parents, IReadOnlyCollection<SizedObject> routes)
     {
-        objects = input with
+        var usage = new NamespaceUsage(ns, limits);
+        AddAll(usage, parents);
+        var rejections = new List<(ResourceId Id, Rejection Rejection)>();
+        var guardBytes = 0L;
+        foreach (var (route, rejection) in AddAll(usage, routes))
         {
-            Grants = new GrantIndex(input.ReferenceGrants),
-            ListenerSetsByParent = input.ListenerSets.ToLookup(set => set.GetParentKey()),
-            Rejections = rejections,
-            Usage = [],
-        };
-    }
-
-    /// <summary>Returns the objects as they are to be translated. A second call changes nothing.</summary>
-    public static GatewayObjects Apply(GatewayObjects objects)
-    {
-        ArgumentNullException.ThrowIfNull(objects);
-        return objects.Rejections is null ? new Admission(objects).AdmitAll() : objects;
-    }
-
-    private static IEnumerable<T> SortByAge<T>(IEnumerable<T> items)
-        where T : IObject => items.OrderBy(item => item.Metadata.CreationTimestamp).ThenBy(item => item.Metadata.Key);
-
-    private GatewayObjects AdmitAll()
-    {
-        AdmitListeners();
-        foreach (var policy in SortByAge(objects.TrafficPolicies))
-            Admit(Kinds.TrafficPolicy.Kind, policy.Metadata.Key, ObjectSizes.Measure(policy, objects));
-        foreach (var policy in SortByAge(objects.BackendTlsPolicies))
-            Admit(Kinds.BackendTlsPolicy.Kind, policy.Metadata.Key, ObjectSizes.Measure(policy, objects));
-
-        var sets = SortByAge(objects.ListenerSets).Select(Reduce).ToList();
-        var reduced = objects with
-        {
-            Gateways = [.. objects.Gateways.Select(Reduce)],
-            ListenerSets = sets,
-            ListenerSetsByParent = sets.ToLookup(set => set.GetParentKey()),
-        };
-        foreach (var (id, rejection) in new RouteAdmission(reduced).FindRejections())
-            rejections.Add(id, rejection);
-        return reduced;
-    }
-
-    private void AdmitListeners()
-    {
-        var candidates =
-            from gateway in objects.GetManagedGateways()
-            from set in ListenerSetAttachment.GetListenerSets(gateway, objects)
-                .Where(entry => entry.IsAllowed).Select(entry => (ListenerSet?)entry.Set).Prepend(null)
-            let metadata = set?.Metadata ?? gateway.Metadata
-            orderby metadata.CreationTimestamp, set is not null, metadata.Key
-            select (gateway, set, metadata.Key);
-        foreach (var (gateway, set, key) in candidates)
-        {
-            var kind = set is null ? "Gateway" : "ListenerSet";
-            Admit(kind, key, ObjectSizes.MeasureListeners(gateway, set, objects));
-            foreach (var listener in IsRejected(kind, key) ? [] : set?.Spec.Listeners ?? gateway.Spec.Listeners)
-                admittedPorts.Add((gateway.Metadata.Key, listener.Port, listener.Protocol == "UDP"));
+            guardBytes += route.GuardBytes;
+            var allowsGuard = guardBytes <= MaxGuardBytes || limits == NamespaceLimits.None;
+            rejections.Add((route.Id, rejection with { AllowsGuard = allowsGuard }));
         }
+
+        if (rejections.TrueForAll(entry => entry.Rejection.AllowsGuard))
+            return rejections;
+
+        // Fail closed: without a guard, protected requests could reach the same backends through another route.
+        // The routes that fit can keep guards, because a guard is no larger than the route.
+        var suspension = new Rejection(RoutingReason.LimitExceeded.ToDiagnostic(
+            $"No route or Ingress in namespace {ns} is served, because too many of them exceed its limit.",
+            "Delete the routes and Ingresses that do not fit."));
+        return [.. rejections.UnionBy(routes.Select(route => (route.Id, suspension)), entry => entry.Id)];
     }
 
-    private void Admit(string kind, ObjectKey key, ObjectSize size)
+    /// <returns>The objects that do not fit, in the order of their precedence.</returns>
+    private static List<(SizedObject Object, Rejection Rejection)> AddAll(
+        NamespaceUsage usage, IEnumerable<SizedObject> candidates)
     {
-        if (objects.GetUsage(key.Namespace).TryAdd(kind, size) is { } error)
-            rejections.Add(new RouteId(kind, key), new Rejection(error));
-    }
-
-    private bool IsRejected(string kind, ObjectKey key) => objects.FindRejection(kind, key) is not null;
-
-    private Gateway Reduce(Gateway gateway)
-    {
-        if (!IsRejected("Gateway", gateway.Metadata.Key))
-            return gateway;
-        return gateway with
+        var sorted = candidates.OrderBy(GetStage).ThenBy(entry => entry.CreatedAt)
+            .ThenBy(entry => entry.Id.Kind == "ListenerSet").ThenBy(entry => entry.Id.Key)
+            .ThenBy(entry => entry.Id.Kind, StringComparer.Ordinal);
+        var rejected = new List<(SizedObject Object, Rejection Rejection)>();
+        foreach (var candidate in sorted)
         {
-            Metadata = gateway.Metadata with { Annotations = null },
-            Spec = gateway.Spec with { Listeners = [], Tls = null },
-        };
+            if (usage.TryAdd(candidate) is { } error)
+                rejected.Add((candidate, new Rejection(error)));
+        }
+
+        return rejected;
     }
 
-    private ListenerSet Reduce(ListenerSet set)
+    private static int GetStage(SizedObject candidate) => candidate.Id.Kind switch
     {
-        if (set.GetParentKey() is not { } parent)
-            return set;
-        if (IsRejected("Gateway", parent))
-            return set with { Spec = set.Spec with { Listeners = [] } };
-        if (IsRejected("ListenerSet", set.Metadata.Key))
-            return set with { Spec = set.Spec with { Listeners = CreateGuards(set, parent) } };
-        return set;
-    }
-
-    /// <summary>
-    /// Replaces each listener that has access controls with one that serves nothing. Otherwise its requests would
-    /// reach a less specific listener on the same port of the Gateway.
-    /// </summary>
-    private List<Listener> CreateGuards(ListenerSet set, ObjectKey gateway)
-    {
-        var ns = set.Metadata.Key.Namespace;
-        var protectedSections = Policies.Find("ListenerSet", set.Metadata.Key)
-            .Where(entry => PolicyField.GetFallbackProtection(entry.Policy).IsClosed)
-            .Select(entry => entry.Target.Section).ToList();
-
-        // As in PolicyBinding, a policy for a missing listener protects the whole ListenerSet.
-        var protectsAll = protectedSections.Except(set.Spec.Listeners.Select(listener => listener.Name)).Any();
-        var guards = set.Spec.Listeners
-            .Where(listener => UnenforceableControls.HasOwnControls(listener)
-                || protectsAll || protectedSections.Contains(listener.Name))
-            .Where(listener => admittedPorts.Contains((gateway, listener.Port, listener.Protocol == "UDP")))
-            .Take(MaxGuardListeners - guardCounts.GetValueOrDefault(ns))
-            .Select(listener => listener with
-            {
-                Tls = null,
-                Filters = null,
-                AllowedRoutes = new AllowedRoutes(new RouteNamespaces("None")),
-            })
-            .ToList();
-        guardCounts[ns] = guardCounts.GetValueOrDefault(ns) + guards.Count;
-        return guards;
-    }
+        "Gateway" or "ListenerSet" => 0,
+        "TrafficPolicy" => 1,
+        _ => 2,
+    };
 }

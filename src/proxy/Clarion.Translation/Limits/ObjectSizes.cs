@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Clarion.Api;
@@ -9,6 +8,7 @@ using Clarion.Api.Policies;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Gateways;
 using Clarion.Translation.Ingresses.Admission;
 using Clarion.Translation.Ingresses.Building;
 using Clarion.Translation.Ingresses.Nginx;
@@ -38,11 +38,8 @@ internal static class ObjectSizes
     /// <summary>Every proxy resolves each name periodically. The default limit allows about 100 of them.</summary>
     private const int DnsNameBytes = 160 * 1024;
 
-    /// <summary>The part of each size that depends only on one version of the object.</summary>
-    private static readonly ConditionalWeakTable<object, ObjectSize> Cache = [];
-
     /// <param name="set">A ListenerSet of the Gateway, or null to measure the Gateway itself.</param>
-    public static ObjectSize MeasureListeners(Gateway gateway, ListenerSet? set, GatewayObjects objects)
+    public static ObjectSize MeasureListeners(Gateway gateway, ListenerSet? set, TrackedObjects objects)
     {
         var listeners = set?.Spec.Listeners ?? gateway.Spec.Listeners;
         var length = set is null
@@ -51,7 +48,7 @@ internal static class ObjectSizes
         var bundles =
             from listener in listeners
             where listener.Protocol is "HTTPS" or "TLS"
-            let validation = Gateways.ClientValidationReader.FindValidation(gateway, listener.Port)
+            let validation = ClientValidationReader.FindValidation(gateway, listener.Port)
             from reference in validation?.CaCertificateRefs ?? []
             select MeasureCaBundle(("Gateway", gateway.Metadata.Key.Namespace), reference, objects);
         var owner = (set is null ? "Gateway" : "ListenerSet", (set?.Metadata ?? gateway.Metadata).Key.Namespace);
@@ -66,7 +63,7 @@ internal static class ObjectSizes
         };
     }
 
-    public static ObjectSize Measure(TrafficPolicy policy, GatewayObjects objects)
+    public static ObjectSize Measure(TrafficPolicy policy, TrackedObjects objects)
     {
         var spec = policy.Spec;
         ParsedExpression?[] expressions =
@@ -92,7 +89,7 @@ internal static class ObjectSizes
     }
 
     /// <summary>Each port of a targeted Service can have a copy of the settings.</summary>
-    public static ObjectSize Measure(BackendTlsPolicy policy, GatewayObjects objects)
+    public static ObjectSize Measure(BackendTlsPolicy policy, TrackedObjects objects)
     {
         var ns = policy.Metadata.Key.Namespace;
         var validation = policy.Spec.Validation;
@@ -103,10 +100,21 @@ internal static class ObjectSizes
         return new ObjectSize(copies * (RuleBytes + bundleBytes));
     }
 
-    /// <param name="listeners">The listeners that the route's parentRefs select.</param>
-    public static ObjectSize Measure(string kind, IRoute route, IEnumerable<Listener> listeners, GatewayObjects objects)
+    /// <param name="findListeners">Returns the listeners of one of Clarion's parents, or null for any other.</param>
+    /// <returns>The size, or null if the route selects none of Clarion's listeners.</returns>
+    public static ObjectSize? Measure(
+        string kind, IRoute route, Func<ResourceId, IReadOnlyList<Listener>?> findListeners, TrackedObjects objects)
     {
-        var own = Cache.GetValue(route, _ => MeasureSpec(route));
+        var listeners = (
+            from parent in route.ParentRefs
+            let id = RouteParent.FindId(parent, route)
+            where id is not null
+            from listener in findListeners(id.Value) ?? []
+            where (parent.SectionName ?? listener.Name) == listener.Name
+            select listener).ToList();
+        if (listeners.Count == 0)
+            return null;
+        var own = MeasureSpec(route);
         var hostnames = HostnameMatcher.Normalize(route.Hostnames);
         var tableCount = listeners.Sum(
             listener => (long)hostnames.Count(name => HostnameMatcher.Intersects(listener.Hostname ?? "", name)));
@@ -120,7 +128,7 @@ internal static class ObjectSizes
         };
     }
 
-    public static ObjectSize Measure(Ingress ingress, GatewayObjects objects)
+    public static ObjectSize Measure(Ingress ingress, TrackedObjects objects)
     {
         var owner = (IngressNames.Kind, ingress.Metadata.Key.Namespace);
         var secrets = ingress.Spec.Tls
@@ -130,20 +138,16 @@ internal static class ObjectSizes
                 .Append(ingress.Spec.DefaultBackend)
             where backend?.Service?.Name is not null
             select new BackendReference(backend.Service!.Name!, Port: backend.Service.Port?.Number);
-        return Cache.GetValue(ingress, _ => MeasureSpec(ingress)) with
+        return MeasureSpec(ingress) with
         {
             Shared = GetAliases(ingress).Select(alias => ($"alias {alias}", (long)IngressHost.MaxAliasBytes))
-                .Concat(MeasureSecrets(owner, secrets, objects.Ingress.References ?? objects))
+                .Concat(MeasureSecrets(owner, secrets, objects))
                 .Concat(MeasureBackends(owner, backends, objects)),
         };
     }
 
-    /// <summary>Measures a TLS Secret that the namespace may use.</summary>
-    public static (string Name, long Bytes) MeasureSecret(ObjectKey key, GatewayObjects objects) =>
-        ($"Secret {key}", Math.Max(objects.GetTlsSecretSize(key), CertificateBytes));
-
     /// <summary>Measures the endpoints of a Service. Each port has a separate list.</summary>
-    public static (string Name, long Bytes) MeasureEndpoints(ObjectKey service, GatewayObjects objects) => (
+    private static (string Name, long Bytes) MeasureEndpoints(ObjectKey service, TrackedObjects objects) => (
         $"Service {service}",
         objects.GetEndpointSlices(service)
             .Sum(slice => (long)(slice.Endpoints?.Count ?? 0) * (slice.Ports?.Count ?? 0) * EndpointBytes));
@@ -204,31 +208,27 @@ internal static class ObjectSizes
         .Distinct().Take(RoutingAnnotations.MaxAliases);
 
     private static IEnumerable<(string Name, long Bytes)> MeasureBackends(
-        (string Kind, string Namespace) owner, IEnumerable<BackendReference> backends, GatewayObjects objects)
-    {
-        var services = owner.Kind == IngressNames.Kind ? objects.Ingress.References ?? objects : objects;
-        return
-            from backend in backends
-            let key = new ObjectKey(backend.Namespace ?? owner.Namespace, backend.Name)
-            where ReferenceGrantValidator.Validate(objects, owner, "Service", key) is null
-            select objects.AllowsExternalNames && services.FindService(key)?.Spec.Type == "ExternalName"
-                ? ($"ExternalName {key}:{backend.Port}", DnsNameBytes)
-                : MeasureEndpoints(key, objects);
-    }
+        (string Kind, string Namespace) owner, IEnumerable<BackendReference> backends, TrackedObjects objects) =>
+        from backend in backends
+        let key = new ObjectKey(backend.Namespace ?? owner.Namespace, backend.Name)
+        where ReferenceGrantValidator.Validate(objects, owner, "Service", key) is null
+        select objects.AllowsExternalNames && objects.FindService(key)?.Spec.Type == "ExternalName"
+            ? ($"ExternalName {key}:{backend.Port}", DnsNameBytes)
+            : MeasureEndpoints(key, objects);
 
     private static string? FindAnnotation(Ingress ingress, string name) =>
         ingress.Metadata.Annotations?.GetValueOrDefault(NginxAnnotations.Prefix + name);
 
     /// <summary>Without a grant, a Secret is not used, and its size must not appear in a message.</summary>
     private static IEnumerable<(string Name, long Bytes)> MeasureSecrets(
-        (string Kind, string Namespace) owner, IEnumerable<SecretObjectReference?> secrets, GatewayObjects objects) =>
+        (string Kind, string Namespace) owner, IEnumerable<SecretObjectReference?> secrets, TrackedObjects objects) =>
         from secret in secrets.OfType<SecretObjectReference>()
         let key = new ObjectKey(secret.Namespace ?? owner.Namespace, secret.Name)
         where ReferenceGrantValidator.Validate(objects, owner, "Secret", key) is null
-        select MeasureSecret(key, objects);
+        select ($"Secret {key}", (long)Math.Max(objects.GetTlsSecretSize(key), CertificateBytes));
 
     private static long MeasureCaBundle(
-        (string Kind, string Namespace) owner, CaCertificateReference reference, GatewayObjects objects)
+        (string Kind, string Namespace) owner, CaCertificateReference reference, TrackedObjects objects)
     {
         if (GatewayObjects.GetCaCertificateKey(reference, owner.Namespace) is not { } key)
             return 0;

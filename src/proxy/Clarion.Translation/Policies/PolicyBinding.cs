@@ -40,11 +40,12 @@ internal sealed class PolicyBinding
 
         Part = policy.Part;
         Fields = [.. policy.Fields.Except(misplaced)];
-        Warnings.AddRange(
-            misplaced.Select(entry => CreateMisplacedError(RoutingReason.SettingIgnored, entry, available)));
-        Warnings.AddRange(FindOverriddenFields(older));
-        if (available.HasFlag(TargetFeatures.Streams))
-            Warnings.AddRange(FindHttpOnlyControls());
+        Warnings =
+        [
+            .. misplaced.Select(entry => CreateMisplacedError(RoutingReason.SettingIgnored, entry, available)),
+            .. FindOverriddenFields(older),
+            .. available.HasFlag(TargetFeatures.Streams) ? FindHttpOnlyControls() : [],
+        ];
     }
 
     private PolicyBinding(PolicyTarget scope)
@@ -82,7 +83,7 @@ internal sealed class PolicyBinding
     public IReadOnlyList<PolicyField> Fields { get; } = [];
 
     /// <summary>The warnings for the fields that have no effect on the target, or only a partial effect.</summary>
-    public List<Diagnostic> Warnings { get; } = [];
+    public IReadOnlyList<Diagnostic> Warnings { get; } = [];
 
     /// <summary>Creates the binding that blocks the target of another product's access control.</summary>
     public static PolicyBinding CreateForeignDenial(PolicyTarget scope) => new(scope);

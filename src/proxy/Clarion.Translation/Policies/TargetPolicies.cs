@@ -1,5 +1,6 @@
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Inputs;
+using Clarion.Translation.Policies.Foreign;
 
 namespace Clarion.Translation.Policies;
 
@@ -11,6 +12,8 @@ internal sealed class TargetPolicies
     /// <param name="bindings">The bindings to the object and its sections, in any order.</param>
     public TargetPolicies(IReadOnlyList<PolicyBinding> bindings)
     {
+        Bindings = bindings;
+
         // One policy that denies all traffic is enough, which bounds the lists even for rejected policies.
         var deniedSections = new HashSet<string?>(StringComparer.Ordinal);
         var effective = bindings.Where(binding => binding.Part is not null).OrderBy(binding => binding.Policy.Age)
@@ -28,6 +31,9 @@ internal sealed class TargetPolicies
 
     public static TargetPolicies None { get; } = new([]);
 
+    /// <summary>All bindings, including those without an effect.</summary>
+    public IReadOnlyList<PolicyBinding> Bindings { get; }
+
     /// <summary>The bindings that have an effect. Each has a <see cref="PolicyBinding.Part"/>.</summary>
     public IReadOnlyList<PolicyBinding> All { get; }
 
@@ -38,7 +44,10 @@ internal sealed class TargetPolicies
     public IReadOnlyList<Diagnostic> Denials { get; }
 
     /// <summary>The effects of other products' policies on the object.</summary>
-    public IReadOnlyList<Diagnostic> ForeignDiagnostics { get; init; } = [];
+    public IReadOnlyList<Diagnostic> ForeignDiagnostics => ForeignReport?.Diagnostics ?? [];
+
+    /// <summary>The report about other products' policies, or null if there are none.</summary>
+    public ForeignPolicyReport? ForeignReport { get; init; }
 
     /// <summary>The bindings to the whole object, the newest first.</summary>
     public IEnumerable<PolicyBinding> ForObject => bySection[null];
@@ -53,12 +62,4 @@ internal sealed class TargetPolicies
     /// <summary>Returns the protection that the policies give a section, or the whole object for null.</summary>
     public Protection GetProtection(string? section) =>
         Protection.Combine(GetEffective(section).Select(binding => binding.Protection));
-
-    /// <summary>Returns whether rules that were read with other policies are also valid for these policies.</summary>
-    public bool HasSameEffect(TargetPolicies other) => this == other
-        || (ForeignDiagnostics.SequenceEqual(other.ForeignDiagnostics)
-            && All.Select(GetEffect).SequenceEqual(other.All.Select(GetEffect)));
-
-    private static (string? Section, string Name, bool IsOpen, bool DeniesAll) GetEffect(PolicyBinding entry) =>
-        (entry.Scope.Section, entry.Part!.Name, entry.Protection.IsOpen, entry.DeniesAll);
 }

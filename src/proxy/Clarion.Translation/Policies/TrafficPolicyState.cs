@@ -1,99 +1,85 @@
 using Clarion.Api;
-using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Policies;
-using Clarion.Api.Vocabulary;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Backends;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Policies.Reading;
-using Clarion.Translation.Reasons;
-using Clarion.Translation.Validation;
 
 namespace Clarion.Translation.Policies;
 
-/// <summary>Holds the validated settings of a TrafficPolicy and its bindings during one translation.</summary>
-internal sealed class TrafficPolicyState
+/// <summary>A validated TrafficPolicy with its resolved references.</summary>
+internal sealed record TrafficPolicyState(TrafficPolicy Policy)
 {
-    private readonly TrafficPolicy policy;
-    private readonly IReadOnlyList<PolicyTarget> targets;
-    private IReadOnlyList<Diagnostic> referenceErrors = [];
-    private IReadOnlyList<Diagnostic> ignoredReferences = [];
-    private Diagnostic? certificateWarning;
+    /// <summary>Stands for any access control of another product. It has no fields and is the newest policy.</summary>
+    public static TrafficPolicyState Foreign { get; } =
+        new(new TrafficPolicy { Metadata = new ObjectMeta { CreationTimestamp = DateTimeOffset.MaxValue } });
 
-    /// <param name="age">The position among all policies, where 0 is the oldest.</param>
-    public TrafficPolicyState(TrafficPolicy policy, IReadOnlyList<PolicyTarget> targets, int age)
-    {
-        this.policy = policy;
-        this.targets = targets;
-        Age = age;
-        Fields = [.. PolicyField.All.Where(entry => entry.GetValue(policy.Spec) is not null)];
-        FallbackProtection = PolicyField.GetFallbackProtection(policy);
-        NamesObjects = CountNamedEntries(policy.Spec) > 0 || policy.Spec.Tls?.DefaultCertificateRef is not null;
-        Errors = [RoutingReason.TargetNotFound.ToDiagnostic($"TrafficPolicy {Key} has no target that is served.")];
-    }
+    public ObjectKey Key => Policy.Metadata.Key;
 
-    /// <summary>Stands for any access control of another product. It has no fields and is never read.</summary>
-    public static TrafficPolicyState Foreign { get; } = new(new TrafficPolicy(), [], age: int.MaxValue);
+    public TrafficPolicySpec Spec => Policy.Spec;
 
-    public ObjectKey Key => policy.Metadata.Key;
-
-    public TrafficPolicySpec Spec => policy.Spec;
-
-    public int Age { get; }
+    /// <summary>The order of precedence, in which the oldest policy comes first.</summary>
+    public (DateTimeOffset? CreatedAt, ObjectKey Key) Age => (Policy.Metadata.CreationTimestamp, Key);
 
     /// <summary>The fields that the policy sets, except for those that an unresolved reference disables.</summary>
-    public List<PolicyField> Fields { get; }
+    public IReadOnlyList<PolicyField> Fields { get; private init; } =
+        [.. PolicyField.All.Where(entry => entry.GetValue(Policy.Spec) is not null)];
 
     /// <inheritdoc cref="PolicyField.GetFallbackProtection"/>
-    public Protection FallbackProtection { get; }
+    public Protection FallbackProtection { get; } = PolicyField.GetFallbackProtection(Policy);
 
-    /// <summary>Whether the policy references a Secret or ConfigMap.</summary>
-    public bool NamesObjects { get; }
+    /// <summary>The reasons why the policy cannot apply to any target.</summary>
+    public IReadOnlyList<Diagnostic> Errors { get; private init; } = [];
 
-    /// <summary>The reasons why the policy cannot apply to any target. Empty after a successful read.</summary>
-    public IReadOnlyList<Diagnostic> Errors { get; private set; }
+    /// <inheritdoc cref="PolicyContext.ReferenceErrors"/>
+    public IReadOnlyList<Diagnostic> ReferenceErrors { get; private init; } = [];
+
+    /// <inheritdoc cref="PolicyContext.IgnoredReferences"/>
+    public IReadOnlyList<Diagnostic> IgnoredReferences { get; private init; } = [];
 
     /// <summary>The settings for the proxies, or null if there is an error.</summary>
-    public PolicyPart? Part { get; private set; }
+    public PolicyPart? Part { get; private init; }
 
     /// <summary>The settings for ports and listeners, or null if there is an error.</summary>
-    public PortSettings? PortSettings { get; private set; }
-
-    /// <summary>The result for each target that exists and belongs to Clarion.</summary>
-    public Dictionary<PolicyTarget, PolicyBinding> Bindings { get; } = [];
+    public PortSettings? PortSettings { get; private init; }
 
     /// <summary>Returns the number of entries of Secrets and ConfigMaps that a policy copies.</summary>
     public static int CountNamedEntries(TrafficPolicySpec spec) => (spec.ErrorPages ?? []).Select(page => page.Body)
         .Append(spec.DirectResponse?.Body).Select(object? (body) => body?.ConfigMapRef)
         .Append(spec.Jwt?.Jwks?.ConfigMapRef).Append(spec.BasicAuth).Count(reference => reference is not null);
 
-    /// <summary>Validates the policy and resolves its references.</summary>
-    public void Read(GatewayObjects objects, BackendResolver backends)
+    /// <summary>Validates a policy and resolves its references.</summary>
+    /// <param name="limitError">The error if the policy exceeds a limit, or null.</param>
+    public static TrafficPolicyState Read(
+        TrafficPolicy policy, Diagnostic? limitError, TrackedObjects objects, BackendResolver backends)
     {
-        if (objects.FindRejection(Kinds.TrafficPolicy.Kind, Key) is { } rejection)
-        {
-            Errors = [rejection.Error];
-            return;
-        }
-
+        if (limitError is not null)
+            return new TrafficPolicyState(policy) { Errors = [limitError] };
         var context = new PolicyContext(Kinds.TrafficPolicy.Kind, policy.Metadata, objects, backends);
         if (policy.Metadata.Unreadable is { } path)
             context.Reject(path, "cannot be read", "Correct the type of the value.");
         var proxyPolicy = PolicyReader.Read(policy.Spec, context);
         var portSettings = ConnectionReader.ReadPortSettings(policy.Spec, context);
-        referenceErrors = context.ReferenceErrors;
-        ignoredReferences = context.IgnoredReferences;
-        Errors = context.Errors;
-        if (Errors.Count > 0)
-            return;
+        var state = new TrafficPolicyState(policy)
+        {
+            Errors = context.Errors,
+            ReferenceErrors = context.ReferenceErrors,
+            IgnoredReferences = context.IgnoredReferences,
+        };
+        if (state.Errors.Count > 0)
+            return state;
+        var fields = state.Fields.ToList();
         if (proxyPolicy.ErrorPages is null)
-            Fields.Remove(PolicyField.ErrorPages);
+            fields.Remove(PolicyField.ErrorPages);
         if (portSettings.DefaultCertificate is null)
-            Fields.Remove(PolicyField.DefaultCertificate);
-        Part = new PolicyPart(Key.ToString(), proxyPolicy, context.Backends);
-        PortSettings = portSettings;
-        certificateWarning = portSettings.DefaultCertificate?.FindValidityProblem(objects.Now);
+            fields.Remove(PolicyField.DefaultCertificate);
+        return state with
+        {
+            Fields = fields,
+            Part = new PolicyPart(state.Key.ToString(), proxyPolicy, context.Backends),
+            PortSettings = portSettings,
+        };
     }
 
     /// <summary>
@@ -102,88 +88,4 @@ internal sealed class TrafficPolicyState
     /// </summary>
     public PolicyPart CreateDenyAllPart() =>
         new(Part is null ? Key.ToString() : $"{Key} (denied)", ProxyPolicy.DenyAll, []);
-
-    public PolicyReport CreateReport()
-    {
-        // A policy without targets reports on itself, because conditions exist only for an ancestor.
-        var reportedTargets = targets.DefaultIfEmpty(new PolicyTarget(Kinds.TrafficPolicy.Kind, Key));
-        var ancestors = reportedTargets.Select(target => new PolicyAncestorStatus(
-            CreateReference(target), ControllerNames.Gateway,
-            StatusConditions.Shorten(CreateConditions(target), targets.Count)));
-        var bindings = targets.Where(Bindings.ContainsKey).Select(target => Bindings[target]);
-        return new PolicyReport(
-            new PolicyStatus([.. ancestors]),
-            RoutingDiagnostics.ForObject(Kinds.TrafficPolicy.Kind, Key, reportedTargets.SelectMany(GetDiagnostics)))
-        {
-            Bindings = [.. bindings],
-        };
-    }
-
-    private static ParentReference CreateReference(PolicyTarget target)
-    {
-        var group = target.Kind switch
-        {
-            "Ingress" or "IngressClass" => "networking.k8s.io",
-            "TrafficPolicy" => Kinds.TrafficPolicy.Group,
-            _ => Kinds.GatewayGroup,
-        };
-        var ns = target.Key.Namespace.Length > 0 ? target.Key.Namespace : null;
-        return new ParentReference(target.Key.Name, group, target.Kind, ns, target.Section);
-    }
-
-    private Diagnostic CreateMissingTargetError(PolicyTarget target)
-    {
-        var detail = targets.Count == 0
-            ? $"TrafficPolicy {Key} has no targetRefs, and no GatewayClass or IngressClass names it."
-            : $"{target.Kind} {target.Key} does not exist or is not served by Clarion.";
-        return RoutingReason.TargetNotFound.ToDiagnostic(detail, "Create the target or correct spec.targetRefs.")
-            .AtField("spec.targetRefs").WithRelated(target.Kind, target.Key);
-    }
-
-    private List<Diagnostic> FindIgnoredSettings(PolicyBinding binding) =>
-        [.. binding.Warnings, .. IgnoredAnnotations.Find("TrafficPolicy", policy.Metadata)];
-
-    private IEnumerable<Diagnostic?> GetDiagnostics(PolicyTarget target)
-    {
-        if (!Bindings.TryGetValue(target, out var binding))
-            return [CreateMissingTargetError(target)];
-        var effect = binding.DeniesAll ? DiagnosticEffect.FailsClosed : DiagnosticEffect.Rejected;
-        return
-        [
-            .. binding.Errors.Select(error => error with { Effect = effect }),
-            .. ignoredReferences,
-            .. FindIgnoredSettings(binding),
-            certificateWarning,
-        ];
-    }
-
-    private List<Condition> CreateConditions(PolicyTarget target)
-    {
-        var generation = policy.Metadata.Generation;
-        if (!Bindings.TryGetValue(target, out var binding))
-            return [StatusConditions.Create("Accepted", generation, CreateMissingTargetError(target))];
-
-        var accepted = StatusConditions.Create("Accepted", generation, binding.Errors);
-        if (binding.Errors.Count > 0)
-        {
-            var effect = binding.DeniesAll
-                ? $"Until then, all traffic of {binding.Scope} is rejected."
-                : "Until then, the policy is ignored.";
-            if (binding.Fields.Count > 0)
-                effect += " Only spec.service still applies.";
-            accepted = accepted with { Message = $"{accepted.Message} {effect}" };
-        }
-
-        var disabled = ignoredReferences
-            .Select(error => RoutingReason.SettingIgnored.ToDiagnostic(error.Message, error.Fix));
-        return
-        [
-            accepted,
-            StatusConditions.Create("ResolvedRefs", generation, [.. referenceErrors, .. ignoredReferences]),
-            .. StatusConditions.CreateWarning(
-                StatusConditions.SettingsIgnored, generation, [.. disabled, .. FindIgnoredSettings(binding)]),
-            .. StatusConditions.CreateWarning(
-                StatusConditions.CertificateNotValid, generation, RoutingDiagnostics.ToList(certificateWarning)),
-        ];
-    }
 }

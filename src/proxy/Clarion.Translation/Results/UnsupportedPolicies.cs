@@ -15,7 +15,7 @@ public sealed class UnsupportedPolicies(TranslationResult translation, IEnumerab
     private ILookup<ObjectKey, ParentReference> ParentsByService => field ??= (
         from entry in routes
         let ns = entry.Route.Metadata.Key.Namespace
-        from status in translation.Routes.GetValueOrDefault(new RouteId(entry.Kind, entry.Route.Metadata.Key), [])
+        from status in translation.Routes.GetValueOrDefault(new ResourceId(entry.Kind, entry.Route.Metadata.Key), [])
         let reference = status.ParentRef
         let parent = new ParentReference(reference.Name, reference.Group, reference.Kind, reference.Namespace ?? ns)
         from backend in GetBackends(entry.Route)

@@ -12,16 +12,17 @@ internal sealed record AttachedRule(
     /// <summary>Returns the rules of a route, for each listener on which any policy affects the route.</summary>
     public static IEnumerable<AttachedRule> FindWithPolicies(RouteState route)
     {
-        if (route.Part?.Route is not { } part)
+        if (route.Part is not { } part)
             return [];
+        var routePolicies = route.PolicyParts.ToList();
         return
             from listener in route.Listeners
             where listener.Error is null
-                && route.PolicyParts.Count + listener.Policies.Inherited.Count + listener.Policies.Own.Count > 0
+                && routePolicies.Count + listener.Policies.Inherited.Count + listener.Policies.Own.Count > 0
             let inherited = listener.Policies.Inherited.Concat(listener.Policies.Own).Select(entry => entry.Part!)
             from rule in part.Rules.Select(rule => (rule.Policies, rule.Backends))
                 .Concat(part.Streams.Select(rule => (rule.Policies, rule.Backends)))
-            let own = (rule.Policies ?? []).Select(name => route.PolicyParts.First(entry => entry.Name == name))
+            let own = (rule.Policies ?? []).Select(name => routePolicies.First(entry => entry.Name == name))
             select new AttachedRule(listener, [.. inherited, .. own], rule.Backends);
     }
 }

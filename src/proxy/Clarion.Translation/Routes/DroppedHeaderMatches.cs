@@ -9,7 +9,7 @@ internal static class DroppedHeaderMatches
     /// <summary>Returns the warning for an attached route, or null.</summary>
     public static Diagnostic? Find(RouteState route)
     {
-        var header = (route.Part?.Route?.Rules ?? [])
+        var header = (route.Part?.Rules ?? [])
             .SelectMany(rule => rule.Matches)
             .SelectMany(match => match.Headers ?? [])
             .FirstOrDefault(match => !CanonicalHeaderName.IsCanonical(match.Name));

@@ -23,11 +23,20 @@ internal static class RouteGuard
     /// <summary>The number of instructions of the largest expression that is kept as it is.</summary>
     private const int MaxPatternSize = 100;
 
+    /// <summary>Returns the rules that a rejected route keeps, which may be none.</summary>
+    public static TranslatedRules Create(IRoute route, TargetPolicies policies, Rejection rejection) => new()
+    {
+        Http = rejection.AllowsGuard ? CreateHttpRules(route, policies) : [],
+        Streams = rejection.AllowsGuard ? CreateStreamRules(route, policies) : [],
+        DroppedRuleErrors = [rejection.Error],
+        HasNoUsableRules = true,
+    };
+
     /// <summary>Returns whether a rule has an access control.</summary>
     private static bool IsNeeded(HttpRouteRule rule, TargetPolicies policies) =>
         !policies.GetProtection(rule.Name).IsOpen || HasAccessFilter(rule);
 
-    public static IReadOnlyList<HttpRule> CreateHttpRules(IRoute route, TargetPolicies policies) =>
+    private static IReadOnlyList<HttpRule> CreateHttpRules(IRoute route, TargetPolicies policies) =>
     [
         .. from rule in route.GetHttpRules().Index()
            where IsNeeded(rule.Item, policies)
@@ -40,7 +49,7 @@ internal static class RouteGuard
            },
     ];
 
-    public static IReadOnlyList<StreamRule> CreateStreamRules(IRoute route, TargetPolicies policies) =>
+    private static IReadOnlyList<StreamRule> CreateStreamRules(IRoute route, TargetPolicies policies) =>
         route is StreamRoute && policies.All.Any(entry => !entry.Protection.IsOpen)
             ? [new StreamRule(route.Metadata.Key.ToString(), [], [])]
             : [];

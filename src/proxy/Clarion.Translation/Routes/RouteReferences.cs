@@ -11,21 +11,11 @@ namespace Clarion.Translation.Routes;
 /// </summary>
 internal static class RouteReferences
 {
-    /// <returns>A result that has the lookups and their errors, but no rules.</returns>
-    public static TranslatedRules Read(string kind, IRoute route, BackendResolver backends)
-    {
-        var lookups = new List<BackendLookup>();
-        var errors = new List<Diagnostic>();
-        foreach (var (ruleIndex, reference, field) in GetReferences(route))
-        {
-            var resolution = backends.Resolve(kind, route.Metadata, reference, field);
-            lookups.Add(new BackendLookup(reference, field, resolution));
-            if (resolution.Error is { } error)
-                errors.Add(error.AtField(RoutingDiagnostics.GetRuleField(ruleIndex)));
-        }
-
-        return new TranslatedRules(kind) { BackendLookups = lookups, ReferenceErrors = errors };
-    }
+    public static IEnumerable<Diagnostic> FindErrors(string kind, IRoute route, BackendResolver backends) =>
+        from entry in GetReferences(route)
+        let error = backends.Resolve(kind, route.Metadata, entry.Reference, entry.Field).Error
+        where error is not null
+        select error.AtField(RoutingDiagnostics.GetRuleField(entry.RuleIndex));
 
     public static IEnumerable<(int RuleIndex, BackendReference Reference, string Field)> GetReferences(IRoute route)
     {

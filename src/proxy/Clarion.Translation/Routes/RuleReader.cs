@@ -17,8 +17,7 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
     private static readonly IReadOnlyList<HttpRouteMatch> MatchAll = [new(new HttpPathMatch("PathPrefix", "/"))];
 
     private readonly List<Diagnostic> ruleErrors = [];
-    private readonly List<BackendLookup> lookups = [];
-    private readonly HashSet<PolicyState> policies = [];
+    private readonly List<Backend> resolved = [];
 
     private string RouteName { get; } = route.Metadata.Key.ToString();
 
@@ -112,12 +111,11 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
         .Concat(rule.BackendRefs.SelectMany(backend => backend.Filters ?? []))
         .Any(filter => filter.Type == "ExternalAuth");
 
-    private TranslatedRules CreateResult(IReadOnlyList<HttpRule> rules) => new(kind)
+    private TranslatedRules CreateResult(IReadOnlyList<HttpRule> rules) => new()
     {
         Http = rules,
         DroppedRuleErrors = ruleErrors,
-        BackendLookups = lookups,
-        Policies = policies,
+        Backends = resolved,
         HasNoUsableRules = ruleErrors.Count > 0
             && rules.All(rule => rule.Backends.Count + rule.Filters.Count == 0 && rule.Policies is null),
     };
@@ -171,12 +169,12 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
         return servers.ToList() is { Count: > 0 } serverList ? serverList : null;
     }
 
-    /// <summary>Resolves a backend reference and records the lookup and the backend's policies.</summary>
+    /// <summary>Resolves and records a backend. <see cref="RouteReferences"/> reports the errors.</summary>
     private Backend? ResolveBackend(BackendReference reference, string field)
     {
-        var resolution = backends.Resolve(kind, route.Metadata, reference, field);
-        lookups.Add(new BackendLookup(reference, field, resolution));
-        policies.UnionWith(resolution.Backend?.Policies ?? []);
-        return resolution.Backend;
+        var backend = backends.Resolve(kind, route.Metadata, reference, field).Backend;
+        if (backend is not null)
+            resolved.Add(backend);
+        return backend;
     }
 }

@@ -9,7 +9,7 @@ namespace Clarion.Translation.Validation;
 internal static class MissingPolicyTargets
 {
     /// <summary>Returns a warning for each missing target.</summary>
-    public static IEnumerable<Diagnostic> Find(BackendTlsPolicy policy, GatewayObjects objects) =>
+    public static IEnumerable<Diagnostic> Find(BackendTlsPolicy policy, TrackedObjects objects) =>
         from target in policy.Spec.TargetRefs
         where target is { Group: null or "", Kind: "Service" }
         let service = new ObjectKey(policy.Metadata.Key.Namespace, target.Name)

@@ -19,7 +19,8 @@ internal sealed class RuleDescriber(GatewayObjects objects, TranslationResult re
         objects.TrafficPolicies.ToDictionary(policy => policy.Metadata.Key);
 
     private readonly Dictionary<ObjectId, Gateway> gateways =
-        objects.GetManagedGateways().ToDictionary(gateway => gateway.Metadata.Key.ToObjectId("Gateway"));
+        objects.Gateways.Where(gateway => result.Gateways.ContainsKey(gateway.Metadata.Key))
+            .ToDictionary(gateway => gateway.Metadata.Key.ToObjectId("Gateway"));
 
     private readonly Dictionary<ObjectId, IRoute> routes =
         objects.Routes.ToDictionary(entry => entry.Route.Metadata.Key.ToObjectId(entry.Kind), entry => entry.Route);

@@ -115,7 +115,7 @@ internal sealed class ExampleCluster(JsonObject objects)
         FindService = key => Exists(key)
             ? new Service { Spec = new() { Ports = [new("web", "TCP", 80), new("dns", "UDP", 80)] } }
             : null,
-        FindCertificate = key => Exists(key) ? new TlsCertificate($"chain {key}", "key") : null,
+        FindTlsSecret = key => Exists(key) ? new TlsSecret(new TlsCertificate($"chain {key}", "key")) : null,
         FindCaCertificates = key => Exists(key) ? $"CA {key}" : null,
         FindProxyPort = (_, port) => 20_000 + port,
     };

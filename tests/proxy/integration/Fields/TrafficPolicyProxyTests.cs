@@ -241,7 +241,7 @@ public sealed class TrafficPolicyProxyTests : TlsProxyTest
             BackendTlsPolicies = [],
             GetEndpointSlices = key => key == new ObjectKey("a", "web") ? [slice] : [],
             FindProxyPort = (_, _) => Port,
-            FindCertificate = key => TestCertificateAuthority.SelfSign(key.Name, "a.example", ServerKey),
+            FindTlsSecret = key => new(TestCertificateAuthority.SelfSign(key.Name, "a.example", ServerKey)),
             FindSecretContent = _ =>
                 ObjectContent.FromSecret(new Secret { Data = new Dictionary<string, string> { ["auth"] = users } }),
             FindConfigMapContent = _ => ObjectContent.FromConfigMap(new ConfigMap { Data = pages }),

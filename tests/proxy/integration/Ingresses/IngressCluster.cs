@@ -9,6 +9,7 @@ using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Credentials;
 using Clarion.Kubernetes.Informers;
 using Clarion.Primitives;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Clarion.Tests.Integration.Proxy.Fields;
 using Clarion.Translation;
@@ -30,16 +31,17 @@ internal sealed class IngressCluster : IAsyncDisposable
         NullLoggerFactory.Instance);
 
     private readonly Translator translator = new();
-    private readonly InputReader reader;
-    private readonly InputWatcher watcher;
+    private readonly InformerSource source;
+    private readonly InputLoader loader;
     private readonly Dictionary<ObjectKey, ObjectContent> namedSecrets = [];
     private int lastVersion;
+    private (NamespaceLimits, Tenancy, bool, Delegate)? lastOptions;
 
     public IngressCluster()
     {
         Informers = new GatewayInformers(client, "edge", TimeProvider.System, NullLogger.Instance, servesIngress: true);
-        reader = CreateReader();
-        watcher = new InputWatcher(Informers, reader, () => { });
+        source = new InformerSource(Informers, () => { });
+        loader = new InputLoader(source, CertificateReader.Parser, "edge");
         PutClass("clarion", "ingressclass.kubernetes.io/is-default-class: 'true'");
     }
 
@@ -57,10 +59,11 @@ internal sealed class IngressCluster : IAsyncDisposable
 
     public Tenancy Tenancy { get; private set; } = Tenancy.Off;
 
-    public int FullTranslationCount { get; private set; }
+    /// <summary>The changed parts of the last <see cref="Translate"/>, including its repetitions.</summary>
+    public HashSet<PartKey> SentParts { get; } = [];
 
-    /// <summary>The Secrets whose content has been looked up since the last full translation started.</summary>
-    public HashSet<ObjectKey> TrackedSecrets { get; } = [];
+    /// <summary>The Secrets that the controller reads for annotations and policies.</summary>
+    public IReadOnlyList<ObjectKey> TrackedSecrets => Informers.NamedSecrets.Keys;
 
     /// <summary>Creates annotations of ingress-nginx in YAML flow style.</summary>
     /// <param name="annotations">Each annotation as NAME=VALUE, without the prefix.</param>
@@ -80,7 +83,7 @@ internal sealed class IngressCluster : IAsyncDisposable
 
     public ValueTask DisposeAsync()
     {
-        watcher.Dispose();
+        source.Dispose();
         return client.DisposeAsync();
     }
 
@@ -114,7 +117,6 @@ internal sealed class IngressCluster : IAsyncDisposable
     {
         Tenancy = new Tenancy(assignments.Select(entry => entry.Split('='))
             .ToDictionary(entry => entry[0], IReadOnlyList<string> (entry) => entry[1].Split('+')));
-        watcher.RequestFullTranslation();
     }
 
     /// <summary>Creates a Service with port 80, which is named <c>http</c>.</summary>
@@ -157,7 +159,6 @@ internal sealed class IngressCluster : IAsyncDisposable
         var data = entries.ToDictionary(
             entry => entry.Key, entry => Convert.ToBase64String(Encoding.UTF8.GetBytes(entry.Value)));
         namedSecrets[CreateMetadata(name).Key] = ObjectContent.FromSecret(new Secret { Data = data });
-        watcher.RequestFullTranslation();
     }
 
     /// <param name="ingress">The name of the target, or null for a policy without targets.</param>
@@ -174,24 +175,35 @@ internal sealed class IngressCluster : IAsyncDisposable
     public static void Delete<T>(Informer<T> informer, string name)
         where T : class, IObject => informer.Cache.Remove(CreateMetadata(name).Key);
 
-    /// <summary>Translates the changes as the controller does, which is incrementally if possible.</summary>
+    /// <summary>Translates the changes as the controller does, until it has received all Secrets by name.</summary>
     public TranslationResult Translate()
     {
-        watcher.ConsumeChanges();
-        var changes = watcher.TakeChanges();
-        if (changes is null || translator.NeedsFullTranslation(changes))
+        var options = (Limits, Tenancy, AllowsExternalNames, (Delegate)FindProxyPort);
+        var startsOver = lastOptions != options;
+        lastOptions = options;
+        var changes = source.TakeChanges();
+        SentParts.Clear();
+        while (true)
         {
-            changes = null;
-            FullTranslationCount++;
-            TrackedSecrets.Clear();
+            var result = translator.Update(Load(loader), startsOver ? null : changes);
+            SentParts.UnionWith(result.Parts.Delta.Parts.Select(part => part.Key));
+            source.RemoveUnused(translator);
+            SupplyNamedSecrets();
+            changes = source.TakeChanges();
+            if (changes.Objects.Count == 0)
+                return result;
+            startsOver = false;
         }
-
-        return translator.Update(Complete(reader.Read(isFullTranslation: changes is null)), changes);
     }
 
     /// <summary>Translates all objects without a cache.</summary>
-    public TranslationResult TranslateFromScratch() =>
-        Translator.Translate(Complete(CreateReader().Read(isFullTranslation: true)));
+    public TranslationResult TranslateFromScratch(string? defaultLoadBalancerClass = null)
+    {
+        using var current = new InformerSource(Informers, () => { });
+        current.TakeChanges();
+        var input = Load(new InputLoader(current, CertificateReader.Parser, "edge"));
+        return Translator.Translate(input with { DefaultLoadBalancerClass = defaultLoadBalancerClass });
+    }
 
     /// <summary>Translates the changes, and returns each problem of an Ingress as "REASON: MESSAGE".</summary>
     public List<string> GetProblems(string name) =>
@@ -203,23 +215,22 @@ internal sealed class IngressCluster : IAsyncDisposable
     private static ObjectMeta CreateMetadata(string name) =>
         new() { Namespace = name.Split('/')[0], Name = name.Split('/')[1] };
 
-    private InputReader CreateReader() => new(Informers)
+    private void SupplyNamedSecrets()
     {
-        Ingress = { OpaqueSecrets = { Fetch = key => namedSecrets.GetValueOrDefault(key, ObjectContent.NotFound) } },
-    };
+        foreach (var cache in new[] { Informers.NamedSecrets, Informers.OpaqueTlsSecrets })
+        {
+            foreach (var key in cache.Keys)
+                cache.SetContent(key, namedSecrets.GetValueOrDefault(key, ObjectContent.NotFound));
+        }
+    }
 
-    private GatewayObjects Complete(GatewayObjects objects) => objects with
+    private GatewayObjects Load(InputLoader input) => input.Load() with
     {
         Limits = Limits,
         Tenancy = Tenancy,
         FindProxyPort = FindProxyPort,
         Now = DateTimeOffset.UnixEpoch.AddYears(50),
         AllowsExternalNames = AllowsExternalNames,
-        FindSecretContent = key =>
-        {
-            TrackedSecrets.Add(key);
-            return namedSecrets.GetValueOrDefault(key, ObjectContent.NotFound);
-        },
     };
 
     private void Put<T>(Informer<T> informer, JsonNode content)

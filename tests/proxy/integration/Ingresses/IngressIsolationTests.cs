@@ -1,6 +1,4 @@
 using Clarion.Api.Core;
-using Clarion.GatewayController;
-using Clarion.Translation;
 
 namespace Clarion.Tests.Integration.Proxy.Ingresses;
 
@@ -18,11 +16,9 @@ public sealed class IngressIsolationTests : IngressProxyTest
             Status = new ServiceStatus { LoadBalancer = status },
         });
 
-        var result = Translator.Translate(new InputReader(Cluster.Informers).Read(isFullTranslation: true) with
-        {
-            AllowsExternalNames = true,
-            FindProxyPort = Cluster.FindProxyPort,
-        });
+        Cluster.AllowsExternalNames = true;
+
+        var result = Cluster.TranslateFromScratch();
 
         Assert.Equal(2, result.Snapshot.Ports.Count);
         Assert.All(result.Snapshot.Ports, port => Assert.Equal(["192.0.2.1", "10.96.0.7"], port.Addresses));
@@ -34,11 +30,11 @@ public sealed class IngressIsolationTests : IngressProxyTest
     {
         var secrets = Cluster.Informers.NamedSecrets;
         secrets.Find(new("a", "users"));
-        secrets.RemoveUnused();
+        secrets.RemoveUnused(_ => true);
         Assert.True(secrets.IsLoading);
 
         secrets.Find(new("b", "new-in-each-translation"));
-        secrets.RemoveUnused();
+        secrets.RemoveUnused(key => key.Namespace == "b");
 
         Assert.False(secrets.IsLoading);
     }

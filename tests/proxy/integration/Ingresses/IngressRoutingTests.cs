@@ -80,7 +80,6 @@ public sealed class IngressRoutingTests : IngressProxyTest
 
         await AssertOutcomesAsync("https://shop.example/ -> a/web");
         Assert.Empty(Cluster.GetProblems("a/site"));
-        Assert.Equal(1, Cluster.FullTranslationCount);
     }
 
     [Fact]

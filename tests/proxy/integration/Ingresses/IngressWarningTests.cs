@@ -1,6 +1,4 @@
-using Clarion.GatewayController;
 using Clarion.Routing.Snapshots;
-using Clarion.Translation;
 using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
 
 namespace Clarion.Tests.Integration.Proxy.Ingresses;
@@ -101,11 +99,7 @@ public sealed class IngressWarningTests : AnnotationTest
         var service = Cluster.Translate().Ingresses.Classes["clarion"].Service.BuildService(existing);
         Cluster.Put(Cluster.Informers.Services, service);
 
-        var result = Translator.Translate(new InputReader(Cluster.Informers).Read(isFullTranslation: true) with
-        {
-            DefaultLoadBalancerClass = wanted,
-            FindProxyPort = Cluster.FindProxyPort,
-        });
+        var result = Cluster.TranslateFromScratch(wanted);
 
         var problems = result.Ingresses.Classes["clarion"].Problems;
         Assert.Equal(isReported ? 1 : 0, problems.Count);

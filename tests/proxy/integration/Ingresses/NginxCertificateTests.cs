@@ -1,4 +1,4 @@
-using Clarion.GatewayController.Ingresses;
+using Clarion.GatewayController;
 using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
 
 namespace Clarion.Tests.Integration.Proxy.Ingresses;
@@ -144,7 +144,7 @@ public sealed class NginxCertificateTests : AnnotationTest
     [Fact]
     public async Task Missing_Secrets_of_one_namespace_are_limited_and_do_not_affect_another()
     {
-        const int Limit = OpaqueTlsInput.MaxPerNamespace;
+        const int Limit = GatewayInformers.MaxOpaqueTlsSecrets;
         var certificate = Authority.Issue("x.apps.example");
         Cluster.PutNamedSecret("a/opaque", ("tls.crt", certificate.Chain), ("tls.key", certificate.Key));
         for (var i = 0; i <= Limit; i++)
@@ -153,6 +153,9 @@ public sealed class NginxCertificateTests : AnnotationTest
 
         await AssertOutcomesAsync("https://x.apps.example/ -> a/web");
         AssertProblem($"b/s{Limit}", $"more than {Limit} TLS Secrets");
+
+        Delete(Cluster.Informers.Ingress.Ingresses, "b/s0");
+        AssertProblem($"b/s{Limit}", "not found");
     }
 
     private void PutHosts(string name, string hosts, string tls = "", string annotations = "")

@@ -44,7 +44,7 @@ public sealed class TranslationWorkTests : IAsyncDisposable
     }
 
     [Fact]
-    public void Unchanged_Ingress_is_not_parsed_again_in_a_full_translation()
+    public void Unchanged_Ingress_is_not_parsed_again_when_another_class_is_added()
     {
         Put("a/site", ["shop"], SlowToParse(40), Regex, "rewrite-target=/$1");
         Put("a/admin", ["shop"], ["/admin"], Private);
@@ -53,7 +53,6 @@ public sealed class TranslationWorkTests : IAsyncDisposable
         cluster.PutClass("other");
 
         Assert.InRange(Measure(() => cluster.Translate()), 1, first / 5);
-        Assert.Equal(2, cluster.FullTranslationCount);
     }
 
     [Fact]

@@ -60,7 +60,7 @@ public sealed class CertManagerAndExternalDnsTests
     }
 
     private IEnumerable<string> GetDnsRecords(HttpRoute route, TranslationResult translation) =>
-        from status in translation.Routes[new RouteId("HTTPRoute", route.Metadata.Key)]
+        from status in translation.Routes[new ResourceId("HTTPRoute", route.Metadata.Key)]
         where status.Conditions.First(condition => condition.Type == "Accepted").Status == "True"
         let parent = status.ParentRef
         from gateway in cluster.Gateways

@@ -30,7 +30,7 @@ public sealed class CertificateValidationTests
         Assert.Equal(backend is null ? [] : ["certificates"], translation.Snapshot.BackendTls.Values
             .Select(tls => tls.CaCertificates));
         // An invalid policy does not affect the conditions of the route.
-        Assert.All(translation.Routes[new RouteId("HTTPRoute", new("a", "www"))][0].Conditions,
+        Assert.All(translation.Routes[new ResourceId("HTTPRoute", new("a", "www"))][0].Conditions,
             condition => Assert.Equal("True", condition.Status));
     }
 

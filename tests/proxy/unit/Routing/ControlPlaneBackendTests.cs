@@ -3,7 +3,6 @@ using Clarion.Api.Discovery;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Translation;
-using Clarion.Translation.Backends;
 using Clarion.Translation.Inputs;
 
 namespace Clarion.Tests.Unit.Routing;
@@ -38,7 +37,8 @@ public sealed class ControlPlaneBackendTests
         foreach (var hasConsent in new[] { false, true })
         {
             var objects = GetObjects() with { AllowsControlPlaneBackends = hasConsent };
-            var hostError = new BackendResolver(objects, null).ResolveHostname(host, port, usesTls: true, "").Error;
+            var hostError = RoutingTestCluster.CreateResolver(objects)
+                .ResolveHostname(host, port, usesTls: true, "").Error;
             var policyError = Translator.Translate(objects).TrafficPolicies.Values.Single().Diagnostics
                 .FirstOrDefault(entry => entry.IsError);
 
@@ -54,7 +54,7 @@ public sealed class ControlPlaneBackendTests
     public void Service_of_the_API_server_needs_consent(bool hasConsent)
     {
         var objects = GetObjects() with { AllowsControlPlaneBackends = hasConsent };
-        var resolution = new BackendResolver(objects, null)
+        var resolution = RoutingTestCluster.CreateResolver(objects)
             .Resolve("Ingress", ApiService.Metadata, new BackendReference("kubernetes", Port: 443), "");
 
         Assert.Equal(hasConsent, resolution.Error is null);
@@ -75,7 +75,7 @@ public sealed class ControlPlaneBackendTests
         translator.Update(GetObjects());
 
         AddSlice(ns, service, address, port);
-        var changes = new TranslationChanges { EndpointServices = { new ObjectKey(ns, service) } };
+        var changes = new TranslationChanges().Add("EndpointSlice", new ObjectKey(ns, service));
 
         Assert.Equal(isBlocked, translator.Update(GetObjects(), changes).Snapshot.Endpoints.Count == 0);
     }

@@ -253,6 +253,8 @@ public sealed class ExposureTests
         IReadOnlyCollection<Pod> pods, Func<int, int?> findProxyPort, IReadOnlyCollection<EndpointSlice> existing) =>
         SliceBuilder.Build(Gateway, new("a", "front"), Ports, pods, findProxyPort, existing);
 
-    private void AllocatePorts(ProxyPortAllocator allocator) => allocator.Allocate(cluster.Gateways.Select(gateway =>
-        (gateway.Metadata.Key, ExposedPort.FromListeners(gateway.Spec.Listeners))));
+    private void AllocatePorts(ProxyPortAllocator allocator) => allocator.Allocate(
+        from gateway in cluster.Gateways
+        from listener in gateway.Spec.Listeners
+        select (gateway.Metadata.Key, listener.Port));
 }

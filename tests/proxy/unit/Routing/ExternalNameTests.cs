@@ -6,7 +6,6 @@ using Clarion.Api.Meta;
 using Clarion.Routing.Addresses;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation;
-using Clarion.Translation.Backends;
 using Clarion.Translation.Exposure;
 using Clarion.Translation.Inputs;
 
@@ -80,7 +79,7 @@ public sealed class ExternalNameTests
         AddService("web", "www.example.com");
         cluster.AllowsExternalNames = hasConsent;
         cluster.Tenancy = hasTenants ? TrustOptions.ParseDomains("") : Tenancy.Off;
-        var resolver = new BackendResolver(cluster.CreateGatewayObjects(), null);
+        var resolver = RoutingTestCluster.CreateResolver(cluster.CreateGatewayObjects());
 
         Assert.Equal(expected, CanResolve("Ingress"));
         Assert.Equal(hasConsent, CanResolve("HTTPRoute"));
@@ -147,12 +146,13 @@ public sealed class ExternalNameTests
     [Fact]
     public void Bare_hostname_follows_the_same_rules()
     {
-        var enabled = new BackendResolver(GatewayObjects.Empty, null);
-        var disabled = new BackendResolver(GatewayObjects.Empty with { Tenancy = TrustOptions.ParseDomains("") }, null);
+        var enabled = RoutingTestCluster.CreateResolver(GatewayObjects.Empty);
+        var withTenants = GatewayObjects.Empty with { Tenancy = TrustOptions.ParseDomains("") };
+        var disabled = RoutingTestCluster.CreateResolver(withTenants);
 
         var backend = enabled.ResolveHostname("Auth.example.com", 443, usesTls: true, "auth-url").Backend!;
 
-        Assert.Equal(["dns:auth.example.com:443"], enabled.GetEndpoints(backend.Name!));
+        Assert.Equal("dns:auth.example.com:443", backend.External?.ToString());
         Assert.Equal(new BackendTlsSettings("auth.example.com", null), backend.Tls);
         Assert.NotNull(enabled.ResolveHostname("::1", 443, usesTls: false, "auth-url").Error);
         Assert.NotNull(enabled.ResolveHostname("auth.example.com", 0, usesTls: false, "auth-url").Error);

@@ -21,7 +21,7 @@ public sealed class ForeignPolicyTests
     private const string Blocks = "ForeignPolicyBlocksTraffic";
     private const string Ignored = "ForeignPolicyIgnored";
 
-    private static readonly RouteId Admin = new("HTTPRoute", new ObjectKey("a", "admin"));
+    private static readonly ResourceId Admin = new("HTTPRoute", new ObjectKey("a", "admin"));
 
     private readonly RoutingTestCluster cluster = new RoutingTestCluster()
         .AddService("web", "10.0.0.1")
@@ -155,7 +155,7 @@ public sealed class ForeignPolicyTests
         var first = cluster.AddForeignPolicy(Security, "login", $"{OnLabel}, {Login}").Translate(translator);
 
         var labeled = cluster.Translate(translator, SetLabel("yes"));
-        Assert.Equal([Admin], labeled.RouteChanges.FindChangedSince(first.RouteChanges)!);
+        Assert.Equal([Admin], labeled.Routes.GetChangedKeys(first.Routes));
         Assert.Equal("80/0 80/1 81/0 81/1", GetDeniedRules(labeled));
         Assert.Equal(cluster.Translate().Parts.Version, labeled.Parts.Version);
 
@@ -238,6 +238,6 @@ public sealed class ForeignPolicyTests
     private TranslationChanges SetLabel(string value)
     {
         ModifyRoute(metadata => metadata with { Labels = new Dictionary<string, string> { ["login"] = value } });
-        return new TranslationChanges { Routes = { [Admin] = cluster.Routes[0] } };
+        return new TranslationChanges { Objects = { [Admin] = cluster.Routes[0] } };
     }
 }

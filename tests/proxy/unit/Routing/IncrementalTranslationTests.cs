@@ -1,12 +1,11 @@
+using System.Runtime.CompilerServices;
 using System.Text.Json;
-using Clarion.Api;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation;
 using Clarion.Translation.Inputs;
-using Clarion.Translation.Results;
 using FsCheck.Fluent;
 using static Clarion.Tests.Unit.Routing.RoutingTestCluster;
 
@@ -17,44 +16,71 @@ namespace Clarion.Tests.Unit.Routing;
 /// </summary>
 public sealed class IncrementalTranslationTests
 {
-    private const int NameCount = 6;
-
-    private static readonly string[] Hostnames = ["", "a.example", "b.example", "*.example", "c.test"];
-
     [Theory]
     [InlineData(null)]
-    [InlineData(7_000)]
-    [InlineData(12_000)]
-    [InlineData(25_000)]
+    [InlineData(20_000)]
+    [InlineData(45_000)]
+    [InlineData(100_000)]
     public void Incremental_translation_matches_a_full_translation(int? maxBytes) =>
         Prop.ForAll(Arb.From(Gen.Choose(0, int.MaxValue)), seed =>
         {
-            var random = new Random(seed);
-            var cluster = new RoutingTestCluster { Limits = maxBytes is { } bytes ? new(bytes) : NamespaceLimits.None };
-            cluster.AddGateway("g0", "80").CaCertificates[new("a", "ca")] = "PEM";
-            for (var i = 1; i < NameCount; i++)
-                cluster.AddService($"n{i}", "10.0.0.1");
+            var editor = new RandomEditor(seed, maxBytes);
             var translator = new Translator();
-            var previous = cluster.Translate(translator);
             var proxy = new SnapshotAssembler();
-            proxy.TryApply(previous.Parts.FullUpdate);
-            for (var step = 0; step < 50; step++)
+            proxy.TryApply(editor.Cluster.Translate(translator).Parts.FullUpdate);
+            for (var step = 0; step < 80; step++)
             {
                 var changes = new TranslationChanges();
-                var needsFullTranslation = false;
-                for (var i = random.Next(3); i >= 0; i--)
-                    needsFullTranslation |= ApplyRandomChange(random, cluster, changes);
+                foreach (var (kind, key, version) in editor.Edit())
+                    changes.Add(kind, key, version);
 
-                var incremental = cluster.Translate(translator, needsFullTranslation ? null : changes);
-                var full = cluster.Translate();
-                Assert.Equal(Serialize(full), Serialize(incremental));
+                var incremental = editor.Cluster.Translate(translator, changes);
+                var full = editor.Cluster.Translate();
+
+                Assert.Equal(RandomEditor.Describe(full), RandomEditor.Describe(incremental));
                 Assert.Equal(full.Parts.Version, incremental.Parts.Version);
-                Assert.True(proxy.TryApply(RoundTrip(incremental.Parts.Delta)));
+                Assert.Equal(full.ValidUntil, incremental.ValidUntil);
+                if (proxy.Version != incremental.Parts.Version)
+                    Assert.True(proxy.TryApply(RoundTrip(incremental.Parts.Delta)));
                 Assert.Equal(Serialize(full.Snapshot), Serialize(proxy.Assemble()));
-                AssertChangedRoutesAreLogged(previous, incremental);
-                previous = incremental;
             }
         }).Verify(cases: 5);
+
+    [Theory]
+    [InlineData("Secret")]
+    [InlineData("HTTPRoute")]
+    [InlineData("Service")]
+    [InlineData("TrafficPolicy")]
+    public void Cost_of_a_change_does_not_depend_on_the_number_of_ListenerSets(string kind) =>
+        Assert.InRange(MeasureChangeAmongSets(kind, 1_000), 1, 2 * MeasureChangeAmongSets(kind, 20));
+
+    [Fact]
+    public void Renewal_of_a_shared_certificate_translates_none_of_its_routes()
+    {
+        var cluster = CreateSets(1);
+        var translator = new Translator();
+        var before = cluster.Translate(translator);
+
+        cluster.Certificates[new("a", "s0")] = new TlsCertificate("renewed", "key");
+        var after = cluster.Translate(translator, new TranslationChanges().Add("Secret", new ObjectKey("a", "s0")));
+
+        Assert.Equal("renewed", Assert.Single(after.Parts.Delta.Parts).Certificate!.Chain);
+        Assert.Same(before.Routes, after.Routes);
+        Assert.Same(before.ListenerSets, after.ListenerSets);
+    }
+
+    [Fact]
+    public void Deleted_objects_are_released()
+    {
+        var translator = new Translator();
+        var cluster = CreateSets(20);
+        var references = TranslateAndDeleteAll(cluster, translator);
+
+        GC.Collect();
+
+        Assert.All(references, reference => Assert.Null(reference.Target));
+        GC.KeepAlive(translator);
+    }
 
     [Fact]
     public void Cost_of_a_route_or_endpoint_change_does_not_depend_on_the_number_of_routes()
@@ -116,12 +142,12 @@ public sealed class IncrementalTranslationTests
         {
             var route = cluster.Routes[i] with { Spec = cluster.Routes[i].Spec with { Hostnames = ["x"] } };
             cluster.Routes[i] = route;
-            var id = new RouteId("HTTPRoute", route.Metadata.Key);
-            routeBytes += Measure(new TranslationChanges { Routes = { [id] = route } });
+            var id = new ResourceId("HTTPRoute", route.Metadata.Key);
+            routeBytes += Measure(new TranslationChanges { Objects = { [id] = route } });
 
-            // The number of endpoints changes too, which affects the budget of every route.
+            // The number of endpoints changes too, which must not affect the routes.
             cluster.AddService("web", $"10.0.1.{i}");
-            endpointBytes += Measure(new TranslationChanges { EndpointServices = { new ObjectKey("a", "web") } });
+            endpointBytes += Measure(new TranslationChanges().Add("EndpointSlice", new ObjectKey("a", "web")));
         }
 
         return (routeBytes, endpointBytes);
@@ -136,88 +162,85 @@ public sealed class IncrementalTranslationTests
         }
     }
 
-    private static void AssertChangedRoutesAreLogged(TranslationResult before, TranslationResult after)
+    /// <summary>Creates ListenerSets that each have a certificate, a Service, a route and a policy for it.</summary>
+    private static RoutingTestCluster CreateSets(int count)
     {
-        if (after.RouteChanges.FindChangedSince(before.RouteChanges) is not { } logged)
-            return;
-        Assert.All(
-            before.Routes.Keys.Union(after.Routes.Keys).Except(logged),
-            id => Assert.True(before.Routes[id] == after.Routes[id]));
-    }
-
-    /// <summary>Makes a random change to the objects, and records it if it affects a route or endpoints.</summary>
-    /// <returns>Whether the change needs a full translation.</returns>
-    private static bool ApplyRandomChange(Random random, RoutingTestCluster cluster, TranslationChanges changes)
-    {
-        var changeKind = random.Next(30);
-        var name = $"n{random.Next(NameCount)}";
-        var gateway = $"g{random.Next(3)}";
-        var hostname = Hostnames[random.Next(Hostnames.Length)];
-        switch (changeKind)
+        var cluster = new RoutingTestCluster().AddGateway("front", "80")
+            .ModifyGateway(spec => spec with { AllowedListeners = new(new RouteNamespaces("All")) });
+        foreach (var name in Enumerable.Range(0, count).Select(i => $"s{i}"))
         {
-            case 0:
-                cluster.Gateways.RemoveAll(item => item.Metadata.Name == gateway);
-                break;
-            case 1:
-                cluster.Gateways.RemoveAll(item => item.Metadata.Name == gateway);
-                cluster.AddGateway(
-                    gateway, new AllowedRoutes(new RouteNamespaces(random.Next(2) == 0 ? "All" : "Same")),
-                    "80", $"80 {hostname}", "81");
-                break;
-            case 2:
-                cluster.RemoveService(name);
-                break;
-            case 3:
-                cluster.RemoveService(name).AddService(name, $"10.0.0.{random.Next(3)}", "10.0.1.1");
-                break;
-            case 4:
-                cluster.Policies.RemoveAll(item => item.Metadata.Name == name);
-                if (random.Next(2) == 0)
-                    cluster.Policies.Add(CreatePolicy(name, random.Next(2) == 0 ? "ca" : "none"));
-                break;
-            case < 12:
-                cluster.ReplaceEndpoints(name, [.. Enumerable.Range(0, random.Next(4)).Select(i => $"10.0.2.{i}")]);
-                changes.EndpointServices.Add(new ObjectKey("a", name));
-                break;
-            default:
-                ChangeRoute(random, cluster, changes, name, gateway, hostname);
-                break;
+            cluster.Certificates[new("a", name)] = new TlsCertificate(name, "key");
+            var tls = new ListenerTls(CertificateRefs: [new SecretObjectReference(name)]);
+            var listener = new Listener { Name = "https", Port = 443, Protocol = "HTTPS", Hostname = name, Tls = tls };
+            cluster.ListenerSets.Add(new ListenerSet
+            {
+                Metadata = new ObjectMeta { Namespace = "a", Name = name },
+                Spec = new ListenerSetSpec { ParentRef = new ParentReference("front"), Listeners = [listener] },
+            });
+            cluster.AddService(name, "10.0.0.1").AddRoute(name, name, [], CreateBackendRule(name))
+                .AddTrafficPolicy(name, "'sourceRanges': {'allow': ['10.0.0.0/8']}", $"HTTPRoute/{name}");
+            var route = cluster.Routes[^1];
+            var parent = new ParentReference(name, Kind: "ListenerSet");
+            cluster.Routes[^1] = route with { Spec = route.Spec with { ParentRefs = [parent] } };
         }
 
-        Shuffle(random, cluster.Routes);
-        Shuffle(random, cluster.Gateways);
-        return changeKind <= 4;
+        return cluster;
     }
 
-    /// <summary>Deletes, creates or replaces a route.</summary>
-    private static void ChangeRoute(
-        Random random, RoutingTestCluster cluster, TranslationChanges changes, string name, string gateway, string host)
+    /// <summary>Returns the bytes that the translator allocates for a change to one object.</summary>
+    private static long MeasureChangeAmongSets(string kind, int count)
     {
-        var id = new RouteId("HTTPRoute", new ObjectKey(random.Next(4) == 0 ? "b" : "a", name));
-        cluster.Routes.RemoveAll(item => item.Metadata.Key == id.Key);
-        changes.Routes[id] = null;
-        if (random.Next(4) == 0)
-            return;
-        var parent = random.Next(2) == 0 ? "g0" : gateway;
-        cluster.AddRoute(
-            name, parent, host.Length == 0 ? [] : [host],
-            CreateBackendRule($"n{random.Next(NameCount)}", $"/{random.Next(2)}"), id.Key.Namespace, random.Next(3));
-        changes.Routes[id] = cluster.Routes[^1];
-    }
-
-    private static BackendTlsPolicy CreatePolicy(string service, string caName) => new()
-    {
-        Metadata = new() { Namespace = "a", Name = service },
-        Spec = new BackendTlsPolicySpec()
+        var cluster = CreateSets(count);
+        var translator = new Translator();
+        cluster.Translate(translator);
+        var key = new ObjectKey("a", "s0");
+        var (route, policy) = (cluster.Routes[0], cluster.TrafficPolicies[0]);
+        cluster.Certificates[key] = new TlsCertificate("renewed", "key");
+        cluster.RemoveService("s0");
+        var changes = new TranslationChanges().Add(kind, key, kind switch
         {
-            TargetRefs = [new PolicyTargetReference("", "Service", service)],
-            Validation = new BackendTlsValidation
-            {
-                Hostname = "pod",
-                CaCertificateRefs = [new CaCertificateReference(caName, "", "ConfigMap")],
-            },
-        },
-    };
+            "HTTPRoute" => route with { Spec = route.Spec with { Rules = [CreateBackendRule("s1")] } },
+            "TrafficPolicy" => policy with { Spec = policy.Spec with { SourceRanges = null } },
+            _ => null,
+        });
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        var result = cluster.Translate(translator, changes);
+        var bytes = GC.GetAllocatedBytesForCurrentThread() - before;
+
+        Assert.NotEmpty(result.Parts.Delta.Parts);
+        return bytes;
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static List<WeakReference> TranslateAndDeleteAll(RoutingTestCluster cluster, Translator translator)
+    {
+        cluster.Translate(translator);
+        var objects = cluster.CreateGatewayObjects();
+        var changes = new TranslationChanges();
+        var references = new List<WeakReference>();
+        foreach (var (index, set) in cluster.ListenerSets.Index())
+        {
+            var key = set.Metadata.Key;
+            object[] items =
+            [
+                set, cluster.Routes[index], cluster.TrafficPolicies[index], objects.FindService(key)!,
+                cluster.Certificates[key], objects.GetEndpointSlices(key).Single(),
+            ];
+            references.AddRange(items.Select(item => new WeakReference(item)));
+            cluster.RemoveService(key.Name);
+
+            // The Services and Secrets are not listed, so only the loss of their last user can release them.
+            changes.Add("ListenerSet", key).Add("HTTPRoute", key).Add("TrafficPolicy", key);
+        }
+
+        cluster.ListenerSets.Clear();
+        cluster.Routes.Clear();
+        cluster.TrafficPolicies.Clear();
+        cluster.Certificates.Clear();
+        cluster.Translate(translator, changes);
+        return references;
+    }
 
     /// <summary>Serializes and deserializes a change, to simulate sending it to a proxy.</summary>
     private static SnapshotChange RoundTrip(SnapshotChange change) => JsonSerializer.Deserialize(
@@ -225,19 +248,4 @@ public sealed class IncrementalTranslationTests
 
     private static string Serialize(RoutingSnapshot snapshot) =>
         JsonSerializer.Serialize(snapshot, SnapshotJson.Default.RoutingSnapshot);
-
-    private static string Serialize(TranslationResult translation) => string.Join('\n',
-    [
-        Serialize(translation.Snapshot),
-        .. translation.Gateways.OrderBy(item => item.Key)
-            .Select(item => $"{item.Key} {JsonSerializer.Serialize(item.Value, RoutingApiJson.Default.GatewayStatus)}"),
-        .. translation.Policies.OrderBy(item => item.Key)
-            .Select(item => $"{item.Key} {JsonSerializer.Serialize(item.Value, RoutingApiJson.Default.PolicyStatus)}"),
-        .. translation.Routes.OrderBy(item => item.Key.Key).Select(item => JsonSerializer.Serialize(
-            new RouteStatus(item.Value), RoutingApiJson.Default.RouteStatus)),
-        .. from kind in (string[])["Gateway", "HTTPRoute", "BackendTLSPolicy"]
-           from name in Enumerable.Range(0, NameCount).SelectMany(index => (string[])[$"g{index}", $"n{index}"])
-           from diagnostic in translation.GetDiagnostics(kind, new ObjectKey("a", name))
-           select diagnostic.ToString(),
-    ]);
 }

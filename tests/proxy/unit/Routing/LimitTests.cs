@@ -81,7 +81,7 @@ public sealed class LimitTests
         Assert.Equal(Accepted, FormatCondition(GetConditions(result, "neighbor", "b")[0]));
         Assert.Equal(["a/web:80"], result.Snapshot.Endpoints.Keys);
 
-        var changes = new TranslationChanges { Routes = { [new("HTTPRoute", cluster.Routes[0].Metadata.Key)] = null } };
+        var changes = new TranslationChanges().Add("HTTPRoute", cluster.Routes[0].Metadata.Key);
         cluster.Routes.RemoveAt(0);
         Assert.Equal("a/new", FindRoute(cluster.Translate(translator, changes), $"/new{new string('x', 100)}"));
     }
@@ -98,7 +98,7 @@ public sealed class LimitTests
         string Scale(params string[] addresses)
         {
             cluster.ReplaceEndpoints("web", [.. addresses]);
-            var changes = new TranslationChanges { EndpointServices = { new("a", "web") } };
+            var changes = new TranslationChanges().Add("EndpointSlice", new ObjectKey("a", "web"));
             return FormatCondition(GetConditions(cluster.Translate(translator, changes), "www")[0]);
         }
     }
@@ -355,7 +355,7 @@ public sealed class LimitTests
         cluster.AddTrafficPolicy("restricted", "'sourceRanges': {'allow': ['10.0.0.0/8']}", targets);
 
     private static IReadOnlyList<Condition> GetConditions(TranslationResult result, string name, string ns = "a") =>
-        result.Routes[new RouteId("HTTPRoute", new ObjectKey(ns, name))][0].Conditions;
+        result.Routes[new ResourceId("HTTPRoute", new ObjectKey(ns, name))][0].Conditions;
 
     private static string? FindRoute(TranslationResult result, string path, string host = "x") =>
         new RouteTable(result.Snapshot.Ports[0]).Find(new FakeRequest(host, path))?.Route;

@@ -223,7 +223,7 @@ public sealed class RouteTenancyTests
         cluster.AddRoute("site", "front", hostnames, RoutingTestCluster.CreateBackendRule("web", path), ns);
 
     private string? FindCondition(string kind, string ns) =>
-        cluster.Translate().Routes[new RouteId(kind, new ObjectKey(ns, "site"))][0].Conditions
+        cluster.Translate().Routes[new ResourceId(kind, new ObjectKey(ns, "site"))][0].Conditions
             .Where(condition => condition.Reason == "HostNotAssigned").Select(RoutingTestCluster.FormatCondition)
             .SingleOrDefault();
 

@@ -9,6 +9,8 @@ using Clarion.Api.Vocabulary;
 using Clarion.Primitives.Selectors;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation;
+using Clarion.Translation.Backends;
+using Clarion.Translation.Caching;
 using Clarion.Translation.Exposure;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Results;
@@ -68,6 +70,9 @@ internal sealed class RoutingTestCluster
 
     public NamespaceLimits Limits { get; set; } = NamespaceLimits.None;
 
+    /// <summary>The label <c>name</c> of the namespaces in which it differs from their name.</summary>
+    public Dictionary<string, string> NameLabels { get; } = [];
+
     public DateTimeOffset Now { get; set; }
 
     public bool AllowsExternalNames { get; set; }
@@ -78,15 +83,25 @@ internal sealed class RoutingTestCluster
 
     /// <summary>Translates the current objects.</summary>
     /// <param name="translator">The translator to update incrementally, or null to use a new one.</param>
-    /// <param name="changes">The changes since its last call, or null for a full translation.</param>
+    /// <param name="changes">The changes since its last call, or null to start over.</param>
     public TranslationResult Translate(Translator? translator = null, TranslationChanges? changes = null) =>
         (translator ?? new Translator()).Update(CreateGatewayObjects(), changes);
 
     /// <summary>Sets the limit of all namespaces to the size of the current objects in namespace <c>a</c>.</summary>
     public RoutingTestCluster FillNamespace()
     {
-        var counted = Translation.Limits.Admission.Apply(CreateGatewayObjects() with { Limits = new(int.MaxValue) });
-        Limits = new NamespaceLimits(counted.GetUsage("a").Bytes);
+        var (tooSmall, enough) = (0L, 1L << 26);
+        while (enough - tooSmall > 1)
+        {
+            var middle = (tooSmall + enough) / 2;
+            Limits = new NamespaceLimits(middle);
+            if (IsOverLimit())
+                tooSmall = middle;
+            else
+                enough = middle;
+        }
+
+        Limits = new NamespaceLimits(enough);
         return this;
     }
 
@@ -106,11 +121,11 @@ internal sealed class RoutingTestCluster
         ForeignPolicies = ForeignPolicies,
         FindSecretContent = FindContent,
         FindConfigMapContent = FindContent,
-        GetNamespaceLabels = name => LabelSet.From([new KeyValuePair<string, string>("name", name)]),
+        GetNamespaceLabels = ns => LabelSet.From([KeyValuePair.Create("name", NameLabels.GetValueOrDefault(ns, ns))]),
         FindService = key => services.GetValueOrDefault(key),
         GetEndpointSlices = key => slices.Where(slice => slice.Metadata.Namespace == key.Namespace
             && slice.Metadata.Labels![EndpointSlice.ServiceNameLabel] == key.Name),
-        FindCertificate = Certificates.GetValueOrDefault,
+        FindTlsSecret = key => Certificates.TryGetValue(key, out var found) ? new TlsSecret(found) : null,
         FindCaCertificates = CaCertificates.GetValueOrDefault,
         FindProxyPort = (_, port) => 20_000 + port,
         Limits = Limits,
@@ -157,6 +172,13 @@ internal sealed class RoutingTestCluster
                 },
             };
         return this;
+    }
+
+    private bool IsOverLimit()
+    {
+        var result = Translate();
+        return result.Diagnostics.Values.Concat(result.TrafficPolicies.Values.Select(report => report.Diagnostics))
+            .SelectMany(list => list).Any(entry => entry is { Code: "LimitExceeded", Subject.Namespace: "a" });
     }
 
     /// <summary>Modifies the listeners of the most recently added Gateway.</summary>
@@ -270,6 +292,14 @@ internal sealed class RoutingTestCluster
         var json = $"{{'metadata': {{'namespace': '{ns}', 'name': '{name}'}}, 'spec': {{{spec}}}}}".Replace('\'', '"');
         ForeignPolicies.Add((resource, JsonSerializer.Deserialize(json, resource.Resource.Json)!));
         return this;
+    }
+
+    public static BackendResolver CreateResolver(GatewayObjects input)
+    {
+        var objects = new TrackedObjects(new StepCache(), input);
+        var controlPlane = new ControlPlane(objects);
+        return new BackendResolver(
+            objects, () => controlPlane, key => BackendService.Create(key, [], controlPlane, objects));
     }
 
     public static void Shuffle<T>(Random random, List<T> items)

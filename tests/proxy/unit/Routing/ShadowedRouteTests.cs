@@ -25,11 +25,11 @@ public sealed class ShadowedRouteTests
 
         var result = cluster.Translate();
 
-        var parents = result.Routes[new RouteId($"{protocol}Route", new ObjectKey("a", "newer"))];
+        var parents = result.Routes[new ResourceId($"{protocol}Route", new ObjectKey("a", "newer"))];
         Assert.Equal("Accepted True Accepted", FormatCondition(parents[0].Conditions[0]));
         Assert.Contains($"{protocol}Route a/older", FindWarning(parents[0]), StringComparison.Ordinal);
         Assert.Null(FindWarning(parents[1]));
-        Assert.Null(FindWarning(result.Routes[new RouteId($"{protocol}Route", new ObjectKey("a", "older"))][0]));
+        Assert.Null(FindWarning(result.Routes[new ResourceId($"{protocol}Route", new ObjectKey("a", "older"))][0]));
     }
 
     [Theory]
@@ -59,29 +59,24 @@ public sealed class ShadowedRouteTests
         string[] hostnames = ["a.example", "b.example", "*.example"];
         AddGateway("TLS", "1", "2 a.example");
         var translator = new Translator();
-        var previous = cluster.Translate(translator);
+        cluster.Translate(translator);
         var warningCount = 0;
         for (var step = 0; step < 200; step++)
         {
-            var id = new RouteId("TLSRoute", new ObjectKey("a", $"r{random.Next(5)}"));
+            var id = new ResourceId("TLSRoute", new ObjectKey("a", $"r{random.Next(5)}"));
             var route = CreateRoute(id.Key.Name, random.Next(3), [$"l{random.Next(2)}"], random.GetItems(hostnames, 2));
             var isDeleted = random.Next(4) == 0;
             cluster.TlsRoutes.RemoveAll(item => item.Metadata.Key == id.Key);
             if (!isDeleted)
                 cluster.TlsRoutes.Add(route);
-            var changes = new TranslationChanges { Routes = { [id] = isDeleted ? null : route } };
+            var changes = new TranslationChanges { Objects = { [id] = isDeleted ? null : route } };
 
             var result = cluster.Translate(translator, step % 10 == 0 ? null : changes);
 
-            var logged = result.RouteChanges.FindChangedSince(previous.RouteChanges);
             foreach (var (routeId, expected) in cluster.Translate().Routes)
-            {
                 Assert.Equal(FindWarning(expected[0]), FindWarning(result.Routes[routeId][0]));
-                Assert.True(logged?.Contains(routeId) != false || previous.Routes[routeId] == result.Routes[routeId]);
-            }
 
             warningCount += result.Routes.Values.Count(parents => FindWarning(parents[0]) is not null);
-            previous = result;
         }
 
         Assert.NotEqual(0, warningCount);

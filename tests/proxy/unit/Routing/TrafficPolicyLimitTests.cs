@@ -88,10 +88,10 @@ public sealed class TrafficPolicyLimitTests
         var translator = new Translator();
         Assert.Equal(HealthCheckTarget.MaxPerNamespace + 1, GetWarnings(cluster.Translate(translator)).Count);
 
-        var id = new RouteId("HTTPRoute", cluster.Routes[0].Metadata.Key);
+        var id = new ResourceId("HTTPRoute", cluster.Routes[0].Metadata.Key);
         cluster.Routes.RemoveAt(0);
 
-        Assert.Empty(GetWarnings(cluster.Translate(translator, new TranslationChanges { Routes = { [id] = null } })));
+        Assert.Empty(GetWarnings(cluster.Translate(translator, new TranslationChanges { Objects = { [id] = null } })));
     }
 
     [Fact]
@@ -127,8 +127,8 @@ public sealed class TrafficPolicyLimitTests
         foreach (var route in large.Routes.Take(10))
         {
             var changed = route with { Spec = route.Spec with { Rules = [CreateBackendRule("web", "/new")] } };
-            var id = new RouteId("HTTPRoute", route.Metadata.Key);
-            large.Translate(translator, new TranslationChanges { Routes = { [id] = changed } });
+            var id = new ResourceId("HTTPRoute", route.Metadata.Key);
+            large.Translate(translator, new TranslationChanges { Objects = { [id] = changed } });
         }
 
         var end = GC.GetAllocatedBytesForCurrentThread();

@@ -166,23 +166,23 @@ public sealed class TrafficPolicyTests
         var translator = new Translator();
         var first = cluster.Translate(translator);
         var route = cluster.Routes[0];
-        var id = new RouteId("HTTPRoute", route.Metadata.Key);
+        var id = new ResourceId("HTTPRoute", route.Metadata.Key);
 
         cluster.Routes.Clear();
-        var removed = cluster.Translate(translator, new TranslationChanges { Routes = { [id] = null } });
+        var removed = cluster.Translate(translator, new TranslationChanges { Objects = { [id] = null } });
         Assert.Equal(cluster.Translate().Parts.Version, removed.Parts.Version);
         Assert.Equal("TargetNotFound", GetConditions(removed, "p")[0].Reason);
         Assert.Same(first.TrafficPolicies[new("a", "other")], removed.TrafficPolicies[new("a", "other")]);
 
         cluster.Routes.Add(route);
-        var restored = cluster.Translate(translator, new TranslationChanges { Routes = { [id] = route } });
+        var restored = cluster.Translate(translator, new TranslationChanges { Objects = { [id] = route } });
         Assert.Equal(first.Parts.Version, restored.Parts.Version);
         Assert.Contains("a/auth:80", restored.Snapshot.Endpoints.Keys);
         Assert.Empty(lookups);
 
         var later = cluster.AddRoute("later", "front", [], CreateBackendRule("web")).Routes[^1];
         id = id with { Key = later.Metadata.Key };
-        cluster.Translate(translator, new TranslationChanges { Routes = { [id] = later } });
+        cluster.Translate(translator, new TranslationChanges { Objects = { [id] = later } });
         Assert.Single(lookups);
     }
 

@@ -60,7 +60,7 @@ public sealed class TranslatorTests
             },
         };
         var translation = cluster.Translate();
-        var parents = translation.Routes.GetValueOrDefault(new RouteId("HTTPRoute", new ObjectKey(ns, "www")), []);
+        var parents = translation.Routes.GetValueOrDefault(new ResourceId("HTTPRoute", new ObjectKey(ns, "www")), []);
         Assert.Equal(expected, parents.Select(parent => FormatCondition(parent.Conditions[0])).SingleOrDefault());
         Assert.All(parents.SelectMany(parent => parent.Conditions), item => Assert.Equal(7, item.ObservedGeneration));
         Assert.Equal(
@@ -80,10 +80,10 @@ public sealed class TranslatorTests
                 "www", "front", [], CreateBackendRule("web"), "c");
         var routes = cluster.Translate().Routes;
         Assert.Equal(isAccepted ? "True" : "False",
-            routes[new RouteId("HTTPRoute", new ObjectKey("b", "www"))][0].Conditions[0].Status);
+            routes[new ResourceId("HTTPRoute", new ObjectKey("b", "www"))][0].Conditions[0].Status);
         Assert.Equal(
             allowedFrom == "All" ? "True" : "False",
-            routes[new RouteId("HTTPRoute", new ObjectKey("c", "www"))][0].Conditions[0].Status);
+            routes[new ResourceId("HTTPRoute", new ObjectKey("c", "www"))][0].Conditions[0].Status);
     }
 
     [Theory]
@@ -102,7 +102,7 @@ public sealed class TranslatorTests
             .AddRoute("www", "front", [], rule, ns);
         var translation = cluster.Translate();
         Assert.Equal(condition,
-            FormatCondition(translation.Routes[new RouteId("HTTPRoute", new ObjectKey(ns, "www"))][0].Conditions[1]));
+            FormatCondition(translation.Routes[new ResourceId("HTTPRoute", new(ns, "www"))][0].Conditions[1]));
         var weightedBackend = Assert.Single(translation.Snapshot.Ports[0].Listeners[0].Rules[0].Backends);
         Assert.Equal((backend, 5), (weightedBackend.Name, weightedBackend.Weight));
         if (backend is not null)
@@ -121,7 +121,7 @@ public sealed class TranslatorTests
         Assert.Equal(
             "Accepted False NotAllowedByListeners",
             FormatCondition(
-                cluster.Translate().Routes[new RouteId("HTTPRoute", new ObjectKey("b", "www"))][0].Conditions[0]));
+                cluster.Translate().Routes[new ResourceId("HTTPRoute", new ObjectKey("b", "www"))][0].Conditions[0]));
     }
 
     [Fact]
@@ -140,7 +140,7 @@ public sealed class TranslatorTests
             },
         });
         Assert.Equal("True",
-            cluster.Translate().Routes[new RouteId("HTTPRoute", new ObjectKey("b", "www"))][0].Conditions[1].Status);
+            cluster.Translate().Routes[new ResourceId("HTTPRoute", new ObjectKey("b", "www"))][0].Conditions[1].Status);
     }
 
     [Fact]
@@ -262,7 +262,7 @@ public sealed class TranslatorTests
         Assert.Equal(
             "ResolvedRefs False InvalidKind",
             FormatCondition(
-                cluster.Translate().Routes[new RouteId("HTTPRoute", new ObjectKey("a", "www"))][0].Conditions[1]));
+                cluster.Translate().Routes[new ResourceId("HTTPRoute", new ObjectKey("a", "www"))][0].Conditions[1]));
     }
 
     [Fact]

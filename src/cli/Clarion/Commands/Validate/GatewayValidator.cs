@@ -93,7 +93,7 @@ internal sealed class GatewayValidator
         var ruleErrors =
             from entry in objects.Routes
             let key = entry.Route.Metadata.Key
-            where result.Routes.ContainsKey(new RouteId(entry.Kind, key))
+            where result.Routes.ContainsKey(new ResourceId(entry.Kind, key))
             from error in Translator.ValidateRules(entry.Kind, entry.Route)
             select (manifests.Find(entry.Kind, key)!, error);
         foreach (var (manifest, diagnostic) in GetDiagnostics(result).Union(ruleErrors).Union(missingGrants))
@@ -290,7 +290,7 @@ internal sealed class GatewayValidator
             notChecked.Add("Gateway", $"{gateway.Metadata.Key} of class \"{gateway.Spec.GatewayClassName}\"");
         foreach (var (kind, route) in objects.Routes)
         {
-            if (!result.Routes.ContainsKey(new RouteId(kind, route.Metadata.Key)))
+            if (!result.Routes.ContainsKey(new ResourceId(kind, route.Metadata.Key)))
                 notChecked.Add(kind, route.Metadata.Key.ToString());
         }
 

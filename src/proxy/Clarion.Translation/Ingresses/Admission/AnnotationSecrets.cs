@@ -21,11 +21,11 @@ internal sealed class AnnotationSecrets
     private const string CaKey = "ca.crt";
     private const string RevocationListKey = "ca.crl";
 
-    private readonly GatewayObjects objects;
+    private readonly TrackedObjects objects;
     private readonly Func<PolicyContext> createContext;
 
     public AnnotationSecrets(
-        NginxSettings settings, ObjectMeta metadata, GatewayObjects objects, BackendResolver resolver)
+        NginxSettings settings, ObjectMeta metadata, TrackedObjects objects, BackendResolver resolver)
     {
         this.objects = objects;
         createContext = () => new PolicyContext(IngressNames.Kind, metadata, objects, resolver);
@@ -56,10 +56,6 @@ internal sealed class AnnotationSecrets
 
     /// <summary>The part with the certificate that <see cref="BackendTls"/> names, or null.</summary>
     public SnapshotPart? BackendCertificate { get; private set; }
-
-    /// <summary>Returns the number of Secrets that an instance reads.</summary>
-    public static int Count(NginxSettings settings) =>
-        new object?[] { settings.BasicAuth, settings.ClientValidation, settings.Backend.Tls }.OfType<object>().Count();
 
     private static BasicAuthRule ReadUsers(NginxBasicAuth auth, NamedSecret secret) => new(
         auth.Realm,
@@ -112,7 +108,7 @@ internal sealed class AnnotationSecrets
     {
         if (secret.Context.ReadSecret(secret.Key, secret.Field, CaKey) is not { } text)
             return "";
-        if (objects.Ingress.ParseCaBundle(text) is { } bundle)
+        if (objects.ParseCaBundle(text) is { } bundle)
             return bundle;
         secret.Context.RejectReference(
             $"Key {CaKey} of Secret {secret.Key} has no valid CA certificates.",
@@ -124,7 +120,7 @@ internal sealed class AnnotationSecrets
     {
         if (secret.Content.Entries?.ContainsKey("tls.key") == true)
         {
-            if (objects.Ingress.ParseCertificate(secret.Content) is { } certificate)
+            if (objects.ParseCertificate(secret.Content) is { } certificate)
             {
                 var key = new PartKey(PartKind.Certificate, $"{IngressNames.GetName(ingress)}/proxy-ssl-secret");
                 BackendCertificate = new SnapshotPart(key, Certificate: certificate);

@@ -1,45 +1,34 @@
 using Clarion.Api.Networking;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Ingresses.Classes;
 using Clarion.Translation.Ingresses.Nginx;
 using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Ingresses.Admission;
 
 /// <summary>Decides which access controls of its class one Ingress overrides (<c>spec.ingressOverrides</c>).</summary>
-internal sealed class ClassDefaults
+internal static class ClassDefaults
 {
-    private readonly IngressState ingress;
-    private readonly ProxyPolicy? policy;
-
-    public ClassDefaults(IngressState ingress)
+    /// <summary>Returns the controls that the annotations of an Ingress replace on all its paths.</summary>
+    public static OverridableControls FindOverrides(IngressClassState ingressClass, NginxSettings settings)
     {
-        this.ingress = ingress;
-
-        // A canary uses the settings of its main Ingress.
-        if (ingress.IsCanary || ingress.Class.Policies.All is not [{ Part: { } part }])
-            return;
-        policy = part.Policy;
-        if (ingress.Settings.SetsBodySize)
-            Overrides |= policy.Overridable & OverridableControls.BodySize;
-        if (ingress.Settings.Policy.SourceRanges?.Allow is not null)
-            Overrides |= policy.Overridable & OverridableControls.AllowList;
+        var requested = default(OverridableControls);
+        if (settings.SetsBodySize)
+            requested |= OverridableControls.BodySize;
+        if (settings.Policy.SourceRanges?.Allow is not null)
+            requested |= OverridableControls.AllowList;
+        return requested & (FindPolicy(ingressClass)?.Overridable ?? default);
     }
 
-    /// <summary>The controls that the annotations replace on all paths of the Ingress.</summary>
-    public OverridableControls Overrides { get; }
-
-    /// <summary>Whether the class has a login from which the paths of cert-manager's solvers are exempt.</summary>
-    private bool ExemptsChallenges => policy?.Overridable.HasFlag(OverridableControls.ExternalAuth) == true;
-
-    /// <summary>Returns a warning for each exception that the Ingress needs and the class does not permit.</summary>
-    public IEnumerable<Diagnostic> FindWarnings()
+    /// <summary>Returns a warning for each exception that an Ingress needs and its class does not permit.</summary>
+    public static IEnumerable<Diagnostic> FindWarnings(DeclaredIngress ingress)
     {
-        if (policy is null)
+        if (FindPolicy(ingress.Class) is not { } policy)
             yield break;
         var settings = ingress.Settings;
         var raisesLimit = settings.SetsBodySize
             && (settings.Policy.MaxBodyBytes ?? long.MaxValue) > policy.MaxBodyBytes;
-        if (raisesLimit && !Overrides.HasFlag(OverridableControls.BodySize))
+        if (raisesLimit && !ingress.Overrides.HasFlag(OverridableControls.BodySize))
         {
             const string Annotation = $"{NginxAnnotations.Prefix}proxy-body-size";
             var detail = $"cannot raise the limit of {policy.MaxBodyBytes} bytes";
@@ -52,7 +41,8 @@ internal sealed class ClassDefaults
         if (hasSolver && policy.SourceRanges?.Allow is not null
             && !policy.Overridable.HasFlag(OverridableControls.AllowList))
             yield return CreateWarning("HTTP-01 challenges must pass the allow list", "allowList");
-        if (hasSolver && policy.ExternalAuth is not null && !ExemptsChallenges)
+        if (hasSolver && policy.ExternalAuth is not null
+            && !policy.Overridable.HasFlag(OverridableControls.ExternalAuth))
             yield return CreateWarning("HTTP-01 challenges must pass the externalAuth", "acmeChallenges");
 
         const string GlobalAuth = $"{NginxAnnotations.Prefix}enable-global-auth";
@@ -64,9 +54,12 @@ internal sealed class ClassDefaults
                     + $"{ingress.Class.Name}.",
                 "Use another IngressClass.").AtAnnotation(GlobalAuth);
         }
+
+        Diagnostic CreateWarning(string detail, string field) => RoutingReason.SettingIgnored.ToDiagnostic(
+            $"{detail} of IngressClass {ingress.Class.Name}.",
+            $"Ask the cluster operator to set ingressOverrides.{field} in the TrafficPolicy of the class.");
     }
 
-    private Diagnostic CreateWarning(string detail, string field) => RoutingReason.SettingIgnored.ToDiagnostic(
-        $"{detail} of IngressClass {ingress.Class.Name}.",
-        $"Ask the cluster operator to set ingressOverrides.{field} in the TrafficPolicy of the class.");
+    private static ProxyPolicy? FindPolicy(IngressClassState ingressClass) =>
+        ingressClass.Policies.All is [{ Part: { } part }] ? part.Policy : null;
 }

@@ -21,11 +21,11 @@ internal sealed class IngressAuthUrl
     public const string Field = $"annotation {Annotation}";
 
     private readonly NginxExternalAuth auth;
-    private readonly IngressState ingress;
-    private readonly GatewayObjects objects;
+    private readonly DeclaredIngress ingress;
+    private readonly TrackedObjects objects;
 
     public IngressAuthUrl(
-        NginxExternalAuth auth, IngressState ingress, ResolvedBackends backends, GatewayObjects objects,
+        NginxExternalAuth auth, DeclaredIngress ingress, ResolvedBackends backends, TrackedObjects objects,
         BackendResolver resolver)
     {
         this.auth = auth;
@@ -44,7 +44,7 @@ internal sealed class IngressAuthUrl
 
         (Backend, Error) = backends.ResolveService(service, new IngressServicePort(Number: Url.Port), Field);
         if (Url.UsesTls && Backend is { Tls: null })
-            Backend = IngressBackendTls.AddUnverified(Backend, resolver);
+            Backend = IngressBackendTls.AddUnverified(Backend);
     }
 
     public NginxAuthUrl Url => auth.Url;

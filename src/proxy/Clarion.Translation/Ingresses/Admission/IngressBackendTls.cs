@@ -14,22 +14,20 @@ internal static class IngressBackendTls
     private static readonly BackendTlsSettings Unverified = new("", null, IsVerified: false);
 
     /// <summary>Returns a backend that uses TLS without SNI or verification, which is nginx's default.</summary>
-    public static Backend AddUnverified(Backend backend, BackendResolver resolver) =>
-        resolver.CreateVariant(backend, "TLS", Unverified);
+    public static Backend AddUnverified(Backend backend) => backend.CreateVariant("TLS", Unverified);
 
-    /// <param name="tls">The value of <see cref="AnnotationSecrets.BackendTls"/>, or null before it is known.</param>
-    public static Backend Apply(
-        Backend backend, ObjectKey ingress, NginxBackend settings, BackendTlsSettings? tls, BackendResolver resolver)
+    /// <param name="tls">The value of <see cref="AnnotationSecrets.BackendTls"/>, or null for a canary.</param>
+    public static Backend Apply(Backend backend, ObjectKey ingress, NginxBackend settings, BackendTlsSettings? tls)
     {
         if (backend.Name is not { } name)
             return backend;
         if (settings.Tls is null)
-            return settings.UsesTls && backend.Tls is null ? AddUnverified(backend, resolver) : backend;
+            return settings.UsesTls && backend.Tls is null ? AddUnverified(backend) : backend;
 
         // Verification needs a name, and the name of a backend is NAMESPACE/SERVICE:PORT.
         var parts = name.Split('/', ':');
         if (tls is { IsVerified: true, Hostname: "" })
             tls = tls with { Hostname = $"{parts[1]}.{parts[0]}.svc" };
-        return resolver.CreateVariant(backend, $"TLS of {ingress}", tls ?? Unverified);
+        return backend.CreateVariant($"TLS of {ingress}", tls ?? Unverified);
     }
 }

@@ -1,6 +1,7 @@
 using Clarion.Api.Gateways;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Backends;
 using Clarion.Translation.Ingresses.Nginx;
 using Clarion.Translation.Ingresses.Parsing;
 using Clarion.Translation.Reasons;
@@ -15,22 +16,23 @@ internal sealed class IngressPolicies
 
     private static readonly ProxyPolicy NoSettings = new();
 
-    private readonly IngressState ingress;
+    private readonly DeclaredIngress ingress;
     private readonly Dictionary<string, ProxyPolicy> byName = new(StringComparer.Ordinal);
 
-    public IngressPolicies(IngressState ingress, AnnotationSecrets secrets)
+    public IngressPolicies(DeclaredIngress ingress, IngressReferences references)
     {
         this.ingress = ingress;
         var settings = ingress.Settings;
-        var withoutLogin = settings.Policy with { Overrides = ingress.Defaults.Overrides };
+        var withoutLogin = settings.Policy with { Overrides = ingress.Overrides };
         var withLogin = withoutLogin with
         {
-            BasicAuth = secrets.BasicAuth,
-            ExternalAuth = ingress.AuthUrl?.FixedServer,
-            ErrorPages = CreateErrorPages(),
+            BasicAuth = references.Secrets!.BasicAuth,
+            ExternalAuth = references.AuthUrl?.FixedServer,
+            ErrorPages = CreateErrorPages(references.Fallback),
             RequestHeaders = CreateRequestHeaders(settings),
         };
-        AccessControls = withLogin with { ExternalAuth = withLogin.ExternalAuth ?? ingress.AuthUrl?.CreateStandIn() };
+        var authServer = withLogin.ExternalAuth ?? references.AuthUrl?.CreateStandIn();
+        AccessControls = withLogin with { ExternalAuth = authServer };
 
         // As in nginx, a redirect precedes the login. Its rule has no backend, so it opens nothing.
         Main = Add(ingress.Name, RedirectAnnotations, ingress.OnlyRedirects ? withoutLogin : withLogin);
@@ -48,7 +50,7 @@ internal sealed class IngressPolicies
         var paths = ingress.Hosts.SelectMany(spec => RootLocation.GetRewrittenPaths(ingress, spec));
         foreach (var path in paths.DistinctBy(path => path.Index))
         {
-            if (ingress.Parsed.FindRewrite(path) is { } rewrite)
+            if (ingress.Parsed.FindRewrite(path, ingress.IsNginxClass) is { } rewrite)
                 Add(GetRewriteName(path), "rewrite-target", rewrite.Policy, rewrite.Expression);
         }
 
@@ -108,13 +110,13 @@ internal sealed class IngressPolicies
 
     private string GetRewriteName(PathSpec path) => $"{ingress.Name}/path {path.Index}";
 
-    private List<ErrorPageRule>? CreateErrorPages()
+    private List<ErrorPageRule>? CreateErrorPages(Backend? fallback)
     {
         var codes = ingress.Settings.ErrorCodes;
         if (codes.Count == 0)
             return null;
-        if (ingress.Fallback is { Name: { } name } backend)
-            return [new ErrorPageRule(codes, new ResponseContent(Backend: name) { UsesHttp2 = backend.UsesH2c })];
+        if (fallback is { Name: { } name })
+            return [new ErrorPageRule(codes, new ResponseContent(Backend: name) { UsesHttp2 = fallback.UsesH2c })];
 
         // The error pages of the class take the place of ingress-nginx's global default backend.
         var hasClassPages = ingress.Class.Policies.ForObject.Any(entry => entry.Part!.Policy.ErrorPages is not null);
@@ -123,7 +125,7 @@ internal sealed class IngressPolicies
 
     /// <summary>Adds a redirect that precedes the access controls of the Ingress, including an override.</summary>
     private string? AddRedirect(string name, string annotation, RegexRedirectRule redirect) =>
-        Add(name, annotation, new ProxyPolicy { RegexRedirect = redirect, Overrides = ingress.Defaults.Overrides });
+        Add(name, annotation, new ProxyPolicy { RegexRedirect = redirect, Overrides = ingress.Overrides });
 
     /// <param name="annotation">The source of the policy's redirect or rewrite.</param>
     /// <param name="expression">The redirect or rewrite, if it has been parsed already.</param>

@@ -5,19 +5,17 @@ using Clarion.Api.Networking;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Backends;
 using Clarion.Translation.Ingresses.Parsing;
-using Clarion.Translation.Inputs;
 using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Ingresses.Admission;
 
 /// <summary>Resolves the backends of one Ingress.</summary>
-/// <param name="references">The source of Services.</param>
-internal sealed class ResolvedBackends(Ingress ingress, GatewayObjects references, BackendResolver resolver)
+internal sealed class ResolvedBackends(Ingress ingress, BackendResolver resolver)
 {
     private readonly Dictionary<BackendSpec, Backend> resolved = new(ReferenceEqualityComparer.Instance);
 
     /// <summary>The distinct backends that <see cref="Add"/> has resolved.</summary>
-    public HashSet<Backend> All { get; } = new(ReferenceEqualityComparer.Instance);
+    public IEnumerable<Backend> All => resolved.Values.Distinct();
 
     public List<Diagnostic> Errors { get; } = [];
 
@@ -33,10 +31,8 @@ internal sealed class ResolvedBackends(Ingress ingress, GatewayObjects reference
                 "Reference a Service.");
         if (error is not null)
             Errors.Add(error.AtField(spec.Field));
-        if (backend is null)
-            return;
-        resolved.Add(spec, backend);
-        All.Add(backend);
+        if (backend is not null)
+            resolved.Add(spec, backend);
     }
 
     /// <summary>Returns the result of <see cref="Add"/>, or null if the backend is invalid.</summary>
@@ -48,7 +44,7 @@ internal sealed class ResolvedBackends(Ingress ingress, GatewayObjects reference
     public Backend? ResolveFirstPort(ObjectKey key, string annotation)
     {
         var field = $"annotation {annotation}";
-        var port = references.FindService(key) is { } service ? ServicePorts.Get(service).FirstTcpPort : null;
+        var port = resolver.FindService(key)?.FirstTcpPort;
         var (backend, error) = ResolveService(key, new IngressServicePort(Number: port?.Port), field);
         if (error is not null)
             Errors.Add(error.AtAnnotation(annotation).AsIgnored("the annotation"));
@@ -58,7 +54,7 @@ internal sealed class ResolvedBackends(Ingress ingress, GatewayObjects reference
     /// <summary>Resolves a port of a Service. The caller must check that the Ingress may use the Service.</summary>
     public BackendResolution ResolveService(ObjectKey key, IngressServicePort? reference, string field)
     {
-        if (references.FindService(key) is not { } service)
+        if (resolver.FindService(key) is not { } service)
         {
             var error = RoutingReason.BackendNotFound.ToDiagnostic(
                 $"Service {key} not found.", $"Create it or correct {field}.");
@@ -68,7 +64,7 @@ internal sealed class ResolvedBackends(Ingress ingress, GatewayObjects reference
         var port = reference?.Number;
         if (reference?.Name is { Length: > 0 } portName)
         {
-            port = ServicePorts.Get(service).FindTcpPort(portName)?.Port;
+            port = service.FindTcpPort(portName)?.Port;
             if (port is null)
             {
                 var error = RoutingReason.BackendNotFound.ToDiagnostic(

@@ -46,10 +46,19 @@ internal sealed class AliasedHost
         }
     }
 
+    /// <inheritdoc cref="own"/>
+    public IngressHost? Own => own;
+
     /// <summary>The listeners, or null if the hostname is not served.</summary>
     public HostPart? Part { get; }
 
     public List<IngressProblem> Problems { get; } = [];
+
+    private ILookup<IngressState, Diagnostic> ProblemsByIngress =>
+        field ??= Problems.ToLookup(problem => problem.Ingress, problem => problem.Diagnostic);
+
+    public IEnumerable<Diagnostic> GetProblems(IngressState ingress) =>
+        Problems.Count == 0 ? [] : ProblemsByIngress[ingress];
 
     /// <returns>The Ingress whose alias takes effect, or null.</returns>
     private IngressState? SelectAlias(List<IngressState> ingresses)

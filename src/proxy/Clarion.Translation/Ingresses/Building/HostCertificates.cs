@@ -23,10 +23,10 @@ internal sealed class HostCertificates
     private readonly MergedHost host;
     private readonly OrderedDictionary<ObjectKey, ListenerCertificate> selected = [];
 
-    /// <param name="wildcard">The wildcard of the same class that matches the host, or null.</param>
+    /// <param name="findWildcard">Returns the wildcard of the same class that matches the host, or null.</param>
     /// <param name="needsCertificate">Whether the proxy terminates the host's TLS connections.</param>
     public HostCertificates(
-        IngressClassState ingressClass, MergedHost host, MergedHost? wildcard, bool needsCertificate)
+        IngressClassState ingressClass, MergedHost host, Func<MergedHost?> findWildcard, bool needsCertificate)
     {
         this.ingressClass = ingressClass;
         this.host = host;
@@ -35,8 +35,8 @@ internal sealed class HostCertificates
         var isNginxHost = host is { Oldest.IsNginxClass: true, Name.Length: > 0 };
         if (host.Name.Length > 0 && needsCertificate && RequiresTls)
             ReportUncoveredHost(isNginxHost);
-        else if (isNginxHost && needsCertificate && wildcard is { Oldest: not null, WithTls.Count: > 0 })
-            RequiresTls = TryFollowWildcard(wildcard);
+        else if (isNginxHost && needsCertificate && findWildcard() is { Oldest: not null } wildcard)
+            RequiresTls = wildcard.WithTls.Count > 0 && TryFollowWildcard(wildcard);
 
         // The first certificate wins unless another one matches the SNI.
         var names = selected.Keys.Select(IngressNames.GetName).ToList();
@@ -54,14 +54,6 @@ internal sealed class HostCertificates
     public List<IngressProblem> Problems { get; } = [];
 
     private bool IsCoveredByDefault => ingressClass.DefaultCertificate?.Covers(host.Name) == true;
-
-    /// <summary>Returns the wildcard hosts from which the hosts of an Ingress can get their certificates.</summary>
-    public static IEnumerable<string> GetDependencies(IngressState ingress) =>
-        from spec in ingress.Hosts
-        where ingress.IsNginxClass && !spec.RequiresTls
-        let wildcard = HostKey.GetWildcard(spec.Host)
-        where wildcard != spec.Host
-        select wildcard;
 
     /// <summary>Returns whether a selected certificate other than the default one is valid for a hostname.</summary>
     public bool Covers(string name) => selected.Values.Any(certificate => certificate.Covers(name));

@@ -1,6 +1,6 @@
+using Clarion.Api.Meta;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
-using Clarion.Translation.Inputs;
 
 namespace Clarion.Translation.Ingresses.Building;
 
@@ -8,7 +8,7 @@ namespace Clarion.Translation.Ingresses.Building;
 internal static class IngressHealthChecks
 {
     /// <summary>Returns the targets of each Ingress that has a check, including the backends of its canaries.</summary>
-    public static IEnumerable<(RouteId Id, List<HealthCheckTarget> Targets)> Find(IngressHost host)
+    public static IEnumerable<(ObjectKey Ingress, HealthCheckTarget Target)> Find(IngressHost host)
     {
         ILookup<string, BackendUse>? usesByRoute = null;
         foreach (var ingress in host.Host.Ingresses)
@@ -20,7 +20,8 @@ internal static class IngressHealthChecks
             usesByRoute ??= FindUses(part).ToLookup(use => use.Route, StringComparer.Ordinal);
             var targets = usesByRoute[ingress.Name].Select(use => new HealthCheckTarget(
                 ingress.Key.Namespace, use.Backend.Name!, check, use.Backend.UsesHttp2, null, use.IsPassthrough));
-            yield return (ingress.Id, [.. targets.Distinct()]);
+            foreach (var target in targets)
+                yield return (ingress.Key, target);
         }
     }
 

@@ -23,8 +23,8 @@ internal sealed class IngressHost
     private readonly HostLinks links;
     private bool? fitsIntoAlias;
 
-    /// <param name="wildcard">The wildcard of the same class that matches the host, or null.</param>
-    public IngressHost(IngressClassState ingressClass, MergedHost host, HostLinks links, MergedHost? wildcard)
+    /// <param name="findWildcard">Returns the wildcard of the same class that matches the host, or null.</param>
+    public IngressHost(IngressClassState ingressClass, MergedHost host, HostLinks links, Func<MergedHost?> findWildcard)
     {
         this.ingressClass = ingressClass;
         this.links = links;
@@ -33,7 +33,7 @@ internal sealed class IngressHost
         Backends = [.. links.Canaries?.Backends ?? [], .. authBackends];
         Problems = [.. LocationProblems.Find(host), .. links.Problems];
         var stream = HostPassthrough.CreateRule(host, Problems);
-        Certificates = new HostCertificates(ingressClass, host, wildcard, needsCertificate: stream is null);
+        Certificates = new HostCertificates(ingressClass, host, findWildcard, needsCertificate: stream is null);
         Problems.AddRange(Certificates.Problems);
 
         // A TLS entry alone creates no listener, because the listener would take the host away from a wildcard.

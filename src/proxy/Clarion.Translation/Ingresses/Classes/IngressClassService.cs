@@ -93,13 +93,8 @@ public sealed class IngressClassService
     /// <summary>The errors of the annotations that name or configure Services.</summary>
     internal IReadOnlyList<Diagnostic> Errors => errors;
 
-    /// <summary>Returns an instance for each of Clarion's classes.</summary>
-    public static IEnumerable<IngressClassService> CreateAll(GatewayObjects objects)
-    {
-        ArgumentNullException.ThrowIfNull(objects);
-        return new IngressClassSelector(objects.Ingress.Classes).Managed
-            .Select(entry => new IngressClassService(entry, objects.Ingress.ComponentNamespace, objects.FindService));
-    }
+    /// <summary>The proxy ports that the class needs.</summary>
+    internal PortRequest PortRequest => new(PortOwner, StandIn, Key, [.. Ports.Select(port => port.Number)]);
 
     /// <summary>
     /// Builds the class's own Service. It copies the restrictions of the first existing Service, so that the tests

@@ -5,7 +5,6 @@ using Clarion.Routing.Snapshots;
 using Clarion.Translation.Backends;
 using Clarion.Translation.Ingresses.Admission;
 using Clarion.Translation.Ingresses.Ordering;
-using Clarion.Translation.Inputs;
 using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Ingresses.Linking;
@@ -23,12 +22,6 @@ internal sealed class AuthServerFinder(IngressState ingress)
 
     private readonly MatchMeter steps = new(MaxSteps);
     private readonly IngressAuthUrl auth = ingress.AuthUrl!;
-
-    /// <summary>Returns the hostnames on which the result for an Ingress depends.</summary>
-    public static IEnumerable<string> GetDependencies(IngressState ingress) =>
-        ingress is { IsUsable: true, AuthUrl: { NamesService: false, Url.Host: { } name } }
-            ? [name, HostKey.GetWildcard(name)]
-            : [];
 
     /// <param name="host">The protected host.</param>
     /// <param name="findHosts">Returns the host that serves a name in each class, in the order of precedence.</param>

@@ -8,10 +8,7 @@ using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Ingresses.Parsing;
 
-/// <summary>
-/// Converts the spec of one Ingress into a spec per host. The work is linear in the length of the Ingress, and the
-/// result depends on no other object, so translations share it.
-/// </summary>
+/// <summary>Converts the spec of one Ingress into a spec per host.</summary>
 internal sealed class IngressReader
 {
     private static readonly string[] UnreachableSegments = ["//", "/./", "/../"];
@@ -21,11 +18,13 @@ internal sealed class IngressReader
     private readonly bool usesRegex;
     private int pathCount;
 
-    public IngressReader(Ingress ingress, IngressReaderOptions options)
+    /// <param name="isNginxClass">Whether the Ingress has the class <c>nginx</c> or a compatible one.</param>
+    /// <param name="usesRegex">Whether the Ingress declares its paths to be regular expressions.</param>
+    public IngressReader(Ingress ingress, bool isNginxClass, bool usesRegex, Tenancy tenancy)
     {
         this.ingress = ingress;
-        isNginxClass = options.IsNginxClass;
-        usesRegex = options.UsesRegex;
+        this.isNginxClass = isNginxClass;
+        this.usesRegex = usesRegex;
         foreach (var (index, rule) in ingress.Spec.Rules.Index())
             ReadRule(rule, $"spec.rules[{index}]");
         const string Field = "spec.defaultBackend";
@@ -40,7 +39,7 @@ internal sealed class IngressReader
                 Hosts.TryAdd("", new HostSpec("") { HasRule = ingress.Spec.Rules.Count == 0 });
         }
 
-        IngressTlsReader.AddTo(Hosts, ingress, options.Tenancy);
+        IngressTlsReader.AddTo(Hosts, ingress, tenancy);
         if (isNginxClass)
             IngressTlsReader.AddToUnlistedHosts(Hosts.Values, ingress);
     }
@@ -114,7 +113,3 @@ internal sealed class IngressReader
         return Backends[^1];
     }
 }
-
-/// <param name="IsNginxClass">Whether the Ingress has the class <c>nginx</c> or a compatible one.</param>
-/// <param name="UsesRegex">Whether the Ingress declares its paths to be regular expressions.</param>
-internal readonly record struct IngressReaderOptions(bool IsNginxClass, bool UsesRegex, Tenancy Tenancy);

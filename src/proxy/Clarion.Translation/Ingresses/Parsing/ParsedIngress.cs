@@ -7,18 +7,11 @@ using Clarion.Translation.Validation;
 
 namespace Clarion.Translation.Ingresses.Parsing;
 
-/// <summary>
-/// Holds everything that depends only on one version of an Ingress. Each translation passes it on to the next, so that
-/// the version is parsed once.
-/// </summary>
+/// <summary>Holds everything that depends only on the annotations of an Ingress.</summary>
 internal sealed class ParsedIngress(Ingress ingress)
 {
     /// <summary>The number of capture groups that a rewrite can use.</summary>
     private const int MaxGroups = 9;
-
-    private IngressReaderOptions specOptions;
-    private IngressReader? spec;
-    private Dictionary<int, PathRewrite>? rewritesByPath;
 
     public Ingress Ingress => ingress;
 
@@ -39,21 +32,8 @@ internal sealed class ParsedIngress(Ingress ingress)
     public IReadOnlyList<(HttpValueMatch Match, bool SelectsCanary)> CanaryConditions =>
         field ??= Settings.Canary is { } canary ? [.. GetConditions(canary)] : [];
 
-    /// <summary>Returns the hosts and paths.</summary>
-    public IngressReader GetSpec(IngressReaderOptions options)
-    {
-        if (spec is null || specOptions != options)
-        {
-            spec = new IngressReader(ingress, options);
-            rewritesByPath = null;
-        }
-
-        specOptions = options;
-        return spec;
-    }
-
     /// <summary>Returns the effect of <c>rewrite-target</c> on a path, or null if the path is not rewritten.</summary>
-    public PathRewrite? FindRewrite(PathSpec path)
+    public PathRewrite? FindRewrite(PathSpec path, bool isNginxClass)
     {
         // A fixed redirect precedes the rewrite.
         if (Settings is not { Rewrite: { } rewrite, Policy.RegexRedirect: null } || path.Expression.Error is not null)
@@ -61,11 +41,8 @@ internal sealed class ParsedIngress(Ingress ingress)
 
         // ingress-nginx compares the target with a plain prefix again after it has appended the slash.
         var isTarget = path.Pattern == rewrite.Target;
-        if (isTarget && !(specOptions.IsNginxClass && path.AppendsSlash(Settings)))
+        if (isTarget && !(isNginxClass && path.AppendsSlash(Settings)))
             return null;
-        rewritesByPath ??= [];
-        if (rewritesByPath.TryGetValue(path.Index, out var cached))
-            return cached;
 
         // nginx replaces a group that the path does not have with nothing.
         var usedGroups = rewrite.Target.Split('$').Skip(1).Select(rest => rest[0] - '0').DefaultIfEmpty().Max();
@@ -74,7 +51,7 @@ internal sealed class ParsedIngress(Ingress ingress)
             + string.Concat(Enumerable.Repeat("()", missingGroups));
         var policy = rewrite.AddTo(new ProxyPolicy(), pattern);
         var expression = ParsedExpression.Parse(policy) ?? new ParsedExpression(pattern.Length, 0, null);
-        return rewritesByPath[path.Index] = new PathRewrite(policy, expression);
+        return new PathRewrite(policy, expression);
     }
 
     private static IEnumerable<(HttpValueMatch Match, bool SelectsCanary)> GetConditions(NginxCanary canary)

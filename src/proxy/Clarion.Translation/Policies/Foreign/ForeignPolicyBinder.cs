@@ -11,7 +11,8 @@ namespace Clarion.Translation.Policies.Foreign;
 /// Reports the policies of other products on the objects that Clarion serves. A target with an access control rejects
 /// all traffic until its annotation <see cref="Annotations.AcknowledgeUnsupported"/> lists the policy.
 /// </summary>
-internal sealed class ForeignPolicyBinder
+/// <param name="getIndex">Returns the policies of a namespace.</param>
+internal sealed class ForeignPolicyBinder(Func<string, ForeignPolicyIndex> getIndex, TrackedObjects objects)
 {
     /// <summary>The number of policies that one message describes.</summary>
     private const int MaxReportedPolicies = 8;
@@ -19,58 +20,20 @@ internal sealed class ForeignPolicyBinder
     /// <summary>The number of fields that a message names for one policy.</summary>
     private const int MaxReportedFields = 4;
 
-    private readonly ForeignPolicyIndex index;
-
-    /// <summary>The access controls on each Gateway and ListenerSet of another controller.</summary>
-    private readonly ILookup<PolicyTarget, ForeignAttachment> otherParentControls;
-
-    /// <summary>The Gateway of each ListenerSet of another controller.</summary>
-    private readonly Dictionary<PolicyTarget, PolicyTarget> otherSetGateways = [];
-
-    public ForeignPolicyBinder(GatewayObjects objects)
-    {
-        index = new ForeignPolicyIndex(objects.ForeignPolicies);
-        var managed = objects.GetManagedGateways().Select(gateway => gateway.Metadata.Key).ToHashSet();
-        var parents = objects.Gateways.Where(gateway => !managed.Contains(gateway.Metadata.Key))
-            .Select(gateway => (Kind: "Gateway", gateway.Metadata)).ToList();
-        foreach (var set in objects.ListenerSets)
-        {
-            if (set.GetParentKey() is not { } key || managed.Contains(key))
-                continue;
-            parents.Add(("ListenerSet", set.Metadata));
-            otherSetGateways[new PolicyTarget("ListenerSet", set.Metadata.Key)] = new PolicyTarget("Gateway", key);
-        }
-
-        var controls =
-            from parent in parents
-            from attachment in index.Find(parent.Kind, parent.Metadata)
-            where attachment.ControlsAccess
-            select (Parent: new PolicyTarget(parent.Kind, parent.Metadata.Key), Attachment: attachment);
-        otherParentControls = controls.ToLookup(entry => entry.Parent, entry => entry.Attachment);
-    }
-
-    /// <summary>The report of each bound object that has one.</summary>
-    public ImmutableDictionary<PolicyTarget, ForeignPolicyReport> Reports { get; private set; } = [];
-
     /// <summary>Adds the effects on a Gateway or ListenerSet to its TrafficPolicies.</summary>
     public TargetPolicies Bind(string kind, ObjectMeta metadata, IEnumerable<Listener> listeners, TargetPolicies own) =>
-        index.IsEmpty ? own : Bind(kind, metadata, listeners.Select(listener => listener.Name), [], own);
+        Bind(kind, metadata, listeners.Select(listener => listener.Name), [], own);
 
     /// <summary>Adds the effects on a route to its TrafficPolicies.</summary>
-    public TargetPolicies BindRoute(string kind, IRoute route, TargetPolicies own)
+    /// <param name="otherParents">The route's parentRefs that are not Clarion's.</param>
+    public TargetPolicies BindRoute(
+        string kind, IRoute route, IEnumerable<string?> ruleNames, IEnumerable<ParentReference> otherParents,
+        TargetPolicies own)
     {
-        if (index.IsEmpty)
-            return own;
-        var ruleNames = route is StreamRoute stream
-            ? stream.Spec.Rules.Take(1).Select(rule => rule.Name)
-            : route.GetHttpRules().Select(rule => rule.Name);
-        var bypassed = route.ParentRefs.Where(parent => parent.Group is null or Kinds.GatewayGroup)
+        var bypassed = otherParents.Where(parent => parent.Group is null or Kinds.GatewayGroup)
             .SelectMany(parent => FindOtherControls(parent, route.Metadata.Key.Namespace)).Distinct();
         return Bind(kind, route.Metadata, ruleNames, [.. bypassed], own);
     }
-
-    /// <summary>Forgets the report of a route that has changed or was deleted.</summary>
-    public void Unbind(RouteId id) => Reports = Reports.Remove(new PolicyTarget(id.Kind, id.Key));
 
     private static string Describe(ForeignAttachment attachment) =>
         $"{attachment.Kind.Product}'s {attachment.Kind.Resource.Kind} {attachment.Policy}";
@@ -112,22 +75,26 @@ internal sealed class ForeignPolicyBinder
         ParentReference reference, string routeNamespace)
     {
         var key = new ObjectKey(reference.Namespace ?? routeNamespace, reference.Name);
-        var parent = new PolicyTarget(reference.Kind ?? "Gateway", key);
-        foreach (var attachment in otherParentControls[parent].Take(ForeignPolicyIndex.MaxSelectors))
-        {
-            var section = attachment.Target.SectionName;
-            if (reference.SectionName is null || section is null || reference.SectionName == section)
-                yield return (parent, attachment);
-        }
+        var set = reference.Kind == "ListenerSet" ? objects.ListenerSets.Find(key) : null;
+        var gatewayKey = reference.Kind is null or "Gateway" ? key : set?.GetParentKey();
+        var onGateway = FindControls("Gateway", gatewayKey is null ? null : objects.Gateways.Find(gatewayKey.Value));
+        var onParent = (set is null ? onGateway : FindControls("ListenerSet", set)).Where(entry =>
+            reference.SectionName is null
+            || (entry.Attachment.Target.SectionName ?? reference.SectionName) == reference.SectionName);
 
         // A policy for a whole Gateway also covers the listeners of its ListenerSets.
-        if (!otherSetGateways.TryGetValue(parent, out var gateway))
-            yield break;
-        foreach (var attachment in otherParentControls[gateway].Take(ForeignPolicyIndex.MaxSelectors))
-        {
-            if (attachment.Target.SectionName is null)
-                yield return (gateway, attachment);
-        }
+        return set is null
+            ? onParent
+            : onParent.Concat(onGateway.Where(entry => entry.Attachment.Target.SectionName is null));
+    }
+
+    private IEnumerable<(PolicyTarget Parent, ForeignAttachment Attachment)> FindControls(string kind, IObject? parent)
+    {
+        if (parent?.Metadata is not { } metadata)
+            return [];
+        return getIndex(metadata.Key.Namespace).Find(kind, metadata).Where(attachment => attachment.ControlsAccess)
+            .Take(ForeignPolicyIndex.MaxSelectors)
+            .Select(attachment => (new PolicyTarget(kind, metadata.Key), attachment));
     }
 
     /// <param name="sections">The names of the object's listeners or rules.</param>
@@ -136,6 +103,7 @@ internal sealed class ForeignPolicyBinder
         string kind, ObjectMeta metadata, IEnumerable<string?> sections,
         List<(PolicyTarget Parent, ForeignAttachment Attachment)> bypassed, TargetPolicies own)
     {
+        var index = getIndex(metadata.Key.Namespace);
         var attachments = index.Find(kind, metadata);
         var isOverLimit = index.HasTooManySelectors(kind, metadata.Key.Namespace);
         if (attachments.Count + bypassed.Count == 0 && !isOverLimit)
@@ -162,11 +130,10 @@ internal sealed class ForeignPolicyBinder
         var all = attachments.Concat(bypassed.Select(entry => entry.Attachment));
         var reported = warnings.Any() ? warnings : all.Select(ReportAcknowledged);
         var diagnostics = RoutingDiagnostics.ForObject(kind, metadata.Key, reported.Take(MaxReportedPolicies));
-        Reports = Reports.SetItem(target, new ForeignPolicyReport(metadata.Uid, diagnostics));
         var denials = deniedScopes.Distinct().Select(PolicyBinding.CreateForeignDenial);
-        return new TargetPolicies([.. own.All.Union(own.ForService), .. denials])
+        return new TargetPolicies([.. own.Bindings, .. denials])
         {
-            ForeignDiagnostics = diagnostics,
+            ForeignReport = new ForeignPolicyReport(metadata.Uid, diagnostics),
         };
 
         string GetField(ForeignAttachment entry)

@@ -37,7 +37,6 @@ internal sealed class ForeignPolicyIndex
             from target in entry.Policy.Spec.Targets
             where target is { Group: null or "" or Kinds.GatewayGroup, Kind: not null }
             select new ForeignAttachment(entry.Kind, entry.Policy.Metadata.Key, controls, target)).ToList();
-        IsEmpty = attachments.Count == 0;
         byName = attachments.Where(entry => entry.Target.Name is not null)
             .ToLookup(entry => (entry.Target.Kind!, new ObjectKey(entry.Policy.Namespace, entry.Target.Name!)));
         bySelector = attachments.Where(entry => entry.Target.Name is null)
@@ -46,8 +45,6 @@ internal sealed class ForeignPolicyIndex
                 group => group.Key,
                 group => group.Take(MaxSelectors + 1).Select(entry => (entry, ParseSelector(entry.Target))).ToList());
     }
-
-    public bool IsEmpty { get; }
 
     /// <summary>Returns whether <see cref="Find"/> can miss policies because of <see cref="MaxSelectors"/>.</summary>
     public bool HasTooManySelectors(string kind, string ns) =>

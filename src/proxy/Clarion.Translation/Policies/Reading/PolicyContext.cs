@@ -17,7 +17,7 @@ namespace Clarion.Translation.Policies.Reading;
 /// <c>annotation NAME</c>.
 /// </remarks>
 /// <param name="kind">The object's kind, such as <c>TrafficPolicy</c>.</param>
-internal sealed class PolicyContext(string kind, ObjectMeta metadata, GatewayObjects objects, BackendResolver resolver)
+internal sealed class PolicyContext(string kind, ObjectMeta metadata, TrackedObjects objects, BackendResolver resolver)
 {
     /// <summary>The limit for one entry of a Secret or ConfigMap, in characters. Each policy has a copy.</summary>
     public const int MaxEntryLength = 256 * 1024;
@@ -31,7 +31,7 @@ internal sealed class PolicyContext(string kind, ObjectMeta metadata, GatewayObj
 
     public (string Kind, string Namespace) Owner => (kind, metadata.Key.Namespace);
 
-    public GatewayObjects Objects => objects;
+    public TrackedObjects Objects => objects;
 
     public ControlPlane ControlPlane => resolver.ControlPlane;
 

@@ -14,15 +14,14 @@ namespace Clarion.Tests.Integration.Commands.Reading;
 /// <summary>Responds like a gateway controller, by running the real translation on the recorded objects.</summary>
 internal sealed class RecordedGatewayController(IReadOnlyList<JsonObject> objects) : IObjectSource
 {
-    public IReferenceSource IngressReferences => this;
+    public ObjectContent FindOpaqueTlsSecret(ObjectKey key) => ObjectContent.NotFound;
 
     /// <param name="pod">The recorded pod, whose arguments are the controller's options.</param>
     public JsonObject CreateView(JsonObject pod, ServedQuery query)
     {
         var arguments = pod["spec"]?["containers"]?[0]?["args"]?.AsArray().Select(item => (string)item!).ToList() ?? [];
         var servesIngress = arguments.Contains("--ingress");
-        var loaded = new InputLoader(CertificateReader.Parser, (string)pod["metadata"]!["namespace"]!)
-            .Load(this, isFullTranslation: true);
+        var loaded = new InputLoader(this, CertificateReader.Parser, (string)pod["metadata"]!["namespace"]!).Load();
         var input = TrustOptions.Read(arguments)!.ApplyTo(loaded) with
         {
             Ingress = servesIngress ? loaded.Ingress : IngressObjects.Empty,

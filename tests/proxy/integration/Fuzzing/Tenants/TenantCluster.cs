@@ -116,7 +116,7 @@ internal sealed class TenantCluster
             FindService = key => Find("Service", key, _ => 0) is null ? null : Service,
             GetEndpointSlices = key =>
                 Find("EndpointSlice", key, found => found.Count * EndpointBytes) is { } found ? [found.Slice] : [],
-            FindCertificate = key => FindTlsSecret(key)?.Certificate,
+            FindTlsSecret = key => FindTlsSecret(key) is { } found ? new TlsSecret(found.Certificate) : null,
             GetTlsSecretSize = key => FindTlsSecret(key)?.CertificateBytes ?? 0,
             FindCaBundleText = FindCaBundle,
             FindCaCertificates = FindCaBundle,
@@ -142,10 +142,8 @@ internal sealed class TenantCluster
             HttpRoutes = [route, .. Objects.HttpRoutes.Skip(1)],
             Ingress = Objects.Ingress with { Ingresses = [ingress, .. Objects.Ingress.Ingresses.Skip(1)] },
         };
-        var changes = new TranslationChanges();
-        changes.Routes.Add(new RouteId(Kinds.HttpRoute.Kind, route.Metadata.Key), route);
-        changes.Ingress.Ingresses.Add(ingress.Metadata.Key, ingress);
-        return changes;
+        return new TranslationChanges().Add(Kinds.HttpRoute.Kind, route.Metadata.Key, route)
+            .Add(Kinds.Ingress.Kind, ingress.Metadata.Key, ingress);
     }
 
     private static List<T> Read<T>(ObjectKind<T> kind, params JsonNode[] sources)

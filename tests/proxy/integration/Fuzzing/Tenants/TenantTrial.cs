@@ -123,7 +123,7 @@ internal sealed class TenantTrial
             .Select(entry => served!.FindPort(entry.Value)!.Value.Table.FindListener(TenantCluster.IngressHost)!);
         return string.Join(
             '\n',
-            Serialize(new RouteStatus(Result.Routes[new RouteId("HTTPRoute", VictimKey)])),
+            Serialize(new RouteStatus(Result.Routes[new ResourceId("HTTPRoute", VictimKey)])),
             Serialize(Result.Gateways[VictimKey with { Name = "private" }]),
             JsonSerializer.Serialize([.. rules.OfType<HttpRule>()], SnapshotJson.Default.IReadOnlyListHttpRule),
             JsonSerializer.Serialize([.. listeners], SnapshotJson.Default.IReadOnlyListGatewayListener),

@@ -1,0 +1,91 @@
+using Clarion.Api.Core;
+using Clarion.Api.Discovery;
+using Clarion.Api.Meta;
+using Clarion.Translation.Exposure;
+using Clarion.Translation.Inputs;
+
+namespace Clarion.Translation.Backends;
+
+/// <summary>
+/// Everything that decides whether and how a Service can be a backend. It omits the endpoints, so that a change to
+/// them does not affect the Service's routes.
+/// </summary>
+/// <param name="LeadsToProxies">Whether the Service has an EndpointSlice for Clarion's proxies.</param>
+/// <param name="BlockedPorts">The names of the ports that <see cref="ControlPlane"/> blocks.</param>
+/// <param name="Policies">The BackendTLSPolicies that target the Service or a port, oldest first.</param>
+internal sealed record BackendService(
+    Service Service, bool LeadsToProxies, ValueArray<string> BlockedPorts, ValueArray<BackendTlsPolicyState> Policies)
+{
+    /// <summary>The first port with the protocol TCP, or null.</summary>
+    public ServicePort? FirstTcpPort => Ports.FirstOrDefault(port => port.Protocol is null or "TCP");
+
+    private IReadOnlyList<ServicePort> Ports => Service.Spec.Ports ?? [];
+
+    /// <param name="policies">The policies that target the Service, in any order.</param>
+    /// <returns>The result, or null if the Service does not exist.</returns>
+    public static BackendService? Create(
+        ObjectKey key, IEnumerable<BackendTlsPolicyState> policies, ControlPlane controlPlane, TrackedObjects objects)
+    {
+        if (objects.FindService(key) is not { } service)
+            return null;
+        var slices = objects.GetEndpointSlices(key);
+        var blockedPorts = controlPlane.Blocks(key)
+            ? (service.Spec.Ports ?? []).Select(port => port.Name ?? "").Append("")
+            : controlPlane.FindBlockedPorts(slices);
+        return new BackendService(
+            service, slices.Any(ProxyEndpointSlices.IsProxySlice), [.. blockedPorts.Distinct()],
+            [.. policies.OrderBy(policy => policy.Age)]);
+    }
+
+    /// <summary>
+    /// Returns the ready endpoints of a port or, if none is ready, the terminating endpoints that are still serving,
+    /// as kube-proxy does.
+    /// </summary>
+    public static IReadOnlyList<string> SelectEndpoints(IEnumerable<EndpointSlice> slices, string portName)
+    {
+        // A dual-stack Service lists each pod once per family. Use IPv6 only if IPv4 has no usable endpoints.
+        var families = slices.ToLookup(slice => slice.AddressType);
+        foreach (var family in (string[])["IPv4", "IPv6"])
+        {
+            var candidates = (
+                from slice in families[family]
+                let port = slice.Ports?.FirstOrDefault(port => (port.Name ?? "") == portName)?.Port
+                // The API server accepts any port number and any address string, so both are validated here.
+                where port is > 0 and <= ushort.MaxValue
+                from endpoint in slice.Endpoints ?? []
+                from address in endpoint.Addresses?.Take(1) ?? []
+                where IpAddress.TryParse(address, out _)
+                select (Address: family == "IPv4" ? $"{address}:{port}" : $"[{address}]:{port}", endpoint.Conditions))
+                .ToList();
+            var ready = candidates.Where(candidate => candidate.Conditions?.Ready != false).ToList();
+            var usable = ready.Count > 0 ? ready : candidates.Where(candidate => candidate.Conditions?.Serving == true);
+            IReadOnlyList<string> addresses =
+                [.. usable.Select(candidate => candidate.Address).Order(StringComparer.Ordinal)];
+            if (addresses.Count > 0)
+                return addresses;
+        }
+
+        return [];
+    }
+
+    public ServicePort? FindPort(int? number, string protocol) =>
+        Ports.FirstOrDefault(port => port.Port == number && (port.Protocol ?? "TCP") == protocol);
+
+    public ServicePort? FindTcpPort(string name) =>
+        Ports.FirstOrDefault(port => port.Name == name && port.Protocol is null or "TCP");
+
+    /// <summary>
+    /// Finds the policies for a port. A policy for the port takes precedence over a policy for the whole Service, and
+    /// then the older one does (GEP-713).
+    /// </summary>
+    /// <returns>The effective policy or null, and all policies whose status lists the users of the port.</returns>
+    public (BackendTlsPolicyState? Effective, ValueArray<ObjectKey> All) FindPolicies(ObjectKey key, string port)
+    {
+        var targeting = Policies.Where(policy => policy.Targets.Contains((key, port)))
+            .Concat(Policies.Where(policy => policy.Targets.Contains((key, null)))).ToList();
+
+        // A policy that names a port which the Service does not have needs a status too.
+        var unattached = Policies.Where(policy => policy.MissingPorts.Any(target => target.Service == key));
+        return (targeting.FirstOrDefault(), [.. targeting.Union(unattached).Select(policy => policy.Key)]);
+    }
+}
