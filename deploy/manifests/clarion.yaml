@@ -1315,6 +1315,10 @@ spec:
                 x-kubernetes-list-type: map
                 x-kubernetes-list-map-keys:
                 - type
+              pendingServices:
+                type: integer
+                format: int32
+                description: "The number of Services that are waiting for a free address in the pool."
             description: "The usage of the pool, as reported by the controller."
           apiVersion:
             type: string

@@ -22,7 +22,7 @@ metadata:
 rules:
   # A Role cannot grant access to the proxies' pods, because their namespace may not exist.
   - apiGroups: [""]
-    resources: [events, namespaces, nodes, pods, services]
+    resources: [events, nodes, pods, services]
     verbs: [list]
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]

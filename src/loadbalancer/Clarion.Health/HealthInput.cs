@@ -30,10 +30,7 @@ public sealed record HealthInput(ClusterState Cluster)
     /// <summary>The controller pods that run with dead endpoint removal.</summary>
     public IReadOnlyList<Pod> DeadEndpointRemovers { get; init; } = [];
 
-    /// <summary>
-    /// Why the allocator cannot satisfy each pending Service. It only explains a missing IP, and never changes a state.
-    /// The CLI provides it, because the Services' conditions are out of date while the controller is not running.
-    /// </summary>
+    /// <summary>Why the controller has not satisfied each pending Service. It only explains a missing IP.</summary>
     public IReadOnlyDictionary<ServiceName, Diagnostic> AllocationFailures { get; init; } =
         ImmutableDictionary<ServiceName, Diagnostic>.Empty;
 

@@ -171,26 +171,6 @@ public sealed class Allocator
         Complete();
     }
 
-    /// <summary>
-    /// Returns the node, gateway, API server or subnet that an address belongs to, or null if there is none.
-    /// </summary>
-    public HostAddress? FindHost(IpAddress address) =>
-        HostAddress.Find(HostAddress.Merge(pools.Configuration.HostAddresses.Concat(network.Hosts)), address);
-
-    /// <summary>
-    /// Returns why a pool address that no managed Service holds is unavailable, or null if it can be requested or is in
-    /// no active pool.
-    /// </summary>
-    public Diagnostic? ExplainUnavailable(IpAddress address) =>
-        pools.Find(address) is { } pool ? new UnavailableAddresses(addresses).Explain(pool, address) : null;
-
-    /// <summary>
-    /// Explains for each pool why it does or does not provide the Service's address. Returns an empty list for an
-    /// unknown Service.
-    /// </summary>
-    public IReadOnlyList<PoolVerdict> Explain(ServiceName name) =>
-        services.TryGetValue(name, out var service) ? new PoolExplainer(pools, addresses).Explain(service) : [];
-
     /// <summary>Ends the grace periods, waits and holds that have expired, and acts on confirmed conflicts.</summary>
     public void OnDeadline(Instant now, Outbox<AllocationOutcome> outbox)
     {

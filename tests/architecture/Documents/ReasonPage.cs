@@ -53,10 +53,6 @@ internal static class ReasonPage
             These reasons explain why a Service lost its load balancer IP. They appear in the `ClearAssignment` Event
             of the Service.
             """, LossReasons.Catalog, isStable: false);
-        AppendSection(page, "Pools", """
-            These reasons explain whether a Service can get an IP from a pool. `clarion explain NAMESPACE/NAME` lists
-            one for each pool.
-            """, PoolReasons.Catalog, isStable: false);
         AppendSection(page, "Announcement", """
             These reasons explain why a particular node announces a Service, or why no node does. Speakers log them.
             If no node announces the Service, the reason also appears in its `clarion-lb.dev/Announced` condition.

@@ -18,8 +18,8 @@ internal sealed record ClusterSnapshot(string Namespace, DateTimeOffset Timestam
     public ListResult<Service> Services { get; init; } = ListResult<Service>.Empty;
 
     /// <summary>
-    /// The Services that are not of type LoadBalancer. They are listed only if their <c>spec.externalIPs</c> could
-    /// explain why a Service lacks an address, or divert the API server's virtual IP.
+    /// The Services that are not of type LoadBalancer. They are listed only on request, or if their
+    /// <c>spec.externalIPs</c> could divert the API server's virtual IP.
     /// </summary>
     public ListResult<Service> OtherServices { get; init; } = ListResult<Service>.Empty;
 
@@ -33,7 +33,7 @@ internal sealed record ClusterSnapshot(string Namespace, DateTimeOffset Timestam
 
     public ListResult<Node> Nodes { get; init; } = ListResult<Node>.Empty;
 
-    /// <summary>The namespaces. They are listed only if a pool selects namespaces by label.</summary>
+    /// <summary>The namespaces. Only a dry run lists them, if a pool selects namespaces by label.</summary>
     public ListResult<Namespace> Namespaces { get; init; } = ListResult<Namespace>.Empty;
 
     public ListResult<Pod> ClarionPods { get; init; } = ListResult<Pod>.Empty;
@@ -83,12 +83,12 @@ internal sealed record ClusterSnapshot(string Namespace, DateTimeOffset Timestam
         .. BfdProfiles.InOtherNamespaces, .. Communities.InOtherNamespaces, .. LegacyConfigMaps.InOtherNamespaces,
     ];
 
-    /// <summary>Whether enough was read to compute the controller's allocations.</summary>
-    public bool CanComputeAllocation =>
+    /// <summary>Whether the objects that determine the allocation of IPs were read.</summary>
+    public bool HasServicesAndPools =>
         Services.IsLoaded && Pools.IsLoaded && Namespaces.IsLoaded && LegacyConfigMaps.IsLoaded;
 
-    /// <summary>Whether enough was read to compute the speakers' placement decisions.</summary>
-    public bool CanComputePlacement => CanComputeAllocation && L2Advertisements.IsLoaded && EndpointSlices.IsLoaded
+    /// <summary>Whether the objects that determine the announcement of IPs were read too.</summary>
+    public bool IsComplete => HasServicesAndPools && L2Advertisements.IsLoaded && EndpointSlices.IsLoaded
         && BgpAdvertisements.IsLoaded && BgpPeers.IsLoaded && Nodes.IsLoaded && ClarionPods.IsLoaded;
 
     /// <summary>

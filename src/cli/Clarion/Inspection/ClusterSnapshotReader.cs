@@ -22,7 +22,7 @@ internal sealed class ClusterSnapshotReader(ClusterSession session)
 
     private static readonly ListQuery AllNamespaces = new() { PageSize = PageSize };
 
-    /// <summary>Whether to list the Services of other types even if no Service lacks an address.</summary>
+    /// <summary>Whether to list the Services of other types even if the API server has no virtual IP.</summary>
     public bool ListsAllServices { get; init; }
 
     /// <summary>Whether to skip the workloads of applications, when only the installation is checked.</summary>
@@ -102,7 +102,7 @@ internal sealed class ClusterSnapshotReader(ClusterSession session)
     private async Task<ClusterSnapshot> AddRelatedObjectsAsync(
         ClusterSnapshot snapshot, CancellationToken cancellationToken)
     {
-        if (ListsAllServices || !snapshot.Vips.IsEmpty || snapshot.Services.Items.Any(LacksAddress))
+        if (ListsAllServices || !snapshot.Vips.IsEmpty)
         {
             var query = AllNamespaces with { FieldSelector = "spec.type!=LoadBalancer" };
             snapshot = snapshot with { OtherServices = await ListAsync(Kinds.Service, query, cancellationToken) };
@@ -119,7 +119,7 @@ internal sealed class ClusterSnapshotReader(ClusterSession session)
             snapshot = snapshot with { CreationFailures = failures };
         }
 
-        return await AddNamespacesAsync(snapshot, cancellationToken);
+        return snapshot;
     }
 
     /// <summary>Returns the Deployments and StatefulSets, or null if they cannot be listed.</summary>
@@ -135,14 +135,6 @@ internal sealed class ClusterSnapshotReader(ClusterSession session)
             .. (await deployments).Items.Select(item => (Kinds.Deployment.Kind, item)),
             .. (await statefulSets).Items.Select(item => (Kinds.StatefulSet.Kind, item)),
         ];
-    }
-
-    /// <summary>Returns whether the controller has processed a Service without fully satisfying its request.</summary>
-    private static bool LacksAddress(Service service)
-    {
-        var condition = service.Status.Conditions?.FirstOrDefault(item => item.Type == ConditionTypes.AddressAllocated);
-        var lacksFamily = service.Status.LoadBalancer.Ingress?.Count < service.Spec.ClusterIPs?.Count;
-        return condition is not null && (condition.Status != ConditionTypes.True || lacksFamily);
     }
 
     private async Task<ListResult<T>> ListConfigurationAsync<T>(ObjectKind<T> kind, CancellationToken cancellationToken)

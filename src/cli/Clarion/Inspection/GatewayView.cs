@@ -122,11 +122,11 @@ internal sealed record GatewayView(DateTimeOffset Now, IReadOnlyList<IngressClas
     }
 
     /// <summary>Returns the Service of a Gateway or IngressClass, or null if Clarion manages none.</summary>
-    public ServiceView? FindService(DryRun dryRun, ObjectId owner)
+    public ServiceView? FindService(ClusterView cluster, ObjectId owner)
     {
         // Thousands of sites can look up their Service among thousands.
         var ns = Served.Find(owner)?.Service?.Namespace ?? owner.Namespace;
-        return dryRun.Services.FirstOrDefault(
+        return cluster.Services.FirstOrDefault(
             service => (ns.Length == 0 || service.Name.Namespace == ns) && IsEntryPoint(owner, service.Object));
     }
 

@@ -40,11 +40,11 @@ internal sealed record RoutingObjectArgument(string Kind, string? Namespace, str
     /// Parses an argument that can also name a Service. <c>ingress</c> is a common name for a namespace, so a load
     /// balancer Service with exactly this NAMESPACE/NAME takes precedence over an Ingress unless <c>-n</c> is set.
     /// </summary>
-    public static RoutingObjectArgument? Resolve(string text, string? defaultNamespace, DryRun dryRun)
+    public static RoutingObjectArgument? Resolve(string text, string? defaultNamespace, ClusterView cluster)
     {
         var argument = Parse(text, defaultNamespace);
         var isService = argument is { Kind: "Ingress", Namespace: null }
-            && dryRun.Services.Any(service => service.Name.ToString() == text);
+            && cluster.Services.Any(service => service.Name.ToString() == text);
         return isService ? null : argument;
     }
 

@@ -1,30 +1,27 @@
 using Clarion.Api.Core;
 using Clarion.Api.Discovery;
+using Clarion.Api.Meta;
 using Clarion.Api.MetalLb;
 using Clarion.Api.Vocabulary;
 using Clarion.Health;
 using Clarion.Inputs;
-using Clarion.Ipam.Outcomes;
 using Clarion.Ipam.Reasons;
 using Clarion.Model.Services;
-using Clarion.Placement.Layer2;
+using Clarion.Placement.Reasons;
 
 namespace Clarion.Inspection;
 
-/// <summary>A Service that Clarion manages, with its request, its current status and the computed decisions.</summary>
+/// <summary>A Service that Clarion manages, with its request, its status and its verdict.</summary>
 /// <param name="Health">The verdict, which is derived from the speakers' reports.</param>
-internal sealed record ServiceView(Service Object, ServiceRequest Request, ServiceHealth Health, DryRun DryRun)
+internal sealed record ServiceView(Service Object, ServiceRequest Request, ServiceHealth Health, ClusterView Cluster)
 {
     public ServiceName Name => Request.Name;
 
-    /// <summary>The allocation that the controller would make now, or null if it cannot be computed.</summary>
-    public AllocationOutcome? Outcome { get; init; }
+    /// <summary>Why the controller has not satisfied the request, or null if it has recorded no failure.</summary>
+    public Diagnostic? AllocationFailure => FindAllocationFailure(Object);
 
-    /// <summary>
-    /// The placement that the speakers would choose now, or null if the Service has no address or the placement cannot
-    /// be computed.
-    /// </summary>
-    public ServicePlacement? Placement => DryRun.Planner.Placements.GetValueOrDefault(Name);
+    /// <summary>The node that reports replying for the Service's IPs, or null if there is not exactly one.</summary>
+    public NodeName? Owner => Layer2Owners is [var node] ? new NodeName(node) : null;
 
     /// <summary>The ServiceL2Status objects that speakers have written for the Service.</summary>
     public IReadOnlyList<ServiceL2Status> Statuses { get; init; } = [];
@@ -38,13 +35,10 @@ internal sealed record ServiceView(Service Object, ServiceRequest Request, Servi
     public bool HasAddress => !Request.AssignedAddresses.IsEmpty;
 
     /// <summary>Whether the application was stopped on purpose. Its IPs are down, but that is not a problem.</summary>
-    public bool IsScaledToZero => DryRun.ServicePods.IsScaledToZero(Object.Metadata.Key);
+    public bool IsScaledToZero => Cluster.ServicePods.IsScaledToZero(Object.Metadata.Key);
 
     /// <summary>Whether any node reports announcing one of the Service's IPs.</summary>
     public bool IsAnnounced => Health.Addresses.Any(address => address.IsAnnounced);
-
-    /// <summary>The nodes that should advertise the Service over BGP, sorted.</summary>
-    public IReadOnlyList<string> PlannedBgpNodes => DryRun.GetAdvertisingNodes(Name);
 
     /// <summary>The nodes that report having sent a BGP route for one of the Service's IPs, sorted.</summary>
     public IReadOnlyList<string> BgpNodes => GetNodeNames(address => address.BgpNodes);
@@ -55,22 +49,35 @@ internal sealed record ServiceView(Service Object, ServiceRequest Request, Servi
     /// <summary>The nodes that report announcing the Service with either protocol, sorted.</summary>
     public IReadOnlyList<string> Announcers => GetNodeNames(address => address.Layer2Nodes.Concat(address.BgpNodes));
 
+    /// <summary>The AddressAllocated condition, or null until the controller has processed the Service.</summary>
+    public Condition? Allocation => FindAllocation(Object);
+
     /// <summary>The time at which the AddressAllocated condition became true, or null if it is not true.</summary>
-    public DateTimeOffset? AllocatedSince => Object.Status.Conditions?.FirstOrDefault(
-        condition => condition is { Type: ConditionTypes.AddressAllocated, Status: ConditionTypes.True })
-        ?.LastTransitionTime;
+    public DateTimeOffset? AllocatedSince =>
+        Allocation is { Status: ConditionTypes.True } condition ? condition.LastTransitionTime : null;
 
-    /// <summary>Whether the Service's status has the addresses that the controller would write.</summary>
-    public bool IsStatusCurrent => Outcome is not { Addresses: var allocated } || Request.AssignedAddresses switch
+    /// <inheritdoc cref="AllocationFailure"/>
+    public static Diagnostic? FindAllocationFailure(Service service)
     {
-        [] => allocated.Count == 0,
-        [var address] => allocated.Count == 1 && allocated.First == address,
-        [var first, var second] => allocated.Count == 2 && (allocated.First, allocated.Second) == (first, second),
-        _ => false,
-    };
+        if (FindAllocation(service) is not { Status: not ConditionTypes.True } condition)
+            return null;
 
-    /// <summary>Whether the Service's request cannot be satisfied.</summary>
-    public bool IsPending => Outcome is { } outcome && outcome.Reason != AllocationReason.Allocated;
+        // A newer controller may record a reason that this version does not know.
+        var reason = AllocationReasons.Catalog.All.FirstOrDefault(entry => entry.Code == condition.Reason)
+            ?? PlacementReasons.Catalog[PlacementReason.NoAddress];
+        var hasAddress = service.Status.LoadBalancer.Ingress is { Count: > 0 };
+        return Diagnostic.FromReportedText(reason, condition.Message) with
+        {
+            Subject = service.Metadata.Key.ToObjectId("Service"),
+            Effect = hasAddress ? DiagnosticEffect.Rejected : DiagnosticEffect.Down,
+
+            // The message names the IPs that the Service keeps, so it cannot be merged with others.
+            Cause = hasAddress ? $"{reason.Sentence} {reason.Remedy}" : null,
+        };
+    }
+
+    private static Condition? FindAllocation(Service service) =>
+        service.Status.Conditions?.FirstOrDefault(condition => condition.Type == ConditionTypes.AddressAllocated);
 
     private string[] GetNodeNames(Func<AddressHealth, IEnumerable<NodeName>> select) =>
         [.. Health.Addresses.SelectMany(select).Distinct().Order().Select(node => node.Value)];

@@ -117,6 +117,9 @@ public sealed record IPAddressPoolStatus
     [JsonPropertyName("availableIPv6")]
     public long AvailableIPv6 { get; init; }
 
+    /// <summary>The number of Services that are waiting for a free address in the pool.</summary>
+    public int PendingServices { get; init; }
+
     /// <summary>
     /// The conditions of the pool. Valid reports whether the pool passed validation. Exhausted reports whether all of
     /// its addresses are in use.

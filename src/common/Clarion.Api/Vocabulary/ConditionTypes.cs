@@ -14,6 +14,9 @@ public static class ConditionTypes
     /// </summary>
     public const string AddressAllocated = Annotations.ClarionPrefix + "AddressAllocated";
 
+    /// <summary>Whether Services are waiting for an IPAddressPool. Only an active pool has this condition.</summary>
+    public const string Exhausted = "Exhausted";
+
     /// <summary>
     /// The Service condition that the controller sets to False while no node announces the Service. The condition is
     /// absent otherwise.

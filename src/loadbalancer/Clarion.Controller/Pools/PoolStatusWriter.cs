@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Clarion.Api;
 using Clarion.Api.Meta;
 using Clarion.Api.MetalLb;
+using Clarion.Api.Vocabulary;
 using Clarion.Controller.Allocation;
 using Clarion.Controller.StatusUpdates;
 using Clarion.Kubernetes.Client;
@@ -110,12 +111,13 @@ internal sealed class PoolStatusWriter(
             AssignedIPv6 = usage.AssignedIPv6,
             AvailableIPv4 = usage.AvailableIPv4,
             AvailableIPv6 = usage.AvailableIPv6,
+            PendingServices = usage.WaitingCount,
             Conditions =
             [
                 validCondition,
                 new Condition()
                 {
-                    Type = "Exhausted",
+                    Type = ConditionTypes.Exhausted,
                     Status = isExhausted ? "True" : "False",
                     Reason = isExhausted ? "ServicesPending" : "NoServicesPending",
                     Message = DescribeWaitingServices(usage.WaitingCount),

@@ -44,22 +44,18 @@ internal sealed class ServiceRules : HealthRules
 
     private static HealthFinding DescribeWarning(Diagnostic warning) => new(warning, CauseRank.Configuration);
 
-    /// <summary>Repeats the allocator's or the controller's explanation of a missing IP, if there is one.</summary>
+    /// <summary>Repeats the controller's explanation of a missing IP, if there is one.</summary>
     private static HealthFinding DescribeMissingAddress(ObservedService service, ObservedCluster cluster)
     {
         if (cluster.Input.AllocationFailures.TryGetValue(service.Name, out var cause))
             return new HealthFinding(cause, CauseRank.Allocation) { Effect = DiagnosticEffect.Down };
 
         var reason = PlacementReasons.Catalog[PlacementReason.NoAddress];
-        var failure = service.Resource.Status.Conditions?.FirstOrDefault(
-            condition => condition is { Type: ConditionTypes.AddressAllocated, Status: "False" })?.Message;
-        var diagnostic = failure is not null
-            ? Diagnostic.FromReportedText(reason, failure)
-            : new Diagnostic(reason, $"Service {service.Name} has no load balancer IP")
-            {
-                Cause = "No load balancer IP is assigned",
-                Fix = "Wait a few seconds, and then check the controller log.",
-            };
+        var diagnostic = new Diagnostic(reason, $"Service {service.Name} has no load balancer IP")
+        {
+            Cause = "No load balancer IP is assigned",
+            Fix = "Wait a few seconds, and then check the controller log.",
+        };
         return new HealthFinding(diagnostic, CauseRank.Allocation) { Effect = DiagnosticEffect.Down };
     }
 

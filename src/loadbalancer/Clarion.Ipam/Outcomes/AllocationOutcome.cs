@@ -132,12 +132,3 @@ public readonly record struct PoolUsage(
     long AvailableIPv4,
     long AvailableIPv6,
     int WaitingCount);
-
-/// <summary>Explains why one pool does or does not provide a Service's address.</summary>
-/// <param name="Pool">The name of the pool. It is empty if the name could not be parsed.</param>
-/// <param name="Reason">The reason why the pool is or is not used.</param>
-/// <param name="Detail">
-/// A self-contained sentence that replaces the reason's catalog sentence, or null to use the catalog sentence.
-/// </param>
-/// <param name="Fix">The fix that replaces the reason's catalog remedy, or null to use the catalog remedy.</param>
-public readonly record struct PoolVerdict(PoolName Pool, PoolReason Reason, string? Detail, string? Fix = null);

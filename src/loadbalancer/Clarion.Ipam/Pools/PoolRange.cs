@@ -1,3 +1,5 @@
+using Clarion.Model.Pools;
+
 namespace Clarion.Ipam.Pools;
 
 /// <summary>Tracks the free addresses in one range of a pool, and which of them are reserved.</summary>
@@ -43,7 +45,7 @@ internal sealed class PoolRange(IpRange range, bool avoidBuggyIps)
         while (unreserved.FindAtOrBelow(limit) is { } value)
         {
             var address = range.First with { Value = value };
-            if (!IsBuggy(address))
+            if (!AddressPool.IsBuggy(address))
                 return address;
             if (address == range.First)
                 break;
@@ -57,7 +59,7 @@ internal sealed class PoolRange(IpRange range, bool avoidBuggyIps)
     /// Returns whether <c>avoidBuggyIPs</c> excludes the address. The option excludes IPv4 addresses that end in .0 or
     /// .255.
     /// </summary>
-    public bool IsAvoided(IpAddress address) => avoidBuggyIps && IsBuggy(address);
+    public bool IsAvoided(IpAddress address) => avoidBuggyIps && AddressPool.IsBuggy(address);
 
     public void MarkUsed(IpAddress address)
     {
@@ -78,9 +80,6 @@ internal sealed class PoolRange(IpRange range, bool avoidBuggyIps)
         else if (free.Contains(address.Value))
             unreserved.Add(address.Value);
     }
-
-    private static bool IsBuggy(IpAddress address) =>
-        address.Family == IpFamily.IPv4 && (byte)address.Value is 0 or 255;
 
     private IpAddress? FindLowest(IntervalSet candidates, UInt128 start)
     {

@@ -158,8 +158,7 @@ internal sealed class PoolState
         throw new InvariantException("the address belongs to the pool");
     }
 
-    public bool IsAvoided(IpAddress address) =>
-        Definition.AvoidBuggyIps && ranges[GetRangeIndex(address)].IsAvoided(address);
+    public bool IsAvoided(IpAddress address) => Definition.Avoids(address);
 
     /// <summary>
     /// Returns whether an address in this pool may be assigned to Services, regardless of whether it is free.

@@ -1,6 +1,5 @@
 using Clarion.Ipam.Addresses;
 using Clarion.Ipam.Pools;
-using Clarion.Ipam.Reasons;
 using Clarion.Model.Hosts;
 
 namespace Clarion.Ipam.Services;
@@ -10,19 +9,6 @@ internal sealed class UnavailableAddresses(AddressTable addresses)
 {
     /// <summary>The maximum number of addresses per cause. A longer list would be truncated in an Event.</summary>
     private const int MaxListedAddresses = 3;
-
-    /// <summary>Returns why an address of the pool is unavailable, or null if it can be requested.</summary>
-    public Diagnostic? Explain(PoolState pool, IpAddress address)
-    {
-        var catalog = PoolReasons.Catalog;
-        if (pool.FindProtectedHost(address) is { } host)
-            return new Diagnostic(catalog[PoolReason.AddressReserved], $"{host}, so it is never assigned");
-        if (pool.IsAvoided(address))
-            return new Diagnostic(catalog[PoolReason.AddressAvoided], $"{address} is excluded by avoidBuggyIPs");
-        return addresses.FindOtherUse(address) is { } use
-            ? new Diagnostic(catalog[PoolReason.AddressInUse], use.Describe(address)) { Fix = use.Fix }
-            : null;
-    }
 
     /// <summary>Lists the unavailable addresses of some IP families. Returns null if there are none.</summary>
     public string? Describe(PoolState pool, ImmutableArray<IpFamily> families)

@@ -38,6 +38,12 @@ public sealed record AddressPool(PoolName Name, ImmutableArray<IpRange> Ranges)
     /// </summary>
     public bool Contains(IpAddress address) => Ranges.Any(range => range.Contains(address));
 
+    /// <summary>Returns whether <see cref="AvoidBuggyIps"/> excludes an address.</summary>
+    public bool Avoids(IpAddress address) => AvoidBuggyIps && IsBuggy(address);
+
+    /// <summary>Returns whether an address is an IPv4 address that ends in .0 or .255.</summary>
+    public static bool IsBuggy(IpAddress address) => address.Family == IpFamily.IPv4 && (byte)address.Value is 0 or 255;
+
     /// <summary>
     /// Returns whether the address is a separate entry: a /32, a /128 or a range of one. That is how an operator
     /// allows an address that also belongs to a node, a gateway or the API server.

@@ -40,9 +40,10 @@ public sealed record PlacementExplanation(
         var failoverOrder = isIncluded ? OwnerSelector.GetFailoverOrder(group.Group, cluster.ReadyNodes, owner) : [];
         var verdicts = ImmutableArray.CreateBuilder<NodeVerdict>(nodes.Length);
         foreach (var node in failoverOrder)
-            verdicts.Add(
-                new NodeVerdict(
-                    node.Node, node == failoverOrder[0] ? NodeReason.Owner : NodeReason.Successor, node.Weight));
+        {
+            var reason = node.Node == owner ? NodeReason.Owner : NodeReason.Successor;
+            verdicts.Add(new NodeVerdict(node.Node, reason, node.Weight));
+        }
         var orderedNodes = failoverOrder.Select(ordered => ordered.Node).ToHashSet();
         var eligibleNodes = group.Group.Eligible.Select(eligible => eligible.Node).ToHashSet();
         var commonNodes = group.CommonNodes.Select(common => common.Name).ToHashSet();

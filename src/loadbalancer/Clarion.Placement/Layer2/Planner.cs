@@ -12,7 +12,7 @@ namespace Clarion.Placement.Layer2;
 /// inputs to its cluster snapshot, replans only the affected groups and reports the placements that changed.
 /// </summary>
 /// <remarks>
-/// The controller and the CLI use a planner directly to predict placements. A speaker uses one through
+/// The dry runs of the CLI use a planner directly to predict placements. A speaker uses one through
 /// <see cref="IpOwnership"/>, which adds claims, transfers and handovers.
 /// </remarks>
 public sealed class Planner

@@ -1,5 +1,6 @@
 using Clarion.Api.MetalLb;
 using Clarion.Api.Vocabulary;
+using Clarion.Commands.Planning;
 using Clarion.Controller;
 using Clarion.Controller.Allocation;
 using Clarion.Inputs;
@@ -23,7 +24,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Clarion.Tests.Integration.Inspection;
 
 /// <summary>
-/// Verifies that <c>clarion explain</c> agrees with the controller and the speakers. The components receive the objects
+/// Verifies that a <see cref="DryRun"/> agrees with the controller and the speakers. The components receive the objects
 /// of a random cluster one at a time and must reach the same result for every Service.
 /// </summary>
 public sealed class DecisionTests
@@ -33,17 +34,16 @@ public sealed class DecisionTests
     private readonly ManualTime time = new();
 
     [Fact]
-    public async Task Controller_allocates_the_IPs_that_explain_predicts()
+    public async Task Controller_allocates_the_IPs_that_a_dry_run_predicts()
     {
         var reasons = new HashSet<AllocationReason>();
         await ForEachRandomClusterAsync(async (cluster, random, client) =>
         {
-            var expected = new DryRun(cluster.CreateSnapshot()).Services.ToDictionary(
-                service => service.Name, service => service.Outcome);
+            var expected = new DryRun(new ClusterView(cluster.CreateSnapshot())).Allocate();
             var actual = await AllocateAsync(cluster, random, client);
             foreach (var (name, outcome) in expected)
-                Assert.Equal(outcome, actual.TryGetValue(name, out var actualOutcome) ? actualOutcome : null);
-            reasons.UnionWith(expected.Values.OfType<AllocationOutcome>().Select(outcome => outcome.Reason));
+                Assert.Equal(outcome, actual[name]);
+            reasons.UnionWith(expected.Values.Select(outcome => outcome.Reason));
         });
         // The random clusters must cover nearly every reason, or the comparison proves too little.
         AllocationReason[] uncoveredReasons = [AllocationReason.NotLoadBalancer, AllocationReason.AddressAvoided];
@@ -72,7 +72,7 @@ public sealed class DecisionTests
     }
 
     [Fact]
-    public async Task Speakers_announce_each_Service_from_the_node_that_explain_predicts()
+    public async Task Speakers_announce_each_Service_from_the_node_that_a_dry_run_predicts()
     {
         var reasons = new HashSet<PlacementReason>();
         await ForEachRandomClusterAsync((cluster, random, client) =>
@@ -80,10 +80,10 @@ public sealed class DecisionTests
             var snapshot = cluster.CreateSnapshot();
             // A Service that was announced before its advertisement became invalid stays announced, so the result
             // depends on the order of changes.
-            var isFrozen = new DryRun(snapshot).Configuration.L2Rules.Any(rule => rule.IsFrozen);
+            var isFrozen = new ClusterView(snapshot).Configuration.L2Rules.Any(rule => rule.IsFrozen);
             var placements = RunPlanner(cluster, random, client, hasLateChanges: !isFrozen).Placements;
             var statuses = new ListResult<ServiceL2Status>([.. CreateL2Statuses(placements.Values)], null);
-            var expected = new DryRun(snapshot with { Layer2Statuses = statuses });
+            var expected = new DryRun(new ClusterView(snapshot with { Layer2Statuses = statuses }));
             Assert.Equal(
                 NormalizeOwnerReasons(expected.Planner.Placements.Values), NormalizeOwnerReasons(placements.Values));
             reasons.UnionWith(placements.Values.Select(placement => placement.Reason));
@@ -98,20 +98,21 @@ public sealed class DecisionTests
     }
 
     [Fact]
-    public async Task Speakers_advertise_each_Service_from_the_nodes_that_explain_predicts()
+    public async Task Speakers_advertise_each_Service_from_the_nodes_that_a_dry_run_predicts()
     {
         var advertisingNodeCounts = new HashSet<int>();
         await ForEachRandomClusterAsync((cluster, random, client) =>
         {
-            var expected = new DryRun(cluster.CreateSnapshot());
+            var view = new ClusterView(cluster.CreateSnapshot());
+            var expected = new DryRun(view);
             var state = RunPlanner(cluster, random, client, hasLateChanges: true).ClusterState;
             // Use a time long after the nodes booted, so that no node is still waiting for kube-proxy.
             var now = Instant.Zero + TimeSpan.FromHours(1);
             var actual = state.Nodes.Keys.Where(state.ReadyNodes.Contains).Order().ToDictionary(
                 node => node, node => new RoutePlanner(node, TimeSpan.Zero, TimeSpan.Zero).PlanRoutes(state, now));
             Assert.Equal(
-                from service in expected.Services
-                from node in service.PlannedBgpNodes
+                from service in view.Services
+                from node in expected.GetAdvertisingNodes(service.Name)
                 select (service.Name, node),
                 from speaker in actual
                 from service in speaker.Value.Services.Keys
@@ -119,7 +120,8 @@ public sealed class DecisionTests
                 select (service, speaker.Key.Value));
             foreach (var (node, routes) in actual)
                 Assert.Equal(NodeRoutes.Compute(expected.Planner.ClusterState, node).All.ToHashSet(), [.. routes.All]);
-            advertisingNodeCounts.UnionWith(expected.Services.Select(service => service.PlannedBgpNodes.Count));
+            advertisingNodeCounts.UnionWith(
+                view.Services.Select(service => expected.GetAdvertisingNodes(service.Name).Length));
             return Task.CompletedTask;
         });
         // The random clusters must cover Services that are advertised from zero, one and several nodes.

@@ -22,12 +22,12 @@ public sealed class LargeClusterTests
         {
             var snapshot = CreateSnapshot(size);
             var before = GC.GetAllocatedBytesForCurrentThread();
-            var dryRun = new DryRun(snapshot);
-            var nodes = NodesCommand.CreateTable(dryRun);
-            var routes = BgpSections.CreateRoutesTable(dryRun, dryRun.Services[1]);
+            var cluster = new ClusterView(snapshot);
+            var nodes = NodesCommand.CreateTable(cluster);
+            var routes = BgpSections.CreateRoutesTable(cluster, cluster.Services[1]);
             var bytes = GC.GetAllocatedBytesForCurrentThread() - before;
 
-            Assert.All(dryRun.Services, service => Assert.Equal(HealthState.Announced, service.Health.State));
+            Assert.All(cluster.Services, service => Assert.Equal(HealthState.Announced, service.Health.State));
             Assert.All(nodes.ToJson().AsArray(), node => Assert.Equal(size, (long)node!["services"]!));
             Assert.Equal("10.1.64.1/32", Assert.Single(routes.Rows)[0].Text);
             return (double)bytes / size;
@@ -41,11 +41,11 @@ public sealed class LargeClusterTests
     public void Explanation_shortens_the_lists_of_nodes_only_in_the_table_format()
     {
         const int Size = 300;
-        var dryRun = new DryRun(CreateSnapshot(Size));
-        var service = dryRun.Services[0];
+        var cluster = new ClusterView(CreateSnapshot(Size));
+        var service = cluster.Services[0];
         var document = new Document(
-            HealthCells.CreateTable(service.Health.Addresses), DecisionSections.CreateNodesTable(dryRun, service),
-            BgpSections.CreateNodesTable(dryRun, service, []));
+            HealthCells.CreateTable(service.Health.Addresses), DecisionSections.CreateNodesTable(cluster, service),
+            BgpSections.CreateNodesTable(cluster, service, []));
 
         var text = new TableRenderer(new Terminal(TextReader.Null, TextWriter.Null, TextWriter.Null)).Write(document);
 

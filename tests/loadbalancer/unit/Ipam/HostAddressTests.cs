@@ -1,4 +1,3 @@
-using Clarion.Ipam.Reasons;
 using Clarion.Model.Pools;
 using Clarion.Model.Services;
 using Clarion.Model.Tracking;
@@ -34,10 +33,6 @@ public sealed class HostAddressTests
         cluster.Put("a", request => request with { RequestedAddresses = [IpAddress.ParseOrThrow("10.0.0.2")] });
         Assert.Equal("AddressReserved", cluster["a"]);
         Assert.Equal("Requested address 10.0.0.2 belongs to node \"n1\"", cluster.Outcomes["a"].Detail);
-        var verdict = Assert.Single(cluster.Allocator.Explain(new ServiceName("shop", "a")));
-        Assert.Equal(
-            (PoolReason.AddressReserved, "Requested address 10.0.0.2 belongs to node \"n1\""),
-            (verdict.Reason, verdict.Detail));
 
         Configure(cluster);
         Assert.Equal("10.0.0.2", cluster["a"]);

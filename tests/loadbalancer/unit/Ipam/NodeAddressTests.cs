@@ -5,7 +5,6 @@ using Clarion.Api.Reports;
 using Clarion.Inputs;
 using Clarion.Ipam;
 using Clarion.Model.Hosts;
-using Clarion.Model.Services;
 using Clarion.Model.Tracking;
 using Clarion.Primitives;
 using Clarion.Tests.Unit.Model;
@@ -124,8 +123,6 @@ public abstract class NodeAddressTests(string hostAddress, string nextAddress)
         var failure = cluster.Outcomes["pending"].GetFailure()!;
         Assert.Equal($"pool \"p\" is full ({cause})", failure.Detail);
         Assert.DoesNotContain("unused Services", failure.Fix, StringComparison.Ordinal);
-        var verdict = Assert.Single(cluster.Allocator.Explain(new ServiceName("shop", "pending")));
-        Assert.Contains(cause, verdict.Detail, StringComparison.Ordinal);
     }
 
     private string Put(string name, params IpAddress[] requested) =>

@@ -33,8 +33,6 @@ public sealed class UnmanagedServiceTests
             "10.0.0.7 is in use by Service other/unmanaged, which this controller does not manage";
         Assert.Equal(
             (AllocationReason.AddressInUse, ExpectedDetail), (cluster.GetReason("s"), cluster.Outcomes["s"].Detail));
-        var verdict = Assert.Single(cluster.Allocator.Explain(new("shop", "s")));
-        Assert.Equal((PoolReason.AddressInUse, ExpectedDetail), (verdict.Reason, verdict.Detail));
 
         cluster.Send(new ServiceDeleted(new("other", "unmanaged")));
         Assert.Equal("10.0.0.7", cluster["s"]);

@@ -29,10 +29,10 @@ internal static class BgpCommand
                 ["clarion bgp sessions", "clarion bgp sessions -o json", "clarion bgp sessions -w"]),
             (session, _, cancellationToken) => Inspector.InspectAsync(
                 session,
-                async dryRun =>
+                async cluster =>
                 {
-                    var (views, queryErrors) = await QueryAllSpeakersAsync(session, dryRun, cancellationToken);
-                    return ReportSessions(dryRun, views, queryErrors);
+                    var (views, queryErrors) = await QueryAllSpeakersAsync(session, cluster, cancellationToken);
+                    return ReportSessions(cluster, views, queryErrors);
                 },
                 cancellationToken)),
         BgpNeighborsCommand.Create(invocation),
@@ -43,9 +43,9 @@ internal static class BgpCommand
     /// Queries all speakers for their BGP state. Skips the queries if the cluster is known to have no BGP peers.
     /// </summary>
     public static Task<(IReadOnlyList<BgpView> Responses, IReadOnlyList<string> Errors)> QueryAllSpeakersAsync(
-        ClusterSession session, DryRun dryRun, CancellationToken cancellationToken) => Query.QueryAsync(
+        ClusterSession session, ClusterView cluster, CancellationToken cancellationToken) => Query.QueryAsync(
             session,
-            dryRun.Snapshot.BgpPeers.IsLoaded && dryRun.Configuration.Peers.IsEmpty ? [] : dryRun.Speakers,
+            cluster.Snapshot.BgpPeers.IsLoaded && cluster.Configuration.Peers.IsEmpty ? [] : cluster.Speakers,
             cancellationToken);
 
     /// <summary>
@@ -54,7 +54,7 @@ internal static class BgpCommand
     /// </summary>
     /// <param name="queryErrors">One message for each speaker that could not be queried.</param>
     public static CommandOutcome ReportSessions(
-        DryRun dryRun, IReadOnlyList<BgpView> speakers, IReadOnlyList<string> queryErrors)
+        ClusterView cluster, IReadOnlyList<BgpView> speakers, IReadOnlyList<string> queryErrors)
     {
         var sessions = speakers.SelectMany(view => view.Sessions, (view, session) => (view.Node, Session: session))
             .ToList();
@@ -67,35 +67,35 @@ internal static class BgpCommand
                {
                    entry.Node, session.Peer, session.Address, session.Remote?.Asn is { } asn ? (Cell)asn : Cell.None,
                    ((Cell)session.State).WithTone(isUp ? Tone.Good : Tone.Bad),
-                   Cell.FromAge(session.Since, dryRun.Snapshot.Timestamp), session.RoutesSent, session.Bfd,
+                   Cell.FromAge(session.Since, cluster.Snapshot.Timestamp), session.RoutesSent, session.Bfd,
                    isUp ? session.Warning : session.LastError,
                },
         ])
         {
             IdentityColumnCount = 2,
-            EmptyText = queryErrors.Count > 0 ? null : ExplainNoSessions(dryRun),
+            EmptyText = queryErrors.Count > 0 ? null : ExplainNoSessions(cluster),
         };
         // The table already shows the sessions that are down.
-        var problems = dryRun.Health.ClusterFindings
+        var problems = cluster.Health.ClusterFindings
             .Where(finding => finding is { Rank: CauseRank.Session, Diagnostic.IsError: true })
             .Where(finding => finding.Code != nameof(HealthReason.SessionDown))
-            .Select(finding => dryRun.Snapshot.WithNamespace(finding.Diagnostic)).ToList();
+            .Select(finding => cluster.Snapshot.WithNamespace(finding.Diagnostic)).ToList();
         return CommandOutcome.FromDocument(
             new Document(
                 table, WarningsCommand.CreateTable(problems) with { Title = "Warnings" },
-                CreateGracefulRestartHint(dryRun, sessions.Select(entry => entry.Session)),
-                dryRun.CreateNotCheckedSection(queryErrors)),
+                CreateGracefulRestartHint(cluster, sessions.Select(entry => entry.Session)),
+                cluster.CreateNotCheckedSection(queryErrors)),
             problems.Count > 0 || sessions.Exists(entry => !entry.Session.IsUp));
     }
 
     /// <summary>
     /// Creates a hint that recommends graceful restart for peers whose established sessions do not use it.
     /// </summary>
-    public static TextSection CreateGracefulRestartHint(DryRun dryRun, IEnumerable<BgpSessionView> sessions)
+    public static TextSection CreateGracefulRestartHint(ClusterView cluster, IEnumerable<BgpSessionView> sessions)
     {
         var peerNames = sessions.Where(session => session is { IsUp: true, RestartTimeSeconds: null })
             .Select(session => session.Peer)
-            .Intersect(dryRun.Configuration.Peers.Where(peer => !peer.HasGracefulRestart).Select(peer => peer.Name))
+            .Intersect(cluster.Configuration.Peers.Where(peer => !peer.HasGracefulRestart).Select(peer => peer.Name))
             .ToList();
         return new TextSection("gracefulRestart", peerNames.Count == 0 ? [] :
         [
@@ -108,6 +108,6 @@ internal static class BgpCommand
     }
 
     /// <summary>Returns the message that explains why there are no BGP sessions.</summary>
-    public static string ExplainNoSessions(DryRun dryRun) =>
-        dryRun.Configuration.Peers.IsEmpty ? "There are no BGPPeers." : "No BGPPeer selects a node.";
+    public static string ExplainNoSessions(ClusterView cluster) =>
+        cluster.Configuration.Peers.IsEmpty ? "There are no BGPPeers." : "No BGPPeer selects a node.";
 }

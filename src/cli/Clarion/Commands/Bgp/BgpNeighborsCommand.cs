@@ -20,11 +20,11 @@ internal static class BgpNeighborsCommand
                 ["clarion bgp neighbors", "clarion bgp neighbors router", "clarion bgp neighbors -o json"]),
             (session, parsed, cancellationToken) => Inspector.InspectAsync(
                 session,
-                async dryRun =>
+                async cluster =>
                 {
                     var (views,
-                        queryErrors) = await BgpCommand.QueryAllSpeakersAsync(session, dryRun, cancellationToken);
-                    return Report(dryRun, views, queryErrors, parsed.GetValue(peer));
+                        queryErrors) = await BgpCommand.QueryAllSpeakersAsync(session, cluster, cancellationToken);
+                    return Report(cluster, views, queryErrors, parsed.GetValue(peer));
                 },
                 cancellationToken));
         command.Add(peer);
@@ -34,9 +34,9 @@ internal static class BgpNeighborsCommand
     /// <summary>Builds the output of the command. A session that is down counts as a problem.</summary>
     /// <param name="peerName">The name of the BGPPeer to show, or null to show all peers.</param>
     private static CommandOutcome Report(
-        DryRun dryRun, IReadOnlyList<BgpView> speakers, IReadOnlyList<string> queryErrors, string? peerName)
+        ClusterView cluster, IReadOnlyList<BgpView> speakers, IReadOnlyList<string> queryErrors, string? peerName)
     {
-        if (peerName is not null && !dryRun.Configuration.Peers.Any(peer => peer.Name == peerName))
+        if (peerName is not null && !cluster.Configuration.Peers.Any(peer => peer.Name == peerName))
         {
             return CommandOutcome.Failed(
                 $"BGPPeer \"{peerName}\" is missing or invalid. Run \"clarion bgp sessions\" to list the peers.",
@@ -47,7 +47,7 @@ internal static class BgpNeighborsCommand
             from session in view.Sessions
             where peerName is null || session.Peer == peerName
             select (Title: $"{view.Node} to {session.Peer}", session.IsUp,
-                Facts: GetSessionFacts(view.Node, session, dryRun.Snapshot.Timestamp))).ToList();
+                Facts: GetSessionFacts(view.Node, session, cluster.Snapshot.Timestamp))).ToList();
         // JSON and YAML output has a single list of sessions. Table output has one paragraph per session.
         var table = new TableSection(
             "neighbors",
@@ -56,7 +56,7 @@ internal static class BgpNeighborsCommand
         {
             IdentityColumnCount = 2,
             IsMachineReadableOnly = sessions.Count > 0,
-            EmptyText = queryErrors.Count > 0 ? null : BgpCommand.ExplainNoSessions(dryRun),
+            EmptyText = queryErrors.Count > 0 ? null : BgpCommand.ExplainNoSessions(cluster),
         };
         var paragraphs = sessions.Select(entry =>
             new FactsSection(entry.Title, [.. entry.Facts[2..].Where(fact => fact.Value.Text != Cell.None.Text)])
@@ -65,7 +65,7 @@ internal static class BgpNeighborsCommand
                 IsHumanReadableOnly = true,
             });
         return CommandOutcome.FromDocument(
-            new Document([table, .. paragraphs, dryRun.CreateNotCheckedSection(queryErrors)]),
+            new Document([table, .. paragraphs, cluster.CreateNotCheckedSection(queryErrors)]),
             sessions.Exists(entry => !entry.IsUp));
     }
 

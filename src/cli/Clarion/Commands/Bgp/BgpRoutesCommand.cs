@@ -35,7 +35,7 @@ internal static class BgpRoutesCommand
             ("routes", "List advertised prefixes with their Services, nodes and peers.",
                 ["clarion bgp routes", "clarion bgp routes 192.0.2.10", "clarion bgp routes -o json"]),
             (session, parsed, cancellationToken) => Inspector.InspectAsync(
-                session, dryRun => Report(dryRun, ParsePrefix(parsed.GetValue(prefix))), cancellationToken));
+                session, cluster => Report(cluster, ParsePrefix(parsed.GetValue(prefix))), cancellationToken));
         command.Add(prefix);
         return command;
     }
@@ -44,41 +44,41 @@ internal static class BgpRoutesCommand
     /// Creates the table of sent routes, with one row for each combination of prefix and path attributes.
     /// </summary>
     /// <param name="filters">Includes only routes that overlap one of these prefixes. Null includes all routes.</param>
-    public static TableSection CreateTable(DryRun dryRun, IReadOnlyList<Prefix>? filters)
+    public static TableSection CreateTable(ClusterView cluster, IReadOnlyList<Prefix>? filters)
     {
-        var routes = ReportedRoute.ReadAll(dryRun.Health.Nodes.Values, filters);
+        var routes = ReportedRoute.ReadAll(cluster.Health.Nodes.Values, filters);
         var rows =
             from route in routes
             group route by (route.Prefix, route.Attributes) into sameRoutes
             orderby sameRoutes.Key.Prefix.Network, sameRoutes.Key.Prefix.Length, sameRoutes.Key.Attributes.ToString()
-            select CreateRow(sameRoutes.Key.Prefix, sameRoutes.Key.Attributes, [.. sameRoutes], dryRun.Health);
+            select CreateRow(sameRoutes.Key.Prefix, sameRoutes.Key.Attributes, [.. sameRoutes], cluster.Health);
         return new TableSection("routes", Columns, [.. rows]);
     }
 
-    private static CommandOutcome Report(DryRun dryRun, Prefix? filter)
+    private static CommandOutcome Report(ClusterView cluster, Prefix? filter)
     {
-        var matchingServices = dryRun.Services
+        var matchingServices = cluster.Services
             .Where(service => filter is not { } prefix || service.Request.AssignedAddresses.Any(prefix.Contains))
             .ToList();
-        var table = CreateTable(dryRun, filter is { } filterPrefix ? [filterPrefix] : null);
+        var table = CreateTable(cluster, filter is { } filterPrefix ? [filterPrefix] : null);
         var unadvertisedService = filter is not null && table.Rows.Count == 0
             ? matchingServices.FirstOrDefault()
             : null;
-        table = table with { EmptyText = ExplainNoRoutes(dryRun, filter, unadvertisedService) };
+        table = table with { EmptyText = ExplainNoRoutes(cluster, filter, unadvertisedService) };
         Section[] explanation = unadvertisedService is null
             ? [BgpSections.CreateMultipathHint(matchingServices)]
-            : [BgpSections.CreateNodesTable(dryRun, unadvertisedService, []),
-                BgpSections.CreateAdvertisementsTable(dryRun, unadvertisedService)];
+            : [BgpSections.CreateNodesTable(cluster, unadvertisedService, []),
+                BgpSections.CreateAdvertisementsTable(cluster, unadvertisedService)];
         return CommandOutcome.FromDocument(
             new Document([table, .. explanation.Select(section => section with { IsHumanReadableOnly = true }),
-                dryRun.CreateNotCheckedSection(
-                    [.. dryRun.Health.Unchecked, .. ReportedRoute.DescribeOmissions(dryRun.Health.Nodes.Values)])]),
+                cluster.CreateNotCheckedSection(
+                    [.. cluster.Health.Unchecked, .. ReportedRoute.DescribeOmissions(cluster.Health.Nodes.Values)])]),
             hasProblem: false);
     }
 
-    private static string? ExplainNoRoutes(DryRun dryRun, Prefix? filter, ServiceView? unadvertisedService)
+    private static string? ExplainNoRoutes(ClusterView cluster, Prefix? filter, ServiceView? unadvertisedService)
     {
-        if (!dryRun.Snapshot.CanComputePlacement || !dryRun.Snapshot.Reports.IsLoaded)
+        if (!cluster.Snapshot.IsComplete || !cluster.Snapshot.Reports.IsLoaded)
             return null;
         if (filter is not null && unadvertisedService is null)
             return $"No Service has an address in {filter}.";
@@ -86,9 +86,9 @@ internal static class BgpRoutesCommand
         var message = unadvertisedService is null
             ? "No Service is advertised over BGP."
             : $"Service {unadvertisedService.Name} is not advertised over BGP.";
-        if (dryRun.Configuration.BgpRules.IsEmpty)
+        if (cluster.Configuration.BgpRules.IsEmpty)
             return $"{message} There are no BGPAdvertisements.";
-        if (dryRun.Configuration.Peers.IsEmpty)
+        if (cluster.Configuration.Peers.IsEmpty)
             return $"{message} There are no BGPPeers.";
         return message;
     }

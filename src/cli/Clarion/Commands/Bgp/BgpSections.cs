@@ -13,9 +13,9 @@ internal static class BgpSections
 {
     /// <summary>Filters the speakers' responses to the sessions that advertise the Service.</summary>
     public static IReadOnlyList<BgpView> FilterSessions(
-        DryRun dryRun, ServiceView service, IReadOnlyList<BgpView> speakers)
+        ClusterView cluster, ServiceView service, IReadOnlyList<BgpView> speakers)
     {
-        var rules = GetApplicableRules(dryRun, service);
+        var rules = GetApplicableRules(cluster, service);
         return
         [
             .. speakers.Select(view => view with
@@ -26,27 +26,28 @@ internal static class BgpSections
     }
 
     /// <param name="speakers">The speakers' responses, filtered to the sessions that advertise the Service.</param>
-    public static TableSection CreateNodesTable(DryRun dryRun, ServiceView service, IReadOnlyList<BgpView> speakers)
+    public static TableSection CreateNodesTable(
+        ClusterView cluster, ServiceView service, IReadOnlyList<BgpView> speakers)
     {
         Column[] columns =
         [
             new Column("NODE", "node"), new Column("REASON", "reason"), new Column("SESSIONS", "sessions"),
             new Column("EXPLANATION", "explanation"),
         ];
-        var rules = GetApplicableRules(dryRun, service);
-        var peers = dryRun.Configuration.Peers.Select(peer => peer.Name)
+        var rules = GetApplicableRules(cluster, service);
+        var peers = cluster.Configuration.Peers.Select(peer => peer.Name)
             .Where(name => rules.Exists(rule => rule.SelectsPeer(name))).ToList();
         // If the table is cut off, the nodes with a problem come first.
-        var isCutOff = dryRun.Nodes.Count > TableSection.NodeLimit.Rows;
+        var isCutOff = cluster.Nodes.Count > TableSection.NodeLimit.Rows;
         var rows =
-            from verdict in dryRun.ExplainRoutes(service.Name)?.Nodes ?? []
-            let role = NodeRole.ForBgp(service, dryRun.Health.Nodes[verdict.Node], verdict.Reason, peers)
+            from verdict in cluster.ExplainRoutes(service.Name)?.Nodes ?? []
+            let role = NodeRole.ForBgp(service, cluster.Health.Nodes[verdict.Node], verdict.Reason, peers)
             orderby isCutOff && role.Tone == Tone.Bad descending
             select new Cell[]
             {
                 verdict.Node.Value, role.CreateCodeCell(),
                 Cell.FromList(DescribeSessions(verdict.Node)),
-                role.CreateExplanationCell(dryRun.Snapshot),
+                role.CreateExplanationCell(cluster.Snapshot),
             };
         return new TableSection("bgpNodes", columns, [.. rows]) { Title = "BGP", Limit = TableSection.NodeLimit };
 
@@ -55,18 +56,18 @@ internal static class BgpSections
         {
             if (speakers.FirstOrDefault(view => view.Node == node.Value) is { } speaker)
                 return speaker.Sessions.Select(session => $"{session.Peer} {session.State}");
-            var report = isCutOff ? dryRun.Health.Nodes[node].Report : null;
+            var report = isCutOff ? cluster.Health.Nodes[node].Report : null;
             return (report?.Bgp.Sessions ?? [])
                 .Where(session => peers.Contains(session.Peer)).Select(session => $"{session.Peer} {session.State}");
         }
     }
 
     /// <summary>Creates the table of the Service's routes with their communities, preferences and peers.</summary>
-    public static TableSection CreateRoutesTable(DryRun dryRun, ServiceView service) => BgpRoutesCommand.CreateTable(
-        dryRun, [.. service.Request.AssignedAddresses.Select(address => Prefix.Create(address, address.BitCount))]) with
+    public static TableSection CreateRoutesTable(ClusterView cluster, ServiceView service)
     {
-        Title = "BGP routes",
-    };
+        var prefixes = service.Request.AssignedAddresses.Select(address => Prefix.Create(address, address.BitCount));
+        return BgpRoutesCommand.CreateTable(cluster, [.. prefixes]) with { Title = "BGP routes" };
+    }
 
     /// <summary>
     /// Creates a hint about a common router misconfiguration that nodes cannot detect: without ECMP (multipath), the
@@ -85,15 +86,15 @@ internal static class BgpSections
         return new TextSection("multipath", [.. hints.Take(1)]) { IsHumanReadableOnly = true };
     }
 
-    public static TableSection CreateAdvertisementsTable(DryRun dryRun, ServiceView service) =>
+    public static TableSection CreateAdvertisementsTable(ClusterView cluster, ServiceView service) =>
         DecisionSections.CreateAdvertisementsTable(
-            "bgpAdvertisements", "BGPAdvertisement", dryRun.ExplainRoutes(service.Name)?.Advertisements ?? []);
+            "bgpAdvertisements", "BGPAdvertisement", cluster.ExplainRoutes(service.Name)?.Advertisements ?? []);
 
-    private static List<BgpRule> GetApplicableRules(DryRun dryRun, ServiceView service)
+    private static List<BgpRule> GetApplicableRules(ClusterView cluster, ServiceView service)
     {
-        var names = (dryRun.ExplainRoutes(service.Name)?.Advertisements ?? [])
+        var names = (cluster.ExplainRoutes(service.Name)?.Advertisements ?? [])
             .Where(verdict => verdict.Reason == AdvertisementReason.Applies)
             .Select(verdict => verdict.Advertisement).ToHashSet();
-        return [.. dryRun.Configuration.BgpRules.Where(rule => names.Contains(rule.Name))];
+        return [.. cluster.Configuration.BgpRules.Where(rule => names.Contains(rule.Name))];
     }
 }

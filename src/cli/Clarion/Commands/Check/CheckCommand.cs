@@ -47,7 +47,7 @@ internal static class CheckCommand
                 var options = new CheckOptions(
                     parsed.GetValue(subject), namespaceFilter.GetValue(parsed), !parsed.GetValue(noConnect));
                 return Inspector.InspectAsync(
-                    session, dryRun => CheckAsync(session, dryRun, options, cancellationToken), cancellationToken);
+                    session, cluster => CheckAsync(session, cluster, options, cancellationToken), cancellationToken);
             })
         {
             SendsProbes = true,
@@ -77,68 +77,68 @@ internal static class CheckCommand
         || RoutingObjectArgument.Parse(text) is { Kind: "Ingress" or "HTTPRoute" };
 
     private static async Task<CommandOutcome> CheckAsync(
-        ClusterSession session, DryRun dryRun, CheckOptions options, CancellationToken cancellationToken)
+        ClusterSession session, ClusterView cluster, CheckOptions options, CancellationToken cancellationToken)
     {
-        var (sites, error) = await FindSitesAsync(session, dryRun, options, cancellationToken);
-        var services = sites?.Services ?? SelectServices(dryRun, options, session.CurrentNamespace);
+        var (sites, error) = await FindSitesAsync(session, cluster, options, cancellationToken);
+        var services = sites?.Services ?? SelectServices(cluster, options, session.CurrentNamespace);
         if ((error ?? (sites is null ? FindSelectionError(options, services) : null)) is { } failure)
             return failure;
 
-        var report = new CheckReport(dryRun);
+        var report = new CheckReport(cluster);
         GatewayView? gateways = null;
         if (options.Subject is null)
         {
-            report.Subjects.Add(InstallationCheck.Run(dryRun));
+            report.Subjects.Add(InstallationCheck.Run(cluster));
             gateways = await new GatewayReader(session, cancellationToken).ReadWithFailuresAsync();
         }
 
-        var hostnames = gateways is null ? [] : SiteCheck.FindTlsHostnames(dryRun, gateways);
+        var hostnames = gateways is null ? [] : SiteCheck.FindTlsHostnames(cluster, gateways);
         options = options with { GetHostname = service => sites?.Hostname ?? hostnames.GetValueOrDefault(service) };
-        await CheckServicesAsync(report, session, dryRun, options, services, cancellationToken);
+        await CheckServicesAsync(report, session, cluster, options, services, cancellationToken);
         var client = options.Connects ? new SiteClient(session.Time) : null;
         if (sites is not null)
             await sites.RunAsync(report, session, client, cancellationToken);
         else if (gateways is not null)
-            await AddAllFindingsAsync(report, session, dryRun, gateways, options.Namespace, cancellationToken);
+            await AddAllFindingsAsync(report, session, cluster, gateways, options.Namespace, cancellationToken);
         else
-            report.Findings.AddRange(Finding.FindCauses(dryRun, null, services.SelectMany(ServiceFindings.Find)));
+            report.Findings.AddRange(Finding.FindCauses(cluster, null, services.SelectMany(ServiceFindings.Find)));
         return report.Create();
     }
 
     /// <returns>The check or the error if the subject names sites. Otherwise, both are null.</returns>
     private static async Task<(SiteCheck? Check, CommandOutcome? Error)> FindSitesAsync(
-        ClusterSession session, DryRun dryRun, CheckOptions options, CancellationToken cancellationToken)
+        ClusterSession session, ClusterView cluster, CheckOptions options, CancellationToken cancellationToken)
     {
         if (options.Subject is not { } subject || options.Address is not null)
             return (null, null);
-        if (RoutingObjectArgument.Resolve(subject, options.Namespace, dryRun) is
+        if (RoutingObjectArgument.Resolve(subject, options.Namespace, cluster) is
             { Kind: "Ingress" or "HTTPRoute" } route)
-            return await SiteCheck.CreateAsync(session, dryRun, route, cancellationToken);
+            return await SiteCheck.CreateAsync(session, cluster, route, cancellationToken);
         return options.Service is null
-            ? await SiteCheck.CreateAsync(session, dryRun, SiteArgument.Parse(subject)!, cancellationToken)
+            ? await SiteCheck.CreateAsync(session, cluster, SiteArgument.Parse(subject)!, cancellationToken)
             : (null, null);
     }
 
     /// <summary>Adds the findings of <c>clarion warnings</c> and the sites.</summary>
     /// <param name="ns">The only tenant namespace whose objects are of interest, or null for all.</param>
     private static async Task AddAllFindingsAsync(
-        CheckReport report, ClusterSession session, DryRun dryRun, GatewayView gateways, string? ns,
+        CheckReport report, ClusterSession session, ClusterView cluster, GatewayView gateways, string? ns,
         CancellationToken cancellationToken)
     {
-        var vips = await new VipReader(session, dryRun).ReadAsync(cancellationToken);
-        var findings = Finding.FindAll(dryRun, gateways, vips);
+        var vips = await new VipReader(session, cluster).ReadAsync(cancellationToken);
+        var findings = Finding.FindAll(cluster, gateways, vips);
         if (ns is not null)
         {
             // The objects on the path of a namespace's sites, such as a shared Gateway, can be in other namespaces.
             var onPath = Site.FindAll(gateways).Where(site => site.Namespaces.Contains(ns))
-                .SelectMany(site => TrafficPath.ForSite(dryRun, gateways, site).Findings, (_, item) => item.Subject)
+                .SelectMany(site => TrafficPath.ForSite(cluster, gateways, site).Findings, (_, item) => item.Subject)
                 .ToHashSet();
             findings = findings.FindAll(finding => Concerns([finding.Subject, .. finding.Affected], onPath));
         }
 
         report.Findings.AddRange(findings);
         report.Gaps.AddRange([.. gateways.ReadErrors, .. vips.Unchecked]);
-        SiteCheck.AddAll(report, dryRun, gateways, ns);
+        SiteCheck.AddAll(report, cluster, gateways, ns);
 
         bool Concerns(ObjectId[] objects, HashSet<ObjectId> onPath) =>
             objects.Any(item => item.Namespace == ns || onPath.Contains(item))
@@ -148,14 +148,14 @@ internal static class CheckCommand
     private static async Task CheckServicesAsync(
         CheckReport report,
         ClusterSession session,
-        DryRun dryRun,
+        ClusterView cluster,
         CheckOptions options,
         List<ServiceView> services,
         CancellationToken cancellationToken)
     {
-        var health = dryRun.Health;
+        var health = cluster.Health;
         var reader = new CheckInputReader(
-            health, CheckInputReader.ReadPeerAddresses(dryRun.Configuration.Peers, dryRun.Snapshot.Nodes.Items));
+            health, CheckInputReader.ReadPeerAddresses(cluster.Configuration.Peers, cluster.Snapshot.Nodes.Items));
         var targets = (
             from service in services
             from address in service.Request.AssignedAddresses
@@ -168,7 +168,7 @@ internal static class CheckCommand
             })
             .ToList();
         var connector = options.Connects
-            ? await ClientConnector.CreateAsync(session, dryRun.Snapshot.Nodes.Items, cancellationToken)
+            ? await ClientConnector.CreateAsync(session, cluster.Snapshot.Nodes.Items, cancellationToken)
             : null;
         var speakers = health.Nodes.Values.Where(node => node.Pod is not null)
             .ToDictionary(node => node.Name.Value, node => new ComponentPod(node.Pod!));
@@ -182,7 +182,7 @@ internal static class CheckCommand
         report.Subjects.AddRange(
             from subject in checkedAddresses.Concat(pending)
             orderby subject.Service
-            let isIdle = subject.Address is not null && dryRun.GetService(subject.Service!.Value).IsScaledToZero
+            let isIdle = subject.Address is not null && cluster.GetService(subject.Service!.Value).IsScaledToZero
             select isIdle ? subject.AsScaledToZero() : subject);
         report.Gaps.AddRange([.. health.Unchecked, .. targets.SelectMany(StepPreconditions.FindCoverageGaps)]);
         report.Gaps.AddRange(CoverageGap.Summarize(
@@ -216,11 +216,11 @@ internal static class CheckCommand
     }
 
     /// <summary>Selects the Services. A name in several namespaces refers to the current one, if possible.</summary>
-    private static List<ServiceView> SelectServices(DryRun dryRun, CheckOptions options, string currentNamespace)
+    private static List<ServiceView> SelectServices(ClusterView cluster, CheckOptions options, string currentNamespace)
     {
         if (options.Service is { } argument)
         {
-            var matches = dryRun.Services
+            var matches = cluster.Services
                 .Where(service => argument.Matches(service.Name.Namespace, service.Name.Name)).ToList();
             return matches.Find(service => service.Name.Namespace == currentNamespace) is { } current
                 ? [current]
@@ -229,7 +229,7 @@ internal static class CheckCommand
 
         return
         [
-            .. from service in dryRun.Services
+            .. from service in cluster.Services
                where options.Namespace is null || service.Name.Namespace == options.Namespace
                where options.Address is not { } address || service.Request.AssignedAddresses.Contains(address)
                where options.Subject is not null || !service.IsScaledToZero

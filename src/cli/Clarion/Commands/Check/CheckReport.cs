@@ -7,7 +7,7 @@ using Clarion.Inspection.Findings;
 namespace Clarion.Commands.Check;
 
 /// <summary>Collects the results, and builds the output and the exit code of <c>clarion check</c>.</summary>
-internal sealed class CheckReport(DryRun dryRun)
+internal sealed class CheckReport(ClusterView cluster)
 {
     /// <summary>The number of subjects that a line of the summary names. More subjects are only counted.</summary>
     private const int MaxNamedSubjects = 3;
@@ -44,13 +44,13 @@ internal sealed class CheckReport(DryRun dryRun)
             CreateSummary(outcome, subjects, allFindings),
             WarningsCommand.CreateTable(allFindings) with { Limit = WarningsCommand.RowLimit },
             .. Sections,
-            .. subjects.Select(subject => CreateLines(dryRun.Snapshot, subject)),
+            .. subjects.Select(subject => CreateLines(cluster.Snapshot, subject)),
             new TableSection("checks", ResultColumns, [.. subjects.Select(CreateRecord)])
             {
                 IsMachineReadableOnly = true,
             },
-            dryRun.CreateNotCheckedSection(
-                DescribeInconclusive(subjects).Concat(Gaps).Except(dryRun.Snapshot.ReadErrors)),
+            cluster.CreateNotCheckedSection(
+                DescribeInconclusive(subjects).Concat(Gaps).Except(cluster.Snapshot.ReadErrors)),
         ]);
         var exitCode = outcome switch
         {

@@ -8,29 +8,29 @@ namespace Clarion.Commands.Check;
 /// </summary>
 internal static class InstallationCheck
 {
-    public static CheckedSubject Run(DryRun dryRun)
+    public static CheckedSubject Run(ClusterView cluster)
     {
-        var steps = CheckComponents(dryRun);
-        var hasNoNodesToCheck = dryRun.Speakers.Count == 0 && NodeFindings.IsAllocationOnly(dryRun);
+        var steps = CheckComponents(cluster);
+        var hasNoNodesToCheck = cluster.Speakers.Count == 0 && NodeFindings.IsAllocationOnly(cluster);
         var result = hasNoNodesToCheck && steps.Exists(step => step.Status == StepStatus.Passed)
             ? new CheckResult(steps, CheckOutcome.Passed, "Clarion only allocates IPs, so it needs no speakers.")
-            : NodeEvaluator.Evaluate(dryRun.Health, steps);
-        return new CheckedSubject(null, null, result, null, dryRun.Health.ClusterFindings);
+            : NodeEvaluator.Evaluate(cluster.Health, steps);
+        return new CheckedSubject(null, null, result, null, cluster.Health.ClusterFindings);
     }
 
-    private static List<StepResult> CheckComponents(DryRun dryRun)
+    private static List<StepResult> CheckComponents(ClusterView cluster)
     {
         const CheckStep Step = CheckStep.Components;
-        var findings = InstallationFindings.Find(dryRun).Select(finding => dryRun.Snapshot.WithNamespace(finding));
+        var findings = InstallationFindings.Find(cluster).Select(finding => cluster.Snapshot.WithNamespace(finding));
         var steps = FindingGroups.Merge(findings, _ => null)
             .Select(finding => new StepResult(Step, finding.IsError ? StepStatus.Failed : StepStatus.Notice, finding))
             .ToList();
         if (steps.Exists(step => step.Status == StepStatus.Failed))
             return steps;
-        if (!dryRun.Snapshot.CanComputePlacement)
+        if (!cluster.Snapshot.IsComplete)
             return [new StepResult(Step, StepStatus.Inconclusive, "Some resources cannot be read."), .. steps];
 
-        var message = NodeFindings.IsAllocationOnly(dryRun)
+        var message = NodeFindings.IsAllocationOnly(cluster)
             ? "A controller is Ready."
             : "A controller is Ready, and a node can announce IPs.";
         return [new StepResult(Step, StepStatus.Passed, message), .. steps];

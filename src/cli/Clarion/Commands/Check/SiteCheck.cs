@@ -17,16 +17,16 @@ internal sealed class SiteCheck
     /// <summary>The age up to which a proxy's failure can be that of a request. It exceeds their timeout.</summary>
     private const long MaxCauseAgeSeconds = 15;
 
-    private readonly DryRun dryRun;
+    private readonly ClusterView cluster;
     private readonly GatewayView view;
     private readonly List<(Site Site, TrafficPath Path)> sites;
 
     /// <summary>The hostname or URL on the command line, or null for an Ingress or a route.</summary>
     private readonly SiteArgument? argument;
 
-    private SiteCheck(DryRun dryRun, GatewayView view, List<(Site, TrafficPath)> sites, SiteArgument? argument)
+    private SiteCheck(ClusterView cluster, GatewayView view, List<(Site, TrafficPath)> sites, SiteArgument? argument)
     {
-        this.dryRun = dryRun;
+        this.cluster = cluster;
         this.view = view;
         this.sites = sites;
         this.argument = argument;
@@ -41,20 +41,20 @@ internal sealed class SiteCheck
 
     /// <returns>The check, or the outcome if there is no site.</returns>
     public static async Task<(SiteCheck? Check, CommandOutcome? Error)> CreateAsync(
-        ClusterSession session, DryRun dryRun, SiteArgument argument, CancellationToken cancellationToken)
+        ClusterSession session, ClusterView cluster, SiteArgument argument, CancellationToken cancellationToken)
     {
         var reader = new GatewayReader(session, cancellationToken) { IncludesUnattachedObjects = true };
         var view = await reader.ReadWithDnsFailuresAsync(argument.Query);
         var (site, error) = SiteReport.FindSite(view, argument);
         if (site is null)
             return (null, error);
-        var path = await SiteReport.FollowAsync(session, dryRun, view, site, argument, cancellationToken);
-        return (new SiteCheck(dryRun, view, [(site, path)], argument), null);
+        var path = await SiteReport.FollowAsync(session, cluster, view, site, argument, cancellationToken);
+        return (new SiteCheck(cluster, view, [(site, path)], argument), null);
     }
 
     /// <returns>The check, or the outcome if the Ingress or route does not exist or has no site.</returns>
     public static async Task<(SiteCheck? Check, CommandOutcome? Error)> CreateAsync(
-        ClusterSession session, DryRun dryRun, RoutingObjectArgument subject, CancellationToken cancellationToken)
+        ClusterSession session, ClusterView cluster, RoutingObjectArgument subject, CancellationToken cancellationToken)
     {
         var reader = new GatewayReader(session, cancellationToken);
         var view = await reader.ReadWithDnsFailuresAsync(ServedQuery.None);
@@ -64,7 +64,7 @@ internal sealed class SiteCheck
         var id = match.Metadata.Key.ToObjectId(subject.Kind);
         if (match is Ingress ingress && view.FindClass(ingress) is null)
         {
-            var cause = DiagnosticText.Format(MissingClassFindings.DescribeUnserved(dryRun, view, ingress));
+            var cause = DiagnosticText.Format(MissingClassFindings.DescribeUnserved(cluster, view, ingress));
             return (null, CommandOutcome.Failed($"Clarion does not serve {id}. {cause}", ExitCode.ProblemFound));
         }
 
@@ -74,31 +74,31 @@ internal sealed class SiteCheck
             .. from site in Site.FindAll(view, id)
                let rules = site.Rules.Where(rule => rule.Route == id).ToList()
                let narrowed = rules.Count == 0 ? site : site with { Rules = rules, Routes = [(id, match)] }
-               select (narrowed, TrafficPath.ForSite(dryRun, view, narrowed)),
+               select (narrowed, TrafficPath.ForSite(cluster, view, narrowed)),
         ];
         return sites.Count > 0
-            ? (new SiteCheck(dryRun, view, sites, argument: null), null)
+            ? (new SiteCheck(cluster, view, sites, argument: null), null)
             : (null, CommandOutcome.Failed(
                 $"Clarion serves no rule of {id}. Run \"clarion explain {id}\".", ExitCode.ProblemFound));
     }
 
     /// <summary>Returns a hostname with a certificate for each Service through which clients reach one.</summary>
-    public static Dictionary<ServiceName, string> FindTlsHostnames(DryRun dryRun, GatewayView view)
+    public static Dictionary<ServiceName, string> FindTlsHostnames(ClusterView cluster, GatewayView view)
     {
         var hostnames =
             from rule in view.Served.Rules.Where(rule => rule is { Certificates: not null, Hosts: [[not '*', ..], ..] })
                 .DistinctBy(rule => rule.Owner)
-            let service = view.FindService(dryRun, rule.Owner)
+            let service = view.FindService(cluster, rule.Owner)
             where service is not null
             select (service.Name, Host: rule.Hosts[0]);
         return hostnames.DistinctBy(entry => entry.Name).ToDictionary();
     }
 
     /// <summary>Adds the sites of a plain <c>clarion check</c>, which get no request, to a report.</summary>
-    public static void AddAll(CheckReport report, DryRun dryRun, GatewayView view, string? ns)
+    public static void AddAll(CheckReport report, ClusterView cluster, GatewayView view, string? ns)
     {
         var sites = Site.FindAll(view).Where(site => ns is null || site.Namespaces.Contains(ns)).ToList();
-        report.Sections.Add(PathSections.CreateSitesTable(dryRun, view, sites));
+        report.Sections.Add(PathSections.CreateSitesTable(cluster, view, sites));
         var isUnread = view.ErrorsByKind.Keys.Any(kind => kind != "Event" && !view.IsListed(kind));
         if (isUnread || view.Served.Error is not null)
         {
@@ -107,7 +107,7 @@ internal sealed class SiteCheck
         }
 
         report.Subjects.AddRange(sites.Select(
-            site => CheckedSubject.ForSite(site.Host, [EvaluatePath(TrafficPath.ForSite(dryRun, view, site))])));
+            site => CheckedSubject.ForSite(site.Host, [EvaluatePath(TrafficPath.ForSite(cluster, view, site))])));
         if (sites.Count > 0)
             report.Gaps.Add("No request was sent to a site. To send one, run \"clarion check HOSTNAME\".");
     }
@@ -121,7 +121,7 @@ internal sealed class SiteCheck
         var results = await Task.WhenAll(sites.Select((entry, index) =>
             SendAllAsync(entry.Site, entry.Path, index < MaxSites ? client : null, cancellationToken)));
         var findings = sites.SelectMany(entry => entry.Path.Findings).Distinct();
-        report.Findings.AddRange(Finding.FindCauses(dryRun, view, findings));
+        report.Findings.AddRange(Finding.FindCauses(cluster, view, findings));
         foreach (var ((site, path), requests) in sites.Zip(results))
         {
             var subject = CheckedSubject.ForSite(site.Host, [EvaluatePath(path), .. requests]);
@@ -132,7 +132,7 @@ internal sealed class SiteCheck
         }
 
         report.Sections.AddRange(argument is null
-            ? [PathSections.CreateSitesTable(dryRun, view, sites.Select(entry => entry.Site))]
+            ? [PathSections.CreateSitesTable(cluster, view, sites.Select(entry => entry.Site))]
             : PathSections.Create($"{argument}", AddResults(sites[0].Path, results[0], hasFailedAddress)));
         report.Gaps.AddRange(view.ReadErrors);
         if (sites[0].Path.Steps[0] is { Stage: PathStage.Dns, State: not StepState.Ok })

@@ -14,9 +14,9 @@ internal static class DetailTables
     /// Creates the table of all findings. A backend Service has no link, because <c>clarion explain</c> would only
     /// report that it is not of type LoadBalancer.
     /// </summary>
-    public static TableSection CreateFindings(DryRun dryRun, List<Diagnostic> findings)
+    public static TableSection CreateFindings(ClusterView cluster, List<Diagnostic> findings)
     {
-        var loadBalancers = dryRun.Services.Select(service => service.Object).Concat(dryRun.UnmanagedServices)
+        var loadBalancers = cluster.Services.Select(service => service.Object).Concat(cluster.UnmanagedServices)
             .Select(service => service.Metadata.Key.ToObjectId("Service")).ToHashSet();
         var table = PathCells.CreateFindings(findings);
         var rows = table.Rows.Zip(findings, (row, finding) =>
@@ -26,8 +26,8 @@ internal static class DetailTables
         return table with { Rows = [.. rows] };
     }
 
-    public static TableSection CreateBgpSessions(DryRun dryRun, PolledState polled) =>
-        GetTable(BgpCommand.ReportSessions(dryRun, polled.Bgp, polled.SpeakerErrors)) with
+    public static TableSection CreateBgpSessions(ClusterView cluster, PolledState polled) =>
+        GetTable(BgpCommand.ReportSessions(cluster, polled.Bgp, polled.SpeakerErrors)) with
         {
             Title = "BGP sessions",
             EmptyText = null,
@@ -37,17 +37,13 @@ internal static class DetailTables
     /// Creates the layer 2 table with full sentences instead of reason codes. Addresses without an owner are omitted
     /// because the findings cover them.
     /// </summary>
-    public static TableSection CreateOwners(DryRun dryRun, PolledState polled)
+    public static TableSection CreateOwners(ClusterView cluster, PolledState polled)
     {
-        var table = GetTable(Layer2Command.Report(dryRun, polled.Layer2));
+        var table = GetTable(Layer2Command.Report(cluster, polled.Layer2));
         var reasonIndex = table.Columns.ToList().FindIndex(item => item.Key == "reason");
         var rows = table.Rows.Where(row => row[reasonIndex].Tone != Tone.Bad).ToList();
         foreach (var row in rows)
-        {
-            // Keep unknown reason codes, which a newer speaker may report.
-            if (Enum.TryParse<PlacementReason>(row[reasonIndex].Text, out var reason) && Enum.IsDefined(reason))
-                row[reasonIndex] = PlacementReasons.Catalog[reason].Sentence;
-        }
+            row[reasonIndex] = PlacementReasons.Catalog[Enum.Parse<PlacementReason>(row[reasonIndex].Text)].Sentence;
 
         return table with { Title = "Layer 2 owners", Rows = rows, EmptyText = null };
     }

@@ -25,7 +25,7 @@ internal sealed class LiveOverview : IAsyncDisposable
     private readonly ClusterSession session;
     private readonly LoopSignal signal;
     private readonly WatchCache cache;
-    private DryRun? dryRun;
+    private ClusterView? cluster;
     private PolledState? polled;
     private volatile Publication? publication;
 
@@ -81,7 +81,7 @@ internal sealed class LiveOverview : IAsyncDisposable
     private async Task<PolledState> PollAfterDelayAsync(CancellationToken cancellationToken)
     {
         await Task.Delay(RefreshInterval, session.Time, cancellationToken);
-        return await PolledState.QueryAsync(session, dryRun!, cancellationToken);
+        return await PolledState.QueryAsync(session, cluster!, cancellationToken);
     }
 
     private async Task<ApiError?> RefreshAsync(CancellationToken cancellationToken)
@@ -94,10 +94,10 @@ internal sealed class LiveOverview : IAsyncDisposable
         if (snapshot.Lease.Error is { IsTransient: true } connectionError)
             return connectionError;
         var events = await ListEventsAsync(cancellationToken);
-        var current = new DryRun(snapshot);
+        var current = new ClusterView(snapshot);
         polled ??= await PolledState.QueryAsync(session, current, cancellationToken);
         Publish(new Overview(current, polled, events));
-        dryRun = current;
+        cluster = current;
         return null;
     }
 

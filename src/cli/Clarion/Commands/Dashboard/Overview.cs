@@ -27,28 +27,28 @@ internal sealed class Overview
     public Overview(string error, DateTimeOffset now) =>
         verdict = new PageContent(Tone.Bad, "The cluster cannot be read", error, new Document(), now);
 
-    public Overview(DryRun dryRun, PolledState polled, ListResult<Event> recentEvents)
+    public Overview(ClusterView cluster, PolledState polled, ListResult<Event> recentEvents)
     {
-        var now = dryRun.Snapshot.Timestamp;
+        var now = cluster.Snapshot.Timestamp;
         var gateways = polled.Gateways;
-        var findings = Finding.FindAll(dryRun, gateways, polled.Vips);
-        notChecked = dryRun.CreateNotCheckedSection(
+        var findings = Finding.FindAll(cluster, gateways, polled.Vips);
+        notChecked = cluster.CreateNotCheckedSection(
         [
-            .. dryRun.GetUncheckedHealth(), .. polled.SpeakerErrors.Union(gateways.ReadErrors),
+            .. cluster.GetUncheckedHealth(), .. polled.SpeakerErrors.Union(gateways.ReadErrors),
             .. polled.Vips.Unchecked,
         ]);
-        var findCauses = Finding.CreateCauseFinder(dryRun, gateways);
+        var findCauses = Finding.CreateCauseFinder(cluster, gateways);
         var traffic = gateways.Failures.Traffic.ToLookup(report => report.Site);
         sites.AddRange(
             from site in Site.FindAll(gateways)
-            select new SitePage(site, Trace(TrafficPath.ForSite(dryRun, gateways, site)), [.. traffic[site.Host]]));
+            select new SitePage(site, Trace(TrafficPath.ForSite(cluster, gateways, site)), [.. traffic[site.Host]]));
         services.AddRange(
-            from service in dryRun.Services
-            select new ServicePage(service, Trace(TrafficPath.ForService(dryRun, service))));
+            from service in cluster.Services
+            select new ServicePage(service, Trace(TrafficPath.ForService(cluster, service))));
         events = DetailTables.CreateEvents(recentEvents, now);
         var siteTable = SitePage.CreateTable(sites, now);
         var serviceTable = ServicePage.CreateTable(services);
-        var findingTable = DetailTables.CreateFindings(dryRun, findings);
+        var findingTable = DetailTables.CreateFindings(cluster, findings);
         sectionsByPage = new Dictionary<string, Section[]>
         {
             [""] = [siteTable with { EmptyText = null }, serviceTable, findingTable, notChecked],
@@ -63,10 +63,10 @@ internal sealed class Overview
             ],
             ["network"] =
             [
-                new FactsSection("summary", StatusCommand.GetSummaryFacts(dryRun, gateways, polled.Vips)),
-                PoolsCommand.CreateTable(dryRun) with { Title = "Pools" },
-                NodesCommand.CreateTable(dryRun) with { Title = "Nodes" },
-                DetailTables.CreateOwners(dryRun, polled), DetailTables.CreateBgpSessions(dryRun, polled), notChecked,
+                new FactsSection("summary", StatusCommand.GetSummaryFacts(cluster, gateways, polled.Vips)),
+                PoolsCommand.CreateTable(cluster) with { Title = "Pools" },
+                NodesCommand.CreateTable(cluster) with { Title = "Nodes" },
+                DetailTables.CreateOwners(cluster, polled), DetailTables.CreateBgpSessions(cluster, polled), notChecked,
             ],
             ["events"] = [events],
         };

@@ -18,11 +18,11 @@ internal sealed record PolledState(
     GatewayView Gateways)
 {
     public static async Task<PolledState> QueryAsync(
-        ClusterSession session, DryRun dryRun, CancellationToken cancellationToken)
+        ClusterSession session, ClusterView cluster, CancellationToken cancellationToken)
     {
-        var layer2Query = Layer2QueryResult.QueryAllAsync(session, dryRun, cancellationToken);
-        var bgpQuery = BgpCommand.QueryAllSpeakersAsync(session, dryRun, cancellationToken);
-        var vipQuery = new VipReader(session, dryRun).ReadAsync(cancellationToken);
+        var layer2Query = Layer2QueryResult.QueryAllAsync(session, cluster, cancellationToken);
+        var bgpQuery = BgpCommand.QueryAllSpeakersAsync(session, cluster, cancellationToken);
+        var vipQuery = new VipReader(session, cluster).ReadAsync(cancellationToken);
         var reader = new GatewayReader(session, cancellationToken);
         var objects = await reader.ReadObjectsAsync();
         var proxyQuery =

@@ -1,4 +1,5 @@
 using Clarion.Api.Reports;
+using Clarion.Health;
 using Clarion.Health.Facts;
 using Clarion.Health.General;
 using Clarion.Placement.Reasons;
@@ -7,21 +8,27 @@ namespace Clarion.Commands.Decisions;
 
 /// <summary>
 /// The reason in a node table of <c>clarion explain</c>. The reports decide whether a node announces a Service. The
-/// predicted placement only explains why a node is not expected to.
+/// objects only explain why a node is not eligible.
 /// </summary>
 /// <param name="Detail">A sentence that replaces the generic one of the catalog, or null.</param>
 internal sealed record NodeRole(ReasonText Reason, string? Detail, Tone Tone)
 {
-    public static NodeRole ForLayer2(ServiceView service, ObservedNode node, NodeReason predicted) =>
-        FindRole(service.Layer2Owners.Contains(node.Name.Value), node, predicted) ?? CreateProblem(
-            HealthReason.AnnouncementMissing, "The node is the expected owner, but does not reply for the IP");
+    public static NodeRole ForLayer2(ServiceView service, ObservedNode node, NodeReason eligibility)
+    {
+        // While no node replies, each eligible node could be the one that fails to.
+        var hasNoOwner = service is { Layer2Owners.Count: 0, Health.State: not HealthState.Unknown };
+        if (hasNoOwner && eligibility == NodeReason.Successor)
+            eligibility = NodeReason.Owner;
+        return FindRole(service.Layer2Owners.Contains(node.Name.Value), node, eligibility) ?? CreateProblem(
+            HealthReason.AnnouncementMissing, "The node is eligible, but no node replies for the IP");
+    }
 
     /// <param name="peers">The BGPPeers that the Service's advertisements select.</param>
     public static NodeRole ForBgp(
-        ServiceView service, ObservedNode node, NodeReason predicted, IReadOnlyCollection<string> peers)
+        ServiceView service, ObservedNode node, NodeReason eligibility, IReadOnlyCollection<string> peers)
     {
         var isAnnouncer = service.Health.Addresses.Any(address => address.BgpNodes.BinarySearch(node.Name) >= 0);
-        if (FindRole(isAnnouncer, node, predicted) is { } role)
+        if (FindRole(isAnnouncer, node, eligibility) is { } role)
             return role;
         var sessions = node.Report!.Bgp.Sessions.Where(session => peers.Contains(session.Peer)).ToList();
         return sessions.Count > 0 && sessions.TrueForAll(session => session.State == BgpSessionReport.Down)
@@ -36,20 +43,20 @@ internal sealed record NodeRole(ReasonText Reason, string? Detail, Tone Tone)
         snapshot.WithNamespace(Reason), Detail,
         isSuccess: Reason.Code is nameof(NodeReason.Owner) or nameof(NodeReason.Successor));
 
-    /// <summary>Returns null if the node should announce the Service but its report shows that it does not.</summary>
-    private static NodeRole? FindRole(bool isAnnouncer, ObservedNode node, NodeReason predicted)
+    /// <summary>Returns null if the node is eligible, but its report shows no announcement.</summary>
+    private static NodeRole? FindRole(bool isAnnouncer, ObservedNode node, NodeReason eligibility)
     {
         if (isAnnouncer)
             return new NodeRole(NodeReasons.Catalog[NodeReason.Owner], null, Tone.Good);
-        if (predicted != NodeReason.Owner)
-            return new NodeRole(NodeReasons.Catalog[predicted], null, Tone.Plain);
         if (node.State == ReportState.NodeDead)
             return CreateProblem(HealthReason.NodeDead, "The other speakers report that the node is dead");
+        if (eligibility != NodeReason.Owner)
+            return new NodeRole(NodeReasons.Catalog[eligibility], null, Tone.Plain);
         if (node.Report is not null)
             return null;
         return new NodeRole(
             HealthReasons.Catalog[HealthReason.HealthDataMissing],
-            "The node is expected to announce the Service, but has no current SpeakerReport", Tone.Warning);
+            "The node is eligible, but has no current SpeakerReport", Tone.Warning);
     }
 
     private static NodeRole CreateProblem(HealthReason reason, string detail) =>

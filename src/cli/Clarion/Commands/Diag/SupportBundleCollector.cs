@@ -220,7 +220,7 @@ internal sealed class SupportBundleCollector(ClusterSession session, SupportBund
             return;
         }
 
-        var speakers = await Layer2QueryResult.QueryAllAsync(session, new DryRun(snapshot), cancellationToken);
+        var speakers = await Layer2QueryResult.QueryAllAsync(session, new ClusterView(snapshot), cancellationToken);
         foreach (var view in speakers.Responses)
         {
             var json = JsonSerializer.SerializeToNode(view, ViewJson.Default.Layer2View);

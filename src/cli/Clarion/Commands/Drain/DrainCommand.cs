@@ -30,7 +30,7 @@ internal static class DrainCommand
             invocation,
             ("drain", "Move all load balancer IPs off a node and wait for the handover.", ["clarion drain n1"]),
             (session, node, parsed, cancellationToken) => Inspector.InspectAsync(
-                session, dryRun => DrainAsync(session, dryRun, node, parsed.GetValue(force), cancellationToken),
+                session, cluster => DrainAsync(session, cluster, node, parsed.GetValue(force), cancellationToken),
                 cancellationToken));
         command.Options.Insert(0, force);
         return command;
@@ -82,10 +82,10 @@ internal static class DrainCommand
     }
 
     private static async Task<CommandOutcome> DrainAsync(
-        ClusterSession session, DryRun dryRun, string node, bool isForced, CancellationToken cancellationToken)
+        ClusterSession session, ClusterView cluster, string node, bool isForced, CancellationToken cancellationToken)
     {
         var name = new NodeName(node);
-        var plan = new DrainPlan(dryRun, name);
+        var plan = new DrainPlan(cluster, name);
         if (!isForced && (plan.StrandedAddresses.Count > 0 || plan.IsIncomplete))
         {
             var strandedCount = plan.StrandedAddresses.DistinctBy(entry => entry.Address).Count();
@@ -94,14 +94,15 @@ internal static class DrainCommand
                 : $"no other node can serve {Cell.FormatCount(strandedCount, "IP")}";
             return CreateOutcome(
                 $"Node {node} was not drained, because {cause}. Fix the cause, or use --force to accept an outage.",
-                isSuccess: false, plan.CreateStrandedTable(), dryRun.CreateNotCheckedSection(dryRun.Health.Unchecked));
+                isSuccess: false, plan.CreateStrandedTable(),
+                cluster.CreateNotCheckedSection(cluster.Health.Unchecked));
         }
 
         if (await SetExcludeLabelAsync(session, node, "", cancellationToken) is { } failure)
             return failure;
-        if (dryRun.Snapshot.ClarionPods.IsLoaded && dryRun.FindSpeaker(node) is null)
+        if (cluster.Snapshot.ClarionPods.IsLoaded && cluster.FindSpeaker(node) is null)
             return CreateOutcome($"Node {node} has no speaker, so it announces nothing.", isSuccess: true);
-        var movingAddresses = GetAnnounced(dryRun.Health, name).Union(plan.Moves.SelectMany(group => group.Addresses))
+        var movingAddresses = GetAnnounced(cluster.Health, name).Union(plan.Moves.SelectMany(group => group.Addresses))
             .Except(plan.StrandedAddresses.Select(entry => entry.Address)).ToList();
         if (await WaitForHandoverAsync(session, name, movingAddresses, cancellationToken) is { } obstacle)
             return CreateOutcome($"Cannot confirm that node {node} is drained: {obstacle}", isSuccess: false);
@@ -120,7 +121,7 @@ internal static class DrainCommand
         {
             var result = await new ClusterSnapshotReader(session).ReadAsync(cancellationToken);
             var obstacle = result.TryGet(out var snapshot, out var error)
-                ? FindHandoverObstacle(new DryRun(snapshot).Health, node, movingAddresses)
+                ? FindHandoverObstacle(new ClusterView(snapshot).Health, node, movingAddresses)
                 : error.Message;
             if (obstacle is null || Instant.Now(session.Time) >= deadline)
                 return obstacle;

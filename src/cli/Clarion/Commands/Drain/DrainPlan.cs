@@ -1,3 +1,4 @@
+using Clarion.Commands.Planning;
 using Clarion.Health;
 using Clarion.Health.Layer2;
 using Clarion.Placement.Layer2;
@@ -8,19 +9,21 @@ namespace Clarion.Commands.Drain;
 /// <summary>Predicts the effect of draining a node, from the objects and the speakers' reports.</summary>
 internal sealed class DrainPlan
 {
+    private readonly ClusterView cluster;
     private readonly DryRun dryRun;
     private readonly NodeName node;
 
     /// <summary>The placement after the drain.</summary>
     private readonly Planner planner;
 
-    public DrainPlan(DryRun dryRun, NodeName node)
+    public DrainPlan(ClusterView cluster, NodeName node)
     {
-        this.dryRun = dryRun;
+        this.cluster = cluster;
         this.node = node;
+        dryRun = new DryRun(cluster);
         planner = dryRun.PlanWithout(node);
-        var movedServices = dryRun.Groups.Where(group => group.Owner == node).SelectMany(group => group.Services)
-            .ToHashSet();
+        var movedServices = dryRun.Planner.Placements.Values.Where(placement => placement.Owner == node)
+            .Select(placement => placement.Service).ToHashSet();
         Moves = PlacedGroup.GetAll(planner.ClusterState, planner.Placements)
             .RemoveAll(group => !group.Services.Any(movedServices.Contains));
         // Services that share an IP form separate groups once they have no node.
@@ -35,7 +38,7 @@ internal sealed class DrainPlan
     public IReadOnlyList<StrandedAddress> StrandedAddresses { get; }
 
     /// <summary>Whether an input of the prediction could not be read, so that more IPs may be stranded.</summary>
-    public bool IsIncomplete => !dryRun.Snapshot.CanComputePlacement || !dryRun.Snapshot.Reports.IsLoaded;
+    public bool IsIncomplete => !cluster.Snapshot.IsComplete || !cluster.Snapshot.Reports.IsLoaded;
 
     public TableSection CreateStrandedTable() => new(
         "stranded",
@@ -44,7 +47,7 @@ internal sealed class DrainPlan
             .. StrandedAddresses.Select(entry => new Cell[]
             {
                 entry.Address.ToString(),
-                Cell.FromList(dryRun.Health.Addresses[entry.Address].Services.Select(name => name.ToString())),
+                Cell.FromList(cluster.Health.Addresses[entry.Address].Services.Select(name => name.ToString())),
                 ((Cell)entry.Cause).WithTone(Tone.Bad),
             }),
         ])
@@ -75,7 +78,7 @@ internal sealed class DrainPlan
         }
 
         // Placement falls back to any node if none is on the subnet, but the clients there cannot reach that node.
-        var nodes = dryRun.Health.Nodes;
+        var nodes = cluster.Health.Nodes;
         var subnet = ReportedNetwork.FindLostSubnet(
             dryRun.Planner.ClusterState, placed.Services[0], address, nodes[node], nodes[successor]);
         return subnet is null ? null : $"No eligible node other than {node} has a working interface in {subnet}.";
@@ -83,14 +86,14 @@ internal sealed class DrainPlan
 
     /// <summary>Only routes that were sent count, because a node whose session is down cannot take over.</summary>
     private IEnumerable<StrandedAddress> FindStrandedOnBgp() =>
-        from verdict in dryRun.Health.Addresses.Values
+        from verdict in cluster.Health.Addresses.Values
         where IsOnlyAdvertiser(verdict)
         select new StrandedAddress(verdict.Address, $"No node other than {node} advertises it to a BGP peer.");
 
     private bool IsOnlyAdvertiser(AddressHealth verdict)
     {
         // An aggregate from other nodes does not help a Service whose only local endpoints are on this node.
-        var planned = verdict.Services.Select(name => dryRun.GetService(name).PlannedBgpNodes);
+        var planned = verdict.Services.Select(dryRun.GetAdvertisingNodes);
         return verdict.BgpNodes.SequenceEqual([node])
             || planned.Any(nodes => nodes.SequenceEqual([node.Value]) || IsOnlySender(nodes));
 

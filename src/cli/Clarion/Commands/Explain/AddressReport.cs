@@ -1,5 +1,7 @@
+using Clarion.Api.Core;
 using Clarion.Commands.Summaries;
 using Clarion.Inspection.Findings;
+using Clarion.Model.Hosts;
 using Clarion.Model.Pools;
 
 namespace Clarion.Commands.Explain;
@@ -10,59 +12,65 @@ namespace Clarion.Commands.Explain;
 /// </summary>
 internal static class AddressReport
 {
-    public static CommandOutcome Create(DryRun dryRun, IpAddress address)
+    public static CommandOutcome Create(ClusterView cluster, IpAddress address)
     {
-        var holders = dryRun.Services.Where(service => service.Request.AssignedAddresses.Contains(address)).ToList();
+        var holders = cluster.Services.Where(service => service.Request.AssignedAddresses.Contains(address)).ToList();
         var findings = holders.SelectMany(ServiceFindings.Find).Distinct()
-            .Select(finding => dryRun.Snapshot.WithNamespace(finding)).ToList();
-        var requesters = dryRun.Services
+            .Select(finding => cluster.Snapshot.WithNamespace(finding)).ToList();
+        var requesters = cluster.Services
             .Where(service => !holders.Contains(service))
             .Where(service => service.Request.RequestedAddresses.Contains(address)
                 || service.Request.ForeignRequest?.Addresses.Contains(address) == true)
             .Select(service => service.Name.ToString());
-        var unmanagedServiceNames = dryRun.UnmanagedServices
-            .Where(service => service.Status.LoadBalancer.Ingress?.Any(
-                ingress => IpAddress.TryParse(ingress.Ip, out var ingressAddress) && ingressAddress == address) == true)
-            .Select(service => service.Metadata.Key.ToString()).ToList();
+        var otherUsers = cluster.UnmanagedServices.Where(service => IsInStatus(service, address)).Concat(
+            cluster.Snapshot.Services.Items.Concat(cluster.Snapshot.OtherServices.Items).Where(
+                service => IpAddress.ParseDistinct(service.Spec.ExternalIPs ?? []).Contains(address)));
+        var otherNames = otherUsers.Select(service => service.Metadata.Key.ToString()).Distinct().ToList();
         var holderNames = holders.Select(service => service.Name.ToString()).ToList();
-        var pool = dryRun.Configuration.Pools.FirstOrDefault(pool => pool.Contains(address));
-        var frozenPool = dryRun.Configuration.FrozenPools
+        var pool = cluster.Configuration.Pools.FirstOrDefault(pool => pool.Contains(address));
+        var frozenPool = cluster.Configuration.FrozenPools
             .FirstOrDefault(pool => pool.Ranges.Any(range => range.Contains(address)));
         var facts = new List<Fact>
         {
             new Fact("Used by", "services", Cell.FromList(holderNames)),
             new Fact("Requested by", "requestedBy", Cell.FromList(requesters)),
-            new Fact("In pool", "pool", CreatePoolCell(dryRun, address, pool, frozenPool)),
+            new Fact("In pool", "pool", CreatePoolCell(cluster, address, pool, frozenPool)),
         };
         facts.AddRange(IngressClassReport.GetOwnerFacts(holders));
-        if (dryRun.Health.Addresses.TryGetValue(address, out var verdict))
+        if (cluster.Health.Addresses.TryGetValue(address, out var verdict))
         {
             var nodes = verdict.Layer2Nodes.Union(verdict.BgpNodes).Order().Select(node => node.Value);
             facts.Add(new Fact("Announced by", "announcedBy", Cell.FromList(nodes)));
             facts.Add(new Fact("Health", "health", HealthCells.Create(verdict.State)));
         }
 
-        if (dryRun.FindHost(address) is { } host)
+        if (cluster.FindHost(address) is { } host)
             facts.Add(new Fact("Belongs to", "belongsTo", new Cell(host.Host, host.Host) { Tone = Tone.Warning }));
-        if (unmanagedServiceNames.Count > 0)
-            facts.Add(new Fact("Used by others", "otherServices", Cell.FromList(unmanagedServiceNames)));
+        if (otherNames.Count > 0)
+            facts.Add(new Fact("Used by others", "otherServices", Cell.FromList(otherNames)));
         Cell[] advice =
         [
             .. findings.Select(finding => ((Cell)FindingCells.FormatAdvice(finding)).WithTone(Tone.Bad)),
-            .. holderNames.Concat(unmanagedServiceNames).Select(name => $"For details, run clarion explain {name}")
-                .DefaultIfEmpty(GetAdvice(dryRun, address, pool, frozenPool)),
+            .. holderNames.Union(otherNames).Select(name => $"For details, run clarion explain {name}")
+                .DefaultIfEmpty(GetAdvice(cluster, address, pool, frozenPool)),
         ];
         var hasProblem = findings.Exists(finding => finding.IsError);
         return CommandOutcome.FromDocument(
             new Document(
                 new FactsSection("address", facts) { Title = $"Address {address}" },
                 new TextSection("whatToDo", advice) { Title = "What to do" },
-                dryRun.CreateNotCheckedSection(holders.Count > 0 ? dryRun.Health.Unchecked : []),
-                DryRun.CreateUntestedPathSection(hasProblem || holders.Count == 0)),
+                cluster.CreateNotCheckedSection(
+                    [.. cluster.DescribeMissingController(), .. holders.Count > 0 ? cluster.Health.Unchecked : []]),
+                ClusterView.CreateUntestedPathSection(hasProblem || holders.Count == 0)),
             hasProblem);
     }
 
-    private static Cell CreatePoolCell(DryRun dryRun, IpAddress address, AddressPool? pool, FrozenPool? frozenPool)
+    private static bool IsInStatus(Service service, IpAddress address) =>
+        IpAddress.ParseDistinct((service.Status.LoadBalancer.Ingress ?? []).Select(item => item.Ip ?? ""))
+            .Contains(address);
+
+    private static Cell CreatePoolCell(
+        ClusterView cluster, IpAddress address, AddressPool? pool, FrozenPool? frozenPool)
     {
         if (pool is not null)
         {
@@ -73,12 +81,12 @@ internal static class AddressReport
         if (frozenPool is not null)
             return new Cell($"{frozenPool.Name}, which is invalid", frozenPool.Name.Value) { Tone = Tone.Bad };
         return new Cell(
-            dryRun.Snapshot.CanComputeAllocation ? $"none{DescribeNearestPools(dryRun, address)}" : "unknown", null);
+            cluster.Snapshot.HasServicesAndPools ? $"none{DescribeNearestPools(cluster, address)}" : "unknown", null);
     }
 
-    private static string DescribeNearestPools(DryRun dryRun, IpAddress address)
+    private static string DescribeNearestPools(ClusterView cluster, IpAddress address)
     {
-        var ranges = dryRun.Configuration.Pools
+        var ranges = cluster.Configuration.Pools
             .SelectMany(pool => pool.Ranges, (pool, range) => (pool.Name, range.First, range.Last))
             .Where(range => range.First.Family == address.Family).ToList();
         var below = ranges.Where(range => range.Last < address).OrderByDescending(range => range.Last).Take(1)
@@ -89,20 +97,25 @@ internal static class AddressReport
     }
 
     /// <summary>Returns the advice for an address that no Service uses.</summary>
-    private static string GetAdvice(DryRun dryRun, IpAddress address, AddressPool? pool, FrozenPool? frozenPool)
+    private static string GetAdvice(ClusterView cluster, IpAddress address, AddressPool? pool, FrozenPool? frozenPool)
     {
-        if (!dryRun.Snapshot.CanComputeAllocation)
+        if (!cluster.Snapshot.HasServicesAndPools)
             return "Cannot determine whether the address is free, because some resources could not be read.";
-        if (dryRun.Allocator.ExplainUnavailable(address) is { } cause)
-            return DiagnosticText.Format(cause);
+        var host = cluster.FindHost(address);
+        if (pool is not null && host?.IsProtectedIn(pool) == true)
+            return $"{host}, so it is never assigned. {HostAddress.HowToAllow}";
+        if (pool?.Avoids(address) == true)
+            return $"{address} is excluded by avoidBuggyIPs. To assign it, set that field of the pool to false.";
         if (pool is not null)
         {
-            return $"The address is free. To request it, annotate a Service with metallb.io/loadBalancerIPs: {address} "
-                + $"(and, optionally, metallb.io/address-pool: {pool.Name}).";
+            return "No Service has the address. To request it, annotate a Service with metallb.io/loadBalancerIPs: "
+                + $"{address} (and, optionally, metallb.io/address-pool: {pool.Name}).";
         }
 
-        if (frozenPool is null && dryRun.FindHost(address) is { } host)
+        if (frozenPool is null && host is not null)
             return $"{host}, and Clarion does not manage it.";
+        if (frozenPool is not null && cluster.IsStillActive(frozenPool))
+            return $"The last change of pool \"{frozenPool.Name}\" was rejected. Run clarion warnings for details.";
         return frozenPool is not null
             ? $"Pool \"{frozenPool.Name}\" is invalid and assigns no new addresses. Run clarion warnings for details."
             : "Clarion does not manage this address. To assign it to Services, add it to an IPAddressPool.";

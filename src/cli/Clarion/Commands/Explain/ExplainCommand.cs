@@ -77,13 +77,13 @@ internal static class ExplainCommand
     public static Task<CommandOutcome> ExplainAsync(
         ClusterSession session, string subject, string? ns, CancellationToken cancellationToken)
     {
-        Task<CommandOutcome> CreateReportAsync(DryRun dryRun)
+        Task<CommandOutcome> CreateReportAsync(ClusterView cluster)
         {
-            if (RoutingObjectArgument.Resolve(subject, ns, dryRun) is { } routingObject)
-                return ExplainRoutingAsync(session, dryRun, routingObject, cancellationToken);
+            if (RoutingObjectArgument.Resolve(subject, ns, cluster) is { } routingObject)
+                return ExplainRoutingAsync(session, cluster, routingObject, cancellationToken);
             return ServiceArgument.Parse(subject, ns) is { } service
-                ? ExplainServiceAsync(session, dryRun, service, cancellationToken)
-                : SiteReport.CreateAsync(session, dryRun, SiteArgument.Parse(subject)!, cancellationToken);
+                ? ExplainServiceAsync(session, cluster, service, cancellationToken)
+                : SiteReport.CreateAsync(session, cluster, SiteArgument.Parse(subject)!, cancellationToken);
         }
 
         return IpAddress.TryParse(subject, out var address)
@@ -125,30 +125,30 @@ internal static class ExplainCommand
     {
         var result = await new ClusterSnapshotReader(session) { ListsAllServices = true }.ReadAsync(cancellationToken);
         return result.TryGet(out var snapshot, out var error)
-            ? AddressReport.Create(new DryRun(snapshot), address)
+            ? AddressReport.Create(new ClusterView(snapshot), address)
             : CommandOutcome.Failed(error);
     }
 
     private static async Task<CommandOutcome> ExplainServiceAsync(
-        ClusterSession session, DryRun dryRun, ServiceArgument subject, CancellationToken cancellationToken)
+        ClusterSession session, ClusterView cluster, ServiceArgument subject, CancellationToken cancellationToken)
     {
         var (service, ambiguityError) = SelectByNamespace(
             session, $"Service \"{subject}\"", candidate => candidate.Object.Metadata.Namespace,
-            dryRun.Services.Where(candidate => subject.Matches(candidate.Name.Namespace, candidate.Name.Name)));
+            cluster.Services.Where(candidate => subject.Matches(candidate.Name.Namespace, candidate.Name.Name)));
         if (ambiguityError is not null)
             return ambiguityError;
         if (service is not null)
         {
-            var context = await ServiceContext.ReadAsync(session, dryRun, service, cancellationToken);
-            return ServiceReport.Create(dryRun, service, context);
+            var context = await ServiceContext.ReadAsync(session, cluster, service, cancellationToken);
+            return ServiceReport.Create(cluster, service, context);
         }
 
-        var unmanaged = dryRun.UnmanagedServices.FirstOrDefault(
+        var unmanaged = cluster.UnmanagedServices.FirstOrDefault(
             candidate => subject.Matches(candidate.Metadata.Namespace, candidate.Metadata.Name));
         var key = unmanaged?.Metadata.Key ?? new ObjectKey(subject.Namespace ?? session.CurrentNamespace, subject.Name);
         var result = await session.Client.GetAsync(Kinds.Service, key, cancellationToken);
         if (result.TryGet(out var unmanagedService, out var error))
-            return ReportUnmanaged(dryRun, unmanagedService);
+            return ReportUnmanaged(cluster, unmanagedService);
         return error.Reason == ApiErrorReason.NotFound
             ? CommandOutcome.Failed(
                 $"Service {key} not found. Run \"kubectl get services -n {key.Namespace}\" to list the Services.",
@@ -157,7 +157,7 @@ internal static class ExplainCommand
     }
 
     private static async Task<CommandOutcome> ExplainRoutingAsync(
-        ClusterSession session, DryRun dryRun, RoutingObjectArgument subject, CancellationToken cancellationToken)
+        ClusterSession session, ClusterView cluster, RoutingObjectArgument subject, CancellationToken cancellationToken)
     {
         var reader = new GatewayReader(session, cancellationToken) { IncludesUnattachedObjects = true };
         var view = await reader.ReadObjectsAsync();
@@ -166,12 +166,12 @@ internal static class ExplainCommand
             view = await reader.AddServedAsync(view, new ServedQuery(match.Metadata.Key.ToObjectId(subject.Kind)));
         return match switch
         {
-            Api.Gateways.Gateway gateway => GatewayReport.Create(dryRun, view, gateway),
+            Api.Gateways.Gateway gateway => GatewayReport.Create(cluster, view, gateway),
             IRoute route => await RouteReport.CreateAsync(
-                session, dryRun, view, subject.Kind, route, cancellationToken),
-            Ingress ingress => await IngressReport.CreateAsync(session, dryRun, view, ingress, cancellationToken),
-            IngressClass ingressClass => IngressClassReport.Create(dryRun, view, ingressClass),
-            TrafficPolicy policy => TrafficPolicyReport.Create(dryRun, view, policy),
+                session, cluster, view, subject.Kind, route, cancellationToken),
+            Ingress ingress => await IngressReport.CreateAsync(session, cluster, view, ingress, cancellationToken),
+            IngressClass ingressClass => IngressClassReport.Create(cluster, view, ingressClass),
+            TrafficPolicy policy => TrafficPolicyReport.Create(cluster, view, policy),
             _ => error!,
         };
     }
@@ -196,11 +196,11 @@ internal static class ExplainCommand
     }
 
     /// <summary>Builds the report for a Service that Clarion does not manage.</summary>
-    private static CommandOutcome ReportUnmanaged(DryRun dryRun, Service service)
+    private static CommandOutcome ReportUnmanaged(ClusterView cluster, Service service)
     {
         var isLoadBalancer = service.Spec.Type == "LoadBalancer";
         var cause = isLoadBalancer
-            ? UnmanagedServiceFindings.DescribeOtherClass(dryRun, service)
+            ? UnmanagedServiceFindings.DescribeOtherClass(cluster, service)
             : new Diagnostic(AllocationReasons.Catalog[AllocationReason.NotLoadBalancer]);
         return CommandOutcome.FromDocument(
             new Document(
@@ -214,7 +214,7 @@ internal static class ExplainCommand
                     Title = $"Service {service.Metadata.Key}",
                 },
                 new TextSection("whatToDo", [cause.Fix]) { Title = "What to do" },
-                dryRun.CreateNotCheckedSection()),
+                cluster.CreateNotCheckedSection()),
             hasProblem: isLoadBalancer && cause.IsError);
     }
 }

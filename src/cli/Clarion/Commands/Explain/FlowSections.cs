@@ -8,7 +8,7 @@ namespace Clarion.Commands.Explain;
 /// </summary>
 internal static class FlowSections
 {
-    public static IEnumerable<Section> Create(DryRun dryRun, ServiceView service)
+    public static IEnumerable<Section> Create(ClusterView cluster, ServiceView service)
     {
         if (service.Health.Flows is not { Plan: var plan } flows)
             yield break;
@@ -16,7 +16,7 @@ internal static class FlowSections
         List<Fact> facts = [new("State", "state", state.WithTone(flows.Cause is null ? Tone.Good : Tone.Warning))];
         if (plan.Service.IsSpread)
         {
-            var nodes = SpreadNodes.Find(dryRun.Planner.ClusterState, service.Name).Where(plan.IsActiveOn);
+            var nodes = SpreadNodes.Find(cluster.State, service.Name).Where(plan.IsActiveOn);
             facts.Add(new Fact("Spread over", "spreadOver", Cell.FromList(nodes.Select(node => node.Value))));
         }
 

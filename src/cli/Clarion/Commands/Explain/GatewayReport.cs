@@ -12,38 +12,38 @@ internal static class GatewayReport
     /// <summary>The number of routes that fit on a screen. JSON and YAML output contain all routes.</summary>
     private const int MaxListedRoutes = 20;
 
-    public static CommandOutcome Create(DryRun dryRun, GatewayView view, Api.Gateways.Gateway gateway)
+    public static CommandOutcome Create(ClusterView cluster, GatewayView view, Api.Gateways.Gateway gateway)
     {
         if (!view.Gateways.Contains(gateway))
             return ReportUnmanaged(view, gateway);
         var id = gateway.Metadata.Key.ToObjectId("Gateway");
-        var service = view.FindService(dryRun, id);
+        var service = view.FindService(cluster, id);
         Diagnostic[] findings =
         [
             .. GatewayFindings.CheckPods(view),
-            .. UnmanagedServiceFindings.FindForOwner(dryRun, view, id),
+            .. UnmanagedServiceFindings.FindForOwner(cluster, view, id),
             .. service is null ? [] : ServiceFindings.Find(service),
             .. GatewayFindings.FindForGateway(view, gateway),
             .. TrafficPolicyFindings.FindForTarget(view, "Gateway", gateway.Metadata.Key),
         ];
         var hasProblem = findings.Any(finding => finding.IsError);
         return ExplainCommand.CreateOutcome(
-            [CreateSummary(dryRun, gateway, service)],
-            RouteReport.GetAdvice(dryRun, view, findings, ProxyFailures.None),
+            [CreateSummary(cluster, gateway, service)],
+            RouteReport.GetAdvice(cluster, view, findings, ProxyFailures.None),
             [
                 GatewayCommand.CreateTable(view, [gateway]) with { Title = "Listeners" },
                 CreateRoutesTable(view, gateway),
                 EffectivePolicyTable.Create(view.Served),
             ],
             [
-                dryRun.CreateNotCheckedSection([.. dryRun.Health.Unchecked, .. view.ReadErrors]),
-                DryRun.CreateUntestedPathSection(hasProblem),
+                cluster.CreateNotCheckedSection([.. cluster.Health.Unchecked, .. view.ReadErrors]),
+                ClusterView.CreateUntestedPathSection(hasProblem),
             ],
             hasProblem);
     }
 
     private static FactsSection CreateSummary(
-        DryRun dryRun, Api.Gateways.Gateway gateway, ServiceView? service) => new FactsSection("gateway",
+        ClusterView cluster, Api.Gateways.Gateway gateway, ServiceView? service) => new FactsSection("gateway",
     [
         new Fact("Address", "addresses", Cell.FromList(
             (gateway.Status.Addresses ?? []).Select(entry => entry.Value).OfType<string>())),
@@ -51,7 +51,7 @@ internal static class GatewayReport
         new Fact("Service", "service", service?.Name.ToString()),
         new Fact("Health", "health", service is null ? Cell.None : HealthCells.Create(service.Health.State)),
         new Fact("Proxies", "proxies", service is null ? Cell.None : TrafficSections.CreateEndpointsCell(service)),
-        new Fact("Created", "created", Cell.FromAge(gateway.Metadata.CreationTimestamp, dryRun.Snapshot.Timestamp)),
+        new Fact("Created", "created", Cell.FromAge(gateway.Metadata.CreationTimestamp, cluster.Snapshot.Timestamp)),
     ])
     {
         Title = $"Gateway {gateway.Metadata.Key}",

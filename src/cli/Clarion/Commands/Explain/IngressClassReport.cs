@@ -12,25 +12,25 @@ internal static class IngressClassReport
     /// <summary>The number of rows that fit on a screen. JSON and YAML output contain all rows.</summary>
     private const int MaxListedRows = 20;
 
-    public static CommandOutcome Create(DryRun dryRun, GatewayView view, IngressClass ingressClass)
+    public static CommandOutcome Create(ClusterView cluster, GatewayView view, IngressClass ingressClass)
     {
         if (!view.IsIngressEnabled || !view.IngressSelector.Managed.Contains(ingressClass))
             return ReportUnserved(ingressClass);
 
         var name = ingressClass.Metadata.Name;
-        var service = view.FindService(dryRun, new ObjectId("IngressClass", name));
+        var service = view.FindService(cluster, new ObjectId("IngressClass", name));
         var ingresses = view.Ingresses.Where(ingress => view.FindClass(ingress) == ingressClass).ToList();
         Diagnostic[] findings =
         [
-            .. GetFindings(dryRun, view, ingressClass),
+            .. GetFindings(cluster, view, ingressClass),
             .. ingresses.SelectMany(ingress => IngressFindings.FindForIngress(view, ingress))
                 .OrderBy(finding => finding.Severity).Take(MaxListedRows),
         ];
         var hasProblem = findings.Any(finding => finding.IsError);
-        var facts = GetAddressFacts(dryRun, view, ingressClass);
+        var facts = GetAddressFacts(cluster, view, ingressClass);
         return ExplainCommand.CreateOutcome(
             [new FactsSection("ingressClass", facts) { Title = $"IngressClass {name}" }],
-            RouteReport.GetAdvice(dryRun, view, findings, ProxyFailures.None),
+            RouteReport.GetAdvice(cluster, view, findings, ProxyFailures.None),
             [
                 HealthCells.CreateTable(service?.Health.Addresses ?? []),
                 IngressReport.CreateTable(view, ingresses) with
@@ -38,11 +38,11 @@ internal static class IngressClassReport
                     EmptyText = "No Ingress uses this class.",
                     Limit = (MaxListedRows, "use -o json to list all"),
                 },
-                CreateEventsTable(dryRun, view, ingressClass.Metadata),
+                CreateEventsTable(cluster, view, ingressClass.Metadata),
             ],
             [
-                dryRun.CreateNotCheckedSection([.. dryRun.Health.Unchecked, .. view.ReadErrors]),
-                DryRun.CreateUntestedPathSection(hasProblem),
+                cluster.CreateNotCheckedSection([.. cluster.Health.Unchecked, .. view.ReadErrors]),
+                ClusterView.CreateUntestedPathSection(hasProblem),
             ],
             hasProblem);
     }
@@ -59,24 +59,24 @@ internal static class IngressClassReport
             }));
 
     /// <summary>Returns the findings that affect all Ingresses of a class, root cause first.</summary>
-    public static IEnumerable<Diagnostic> GetFindings(DryRun dryRun, GatewayView view, IngressClass ingressClass)
+    public static IEnumerable<Diagnostic> GetFindings(ClusterView cluster, GatewayView view, IngressClass ingressClass)
     {
         var id = new ObjectId("IngressClass", ingressClass.Metadata.Name);
         return
         [
             .. GatewayFindings.CheckPods(view),
-            .. view.FindService(dryRun, id) is { } service
+            .. view.FindService(cluster, id) is { } service
                 ? ServiceFindings.Find(service)
-                : UnmanagedServiceFindings.FindForOwner(dryRun, view, id),
+                : UnmanagedServiceFindings.FindForOwner(cluster, view, id),
             .. IngressFindings.FindForClass(view, ingressClass),
             .. TrafficPolicyFindings.FindForTarget(view, id.Kind, ingressClass.Metadata.Key),
         ];
     }
 
-    public static Fact[] GetAddressFacts(DryRun dryRun, GatewayView view, IngressClass ingressClass)
+    public static Fact[] GetAddressFacts(ClusterView cluster, GatewayView view, IngressClass ingressClass)
     {
         var id = new ObjectId("IngressClass", ingressClass.Metadata.Name);
-        var service = view.FindService(dryRun, id);
+        var service = view.FindService(cluster, id);
         var addresses = view.Served.Find(id)?.Addresses
             ?? service?.Request.AssignedAddresses.Select(address => address.ToString());
         return
@@ -88,13 +88,13 @@ internal static class IngressClassReport
     }
 
     /// <summary>Creates the table of the gateway controller's Events for an Ingress or IngressClass.</summary>
-    public static TableSection CreateEventsTable(DryRun dryRun, GatewayView view, ObjectMeta metadata) => new(
+    public static TableSection CreateEventsTable(ClusterView cluster, GatewayView view, ObjectMeta metadata) => new(
         "events",
         [new Column("AGE", "lastSeen"), new Column("REASON", "reason"), new Column("MESSAGE", "message")],
         [
             .. view.FindEvents(metadata).Select(item => new Cell[]
             {
-                Cell.FromAge(item.LastTimestamp, dryRun.Snapshot.Timestamp),
+                Cell.FromAge(item.LastTimestamp, cluster.Snapshot.Timestamp),
                 ((Cell)item.Reason).WithTone(Tone.Warning), PolicyRedactor.RedactUrls(item.Message),
             }),
         ])

@@ -9,22 +9,23 @@ namespace Clarion.Commands.Explain;
 internal static class IngressReport
 {
     public static async Task<CommandOutcome> CreateAsync(
-        ClusterSession session, DryRun dryRun, GatewayView view, Ingress ingress, CancellationToken cancellationToken)
+        ClusterSession session, ClusterView cluster, GatewayView view, Ingress ingress,
+        CancellationToken cancellationToken)
     {
         if (view.FindClass(ingress) is not { } ingressClass)
-            return ReportUnserved(dryRun, view, ingress);
+            return ReportUnserved(cluster, view, ingress);
 
         var id = ingress.Metadata.Key.ToObjectId("Ingress");
         var failures = await ProxyFailures.QueryAsync(session, view, [id], cancellationToken);
         view = view with { Failures = failures };
         Diagnostic[] findings =
-            [.. IngressClassReport.GetFindings(dryRun, view, ingressClass), .. GetFindings(view, ingress)];
+            [.. IngressClassReport.GetFindings(cluster, view, ingressClass), .. GetFindings(view, ingress)];
         var rules = view.Served.RulesByRoute[id].OrderByDescending(rule => rule.Protocol == ServedProtocol.Https)
             .ToList();
-        var service = view.FindService(dryRun, new ObjectId("IngressClass", ingressClass.Metadata.Name));
+        var service = view.FindService(cluster, new ObjectId("IngressClass", ingressClass.Metadata.Name));
         return ExplainCommand.CreateOutcome(
-            [CreateSummary(dryRun, view, ingress, ingressClass), RouteReport.CreateSitesTable(dryRun, view, id)],
-            RouteReport.GetAdvice(dryRun, view, findings, failures),
+            [CreateSummary(cluster, view, ingress, ingressClass), RouteReport.CreateSitesTable(cluster, view, id)],
+            RouteReport.GetAdvice(cluster, view, findings, failures),
             [
                 HealthCells.CreateTable(service?.Health.Addresses ?? []),
                 RouteReport.CreateSharedHostsTable(view, id),
@@ -32,10 +33,10 @@ internal static class IngressReport
                 RouteReport.CreateBackendsTable(view, id),
                 EffectivePolicyTable.CreateProtection(rules),
                 EffectivePolicyTable.Create(view.Served),
-                RouteReport.CreateFailuresTable(failures, dryRun.Snapshot.Timestamp),
-                IngressClassReport.CreateEventsTable(dryRun, view, ingress.Metadata),
+                RouteReport.CreateFailuresTable(failures, cluster.Snapshot.Timestamp),
+                IngressClassReport.CreateEventsTable(cluster, view, ingress.Metadata),
             ],
-            [dryRun.CreateNotCheckedSection([.. dryRun.Health.Unchecked, .. view.ReadErrors])],
+            [cluster.CreateNotCheckedSection([.. cluster.Health.Unchecked, .. view.ReadErrors])],
             findings.Any(finding => finding.IsError));
     }
 
@@ -79,9 +80,9 @@ internal static class IngressReport
             : ((Cell)"served").WithTone(Tone.Good);
     }
 
-    private static CommandOutcome ReportUnserved(DryRun dryRun, GatewayView view, Ingress ingress)
+    private static CommandOutcome ReportUnserved(ClusterView cluster, GatewayView view, Ingress ingress)
     {
-        var cause = MissingClassFindings.DescribeUnserved(dryRun, view, ingress);
+        var cause = MissingClassFindings.DescribeUnserved(cluster, view, ingress);
         return CommandOutcome.FromDocument(
             new Document(
                 new FactsSection("ingress", [new Fact("Not served because", "reason", cause.Message)])
@@ -89,12 +90,12 @@ internal static class IngressReport
                     Title = $"Ingress {ingress.Metadata.Key}",
                 },
                 new TextSection("whatToDo", [cause.Fix]) { Title = "What to do" },
-                dryRun.CreateNotCheckedSection(view.ReadErrors)),
+                cluster.CreateNotCheckedSection(view.ReadErrors)),
             cause.IsError);
     }
 
     private static FactsSection CreateSummary(
-        DryRun dryRun, GatewayView view, Ingress ingress, IngressClass ingressClass)
+        ClusterView cluster, GatewayView view, Ingress ingress, IngressClass ingressClass)
     {
         var className = ingressClass.Metadata.Name;
         var published = Cell.FromList(
@@ -109,7 +110,7 @@ internal static class IngressReport
         [
             new Fact("State", "state", Summarize(view, ingress)),
             new Fact("Class", "class", classCell),
-            .. IngressClassReport.GetAddressFacts(dryRun, view, ingressClass),
+            .. IngressClassReport.GetAddressFacts(cluster, view, ingressClass),
             new Fact("Address in status", "statusAddresses", published),
         ])
         {

@@ -19,7 +19,7 @@ internal static class RouteReport
 
     public static async Task<CommandOutcome> CreateAsync(
         ClusterSession session,
-        DryRun dryRun,
+        ClusterView cluster,
         GatewayView view,
         string kind,
         IRoute route,
@@ -32,7 +32,7 @@ internal static class RouteReport
         [
             .. GatewayFindings.CheckPods(view),
             .. GetManagedParents(view, route)
-                .SelectMany(gateway => UnmanagedServiceFindings.FindForOwner(dryRun, view, gateway)),
+                .SelectMany(gateway => UnmanagedServiceFindings.FindForOwner(cluster, view, gateway)),
             .. route.ParentRefs.SelectMany(parent => ParentFindings.Find(view, kind, route, parent))
                 .Distinct(),
             .. GatewayFindings.FindForRoute(view, kind, route),
@@ -49,17 +49,17 @@ internal static class RouteReport
                     IdentityColumnCount = 2,
                     EmptyText = "The route has no parentRefs, so it is not attached to any Gateway.",
                 },
-                CreateSitesTable(dryRun, view, id),
+                CreateSitesTable(cluster, view, id),
             ],
-            GetAdvice(dryRun, view, findings, failures),
+            GetAdvice(cluster, view, findings, failures),
             [
                 CreateSharedHostsTable(view, id),
                 CreateBackendsTable(view, id),
                 EffectivePolicyTable.CreateProtection(view.Served.RulesByRoute[id]),
                 EffectivePolicyTable.Create(view.Served),
-                CreateFailuresTable(failures, dryRun.Snapshot.Timestamp),
+                CreateFailuresTable(failures, cluster.Snapshot.Timestamp),
             ],
-            [dryRun.CreateNotCheckedSection(view.ReadErrors)],
+            [cluster.CreateNotCheckedSection(view.ReadErrors)],
             findings.Any(finding => finding.IsError));
     }
 
@@ -80,8 +80,8 @@ internal static class RouteReport
         ]);
 
     /// <summary>Creates the table of the sites of a route or an Ingress.</summary>
-    public static TableSection CreateSitesTable(DryRun dryRun, GatewayView view, ObjectId id) =>
-        PathSections.CreateSitesTable(dryRun, view, Site.FindAll(view, id));
+    public static TableSection CreateSitesTable(ClusterView cluster, GatewayView view, ObjectId id) =>
+        PathSections.CreateSitesTable(cluster, view, Site.FindAll(view, id));
 
     /// <summary>Creates the table of the hosts of a route or an Ingress that other namespaces also serve.</summary>
     public static TableSection CreateSharedHostsTable(GatewayView view, ObjectId id) => new(
@@ -140,9 +140,9 @@ internal static class RouteReport
 
     /// <summary>Returns the advice. It never reports "no problems" for a route with recent failures.</summary>
     public static IEnumerable<Cell> GetAdvice(
-        DryRun dryRun, GatewayView view, Diagnostic[] findings, ProxyFailures failures)
+        ClusterView cluster, GatewayView view, Diagnostic[] findings, ProxyFailures failures)
     {
-        var advice = GetProblemAdvice(dryRun, view, findings, failures);
+        var advice = GetProblemAdvice(cluster, view, findings, failures);
         if (failures.DroppedHeaders.MinBy(dropped => dropped.AgeSeconds) is not { } latest)
             return advice;
         // Any client can send such a header, so this is a note rather than a problem.
@@ -153,15 +153,15 @@ internal static class RouteReport
     }
 
     private static IEnumerable<Cell> GetProblemAdvice(
-        DryRun dryRun, GatewayView view, Diagnostic[] findings, ProxyFailures failures)
+        ClusterView cluster, GatewayView view, Diagnostic[] findings, ProxyFailures failures)
     {
         if (findings.Length == 0 && failures.Failures.Count == 0 && view.ReadErrors.Count > 0)
             return ["No problems found, but some checks could not be run."];
         if (failures.Failures is not [var newest, ..])
-            return ServiceReport.GetAdvice(dryRun, view, findings);
+            return ServiceReport.GetAdvice(cluster, view, findings);
         Cell failureAdvice = $"Traffic failed in the last hour, most recently with the cause {newest.Cause}. "
             + "See \"Failure causes\" in https://clarion-lb.dev/reference/gateway-api/.";
-        var findingAdvice = findings.Length > 0 ? ServiceReport.GetAdvice(dryRun, view, findings) : [];
+        var findingAdvice = findings.Length > 0 ? ServiceReport.GetAdvice(cluster, view, findings) : [];
         return [.. findingAdvice, failureAdvice.WithTone(Tone.Warning)];
     }
 

@@ -2,13 +2,14 @@ using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Views;
 using Clarion.Commands.Bgp;
+using Clarion.Placement.Reasons;
 
 namespace Clarion.Commands.Explain;
 
 /// <summary>The data that <c>clarion explain</c> reads for one Service in addition to the snapshot.</summary>
 /// <param name="Events">The Service's most recent Events, newest first.</param>
 /// <param name="KubeProxy">The state of kube-proxy.</param>
-/// <param name="Speakers">The layer 2 state of the speakers that announce the Service or are expected to.</param>
+/// <param name="Speakers">The layer 2 state of the speakers that announce the Service.</param>
 /// <param name="Sessions">The BGP status from the speakers on the advertising nodes.</param>
 internal sealed record ServiceContext(
     IReadOnlyList<Event> Events,
@@ -24,16 +25,19 @@ internal sealed record ServiceContext(
     public IReadOnlyList<string> Notes { get; private init; } = [];
 
     public static async Task<ServiceContext> ReadAsync(
-        ClusterSession session, DryRun dryRun, ServiceView service, CancellationToken cancellationToken)
+        ClusterSession session, ClusterView cluster, ServiceView service, CancellationToken cancellationToken)
     {
         var fieldSelector = $"involvedObject.kind=Service,involvedObject.name={service.Name.Name}";
         var eventsTask = session.Client.ListAsync(
             Kinds.Event, new Kubernetes.Client.ListQuery(service.Name.Namespace, FieldSelector: fieldSelector),
             cancellationToken);
         var kubeProxyTask = KubeProxyInstallation.ReadAsync(session, cancellationToken);
-        var layer2Task = Layer2QueryResult.QueryAsync(session, GetLayer2Speakers(dryRun, service), cancellationToken);
-        var bgpSpeakers = service.BgpNodes.Union(service.PlannedBgpNodes)
-            .Select(dryRun.FindSpeaker).OfType<ComponentPod>().Take(TableSection.NodeLimit.Rows).ToList();
+        var owners = service.Layer2Owners.Select(cluster.FindSpeaker).OfType<ComponentPod>().ToList();
+        var layer2Task = Layer2QueryResult.QueryAsync(session, owners, cancellationToken);
+        var eligibleNodes = (cluster.ExplainRoutes(service.Name)?.Nodes ?? [])
+            .Where(verdict => verdict.Reason == NodeReason.Owner).Select(verdict => verdict.Node.Value);
+        var bgpSpeakers = service.BgpNodes.Union(eligibleNodes)
+            .Select(cluster.FindSpeaker).OfType<ComponentPod>().Take(TableSection.NodeLimit.Rows).ToList();
         var bgpTask = BgpCommand.Query.QueryAsync(session, bgpSpeakers, cancellationToken);
         var eventsResult = await eventsTask;
         var kubeProxy = await kubeProxyTask;
@@ -47,13 +51,7 @@ internal sealed record ServiceContext(
                 .. new[] { kubeProxy.ReadError, error?.Message }.OfType<string>()])
         {
             Notes = await TargetPortNotes.ReadAsync(
-                session, dryRun, service.Object, $"{service.Name}", cancellationToken),
+                session, cluster, service.Object, $"{service.Name}", cancellationToken),
         };
-    }
-
-    private static IReadOnlyList<ComponentPod> GetLayer2Speakers(DryRun dryRun, ServiceView service)
-    {
-        string?[] nodes = [.. service.Layer2Owners, service.Placement?.Owner?.Value];
-        return [.. nodes.OfType<string>().Distinct().Select(dryRun.FindSpeaker).OfType<ComponentPod>()];
     }
 }

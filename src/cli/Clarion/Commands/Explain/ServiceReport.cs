@@ -2,7 +2,6 @@ using Clarion.Commands.Bgp;
 using Clarion.Commands.Decisions;
 using Clarion.Inspection.Findings;
 using Clarion.Inspection.Sites;
-using Clarion.Ipam.Reasons;
 using Clarion.Model.Services;
 
 namespace Clarion.Commands.Explain;
@@ -13,58 +12,61 @@ namespace Clarion.Commands.Explain;
 /// </summary>
 internal static class ServiceReport
 {
-    public static CommandOutcome Create(DryRun dryRun, ServiceView service, ServiceContext context)
+    public static CommandOutcome Create(ClusterView cluster, ServiceView service, ServiceContext context)
     {
         var speakers = FilterResponses(service, context);
-        var sessions = BgpSections.FilterSessions(dryRun, service, context.Sessions);
+        var sessions = BgpSections.FilterSessions(cluster, service, context.Sessions);
         Diagnostic[] findings =
         [
             .. ServiceFindings.Find(service),
-            .. InstallationFindings.Find(dryRun).Where(finding => IsRelevant(service, finding)),
+            .. InstallationFindings.Find(cluster).Where(finding => IsRelevant(service, finding)),
             .. TrafficSections.GetNotices(service, context.KubeProxy),
         ];
-        var omittedRoutes = ReportedRoute.DescribeOmissions(dryRun.Health.Nodes.Values);
+        var omittedRoutes = ReportedRoute.DescribeOmissions(cluster.Health.Nodes.Values);
         var hasProblem = findings.Any(finding => finding.IsError);
         return ExplainCommand.CreateOutcome(
-            PathSections.Create($"Service {service.Name}", TrafficPath.ForService(dryRun, service)),
-            GetAdvice(dryRun, null, findings),
+            PathSections.Create($"Service {service.Name}", TrafficPath.ForService(cluster, service)),
+            GetAdvice(cluster, null, findings),
             [
-                CreateSummary(dryRun, service),
+                CreateSummary(cluster, service),
                 HealthCells.CreateTable(service.Health.Addresses),
-                DecisionSections.CreatePoolsTable(dryRun, service),
-                DecisionSections.CreateAnnouncementSection(service),
-                DecisionSections.CreateNodesTable(dryRun, service),
-                DecisionSections.CreateL2AdvertisementsTable(dryRun, service),
-                BgpSections.CreateNodesTable(dryRun, service, sessions),
-                BgpSections.CreateRoutesTable(dryRun, service),
+                DecisionSections.CreateAnnouncementSection(service, speakers),
+                DecisionSections.CreateNodesTable(cluster, service),
+                DecisionSections.CreateL2AdvertisementsTable(cluster, service),
+                BgpSections.CreateNodesTable(cluster, service, sessions),
+                BgpSections.CreateRoutesTable(cluster, service),
                 BgpSections.CreateMultipathHint(service),
-                BgpCommand.CreateGracefulRestartHint(dryRun, sessions.SelectMany(view => view.Sessions)),
-                BgpSections.CreateAdvertisementsTable(dryRun, service),
+                BgpCommand.CreateGracefulRestartHint(cluster, sessions.SelectMany(view => view.Sessions)),
+                BgpSections.CreateAdvertisementsTable(cluster, service),
                 SpeakerTable.CreateAnnouncementsTable(speakers),
-                SpeakerTable.CreateDecisionsTable(speakers, dryRun.Snapshot.Timestamp),
+                SpeakerTable.CreateDecisionsTable(speakers, cluster.Snapshot.Timestamp),
                 TrafficSections.CreateSummary(service, context.KubeProxy),
-                .. FlowSections.Create(dryRun, service),
-                TrafficSections.CreateEventsTable(dryRun, context),
+                .. FlowSections.Create(cluster, service),
+                TrafficSections.CreateEventsTable(cluster, context),
             ],
             [
                 new TextSection("notes", [.. context.Notes.Select(note => (Cell)note)]) { Title = "Notes" },
-                dryRun.CreateNotCheckedSection([.. dryRun.Health.Unchecked, .. omittedRoutes, .. context.ReadErrors]),
-                DryRun.CreateUntestedPathSection(hasProblem),
+                cluster.CreateNotCheckedSection(
+                [
+                    .. cluster.DescribeMissingController(), .. cluster.Health.Unchecked, .. omittedRoutes,
+                    .. context.ReadErrors,
+                ]),
+                ClusterView.CreateUntestedPathSection(hasProblem),
             ],
             hasProblem);
     }
 
     /// <summary>Returns one line for each cause of the findings, or a line that there is none.</summary>
     /// <param name="view">The view, or null for a Service.</param>
-    public static IEnumerable<Cell> GetAdvice(DryRun dryRun, GatewayView? view, Diagnostic[] findings)
+    public static IEnumerable<Cell> GetAdvice(ClusterView cluster, GatewayView? view, Diagnostic[] findings)
     {
         if (findings.Length > 0)
         {
-            return Finding.FindCauses(dryRun, view, findings).Select(
+            return Finding.FindCauses(cluster, view, findings).Select(
                 cause => ((Cell)FindingCells.FormatAdvice(cause)).WithTone(cause.IsError ? Tone.Bad : Tone.Warning));
         }
 
-        return dryRun.Health.Unchecked.IsEmpty
+        return cluster.Health.Unchecked.IsEmpty
             ? [((Cell)"Clarion observed no problems.").WithTone(Tone.Good)]
             : ["No problems found, but some checks could not be run."];
     }
@@ -88,7 +90,7 @@ internal static class ServiceReport
         && (service.Announcers.Count == 0
             || finding.Reason != FindingReasons.Catalog[FindingReason.SpeakerNotReady]);
 
-    private static FactsSection CreateSummary(DryRun dryRun, ServiceView service)
+    private static FactsSection CreateSummary(ClusterView cluster, ServiceView service)
     {
         var request = service.Request;
         var facts = new List<Fact>
@@ -96,21 +98,21 @@ internal static class ServiceReport
             new Fact(
                 "Address", "addresses", Cell.FromList(request.AssignedAddresses.Select(address => address.ToString()))),
             new Fact("From pool", "pool", request.RecordedPool?.Value),
-            new Fact("Since", "since", Cell.FromAge(service.AllocatedSince, dryRun.Snapshot.Timestamp)),
+            new Fact("Since", "since", Cell.FromAge(service.AllocatedSince, cluster.Snapshot.Timestamp)),
             new Fact("Requests", "requests", Cell.FromList(DescribeRequest(request))),
             new Fact("Created", "created",
-                Cell.FromAge(service.Object.Metadata.CreationTimestamp, dryRun.Snapshot.Timestamp)),
+                Cell.FromAge(service.Object.Metadata.CreationTimestamp, cluster.Snapshot.Timestamp)),
         };
         facts.AddRange(IngressClassReport.GetOwnerFacts([service]));
-        if (service.Outcome is { } outcome)
+        var result = new Cell("The controller has not processed the Service yet.", null) { Tone = Tone.Warning };
+        if (service.Allocation is { } condition)
         {
-            var reason = AllocationReasons.Catalog[outcome.Reason];
-            facts.Add(new Fact("Result", "allocation", new Cell(reason.FormatMessage(outcome.Detail), reason.Code)
-            {
-                Tone = service.IsPending ? Tone.Bad : Tone.Good,
-            }));
+            var failure = service.AllocationFailure;
+            var text = failure?.Message ?? condition.Message ?? $"{condition.Reason}";
+            result = new Cell(text, condition.Reason) { Tone = failure is null ? Tone.Good : Tone.Bad };
         }
 
+        facts.Add(new Fact("Result", "allocation", result));
         return new FactsSection("service", facts) { Title = "Allocation" };
     }
 

@@ -8,7 +8,7 @@ namespace Clarion.Commands.Explain;
 internal static class SiteReport
 {
     public static async Task<CommandOutcome> CreateAsync(
-        ClusterSession session, DryRun dryRun, SiteArgument argument, CancellationToken cancellationToken)
+        ClusterSession session, ClusterView cluster, SiteArgument argument, CancellationToken cancellationToken)
     {
         var reader = new GatewayReader(session, cancellationToken) { IncludesUnattachedObjects = true };
         var view = await reader.AddServedAsync(await reader.ReadObjectsAsync(), argument.Query);
@@ -21,10 +21,10 @@ internal static class SiteReport
             Failures = await ProxyFailures.QueryAsync(
                 session, view, site.Routes.Select(route => route.Id), cancellationToken),
         };
-        var path = await FollowAsync(session, dryRun, view, site, argument, cancellationToken);
+        var path = await FollowAsync(session, cluster, view, site, argument, cancellationToken);
         Diagnostic[] findings = [.. path.Findings];
         var hasProblem = path.State >= StepState.Degraded || findings.Any(finding => finding.IsError);
-        var notes = await TargetPortNotes.ReadAsync(session, dryRun, site, cancellationToken);
+        var notes = await TargetPortNotes.ReadAsync(session, cluster, site, cancellationToken);
         if (!findings.Any(finding => finding.Effect == DiagnosticEffect.FailsClosed))
         {
             var advice = site.Routes.Select(route => view.Served.Find(route.Id)?.AuthAdvice).OfType<string>();
@@ -33,7 +33,7 @@ internal static class SiteReport
 
         return ExplainCommand.CreateOutcome(
             PathSections.Create(site.Host == argument.Host ? $"{argument}" : $"{argument} (as {site.Host})", path),
-            RouteReport.GetAdvice(dryRun, view, findings, view.Failures),
+            RouteReport.GetAdvice(cluster, view, findings, view.Failures),
             [
                 HealthCells.CreateTable(path.Services.SelectMany(service => service.Health.Addresses)),
                 GatewayRoutesCommand.CreateTable(view) with { Title = $"Rules for GET {argument.Path ?? "/"}" },
@@ -42,8 +42,8 @@ internal static class SiteReport
             ],
             [
                 new TextSection("notes", [.. notes.Select(note => (Cell)note)]) { Title = "Notes" },
-                dryRun.CreateNotCheckedSection([.. dryRun.Health.Unchecked, .. view.ReadErrors]),
-                DryRun.CreateUntestedPathSection(hasProblem),
+                cluster.CreateNotCheckedSection([.. cluster.Health.Unchecked, .. view.ReadErrors]),
+                ClusterView.CreateUntestedPathSection(hasProblem),
             ],
             hasProblem);
     }
@@ -65,14 +65,14 @@ internal static class SiteReport
     /// <summary>Returns the path of a site, starting with the DNS lookup of the argument's host.</summary>
     public static Task<TrafficPath> FollowAsync(
         ClusterSession session,
-        DryRun dryRun,
+        ClusterView cluster,
         GatewayView view,
         Site site,
         SiteArgument argument,
         CancellationToken cancellationToken)
     {
         var addresses = site.Rules.Select(rule => rule.Owner).Distinct().SelectMany(view.GetAddresses).Distinct();
-        var path = TrafficPath.ForSite(dryRun, view, site);
+        var path = TrafficPath.ForSite(cluster, view, site);
         if (path.Steps is [{ State: StepState.Down } step] && !step.Findings.Any(finding => finding.IsError))
         {
             var url = argument.Scheme is null ? $"{argument}" : $"{argument.Scheme}://{argument}";

@@ -18,7 +18,7 @@ internal static class TargetPortNotes
 
     /// <summary>Returns the sentences for the ports of the backend Services that a site uses.</summary>
     public static async Task<IEnumerable<string>> ReadAsync(
-        ClusterSession session, DryRun dryRun, Site site, CancellationToken cancellationToken)
+        ClusterSession session, ClusterView cluster, Site site, CancellationToken cancellationToken)
     {
         var backends = site.Served.GetBackends(site.Rules).Select(entry => entry.Name)
             .GroupBy(ServedState.GetServiceId).Where(names => !names.Key.IsEmpty);
@@ -30,7 +30,7 @@ internal static class TargetPortNotes
 
             var ports = service.Spec.Ports?.Where(port => names.Contains($"{key}:{port.Port}")).ToList();
             service = service with { Spec = service.Spec with { Ports = ports } };
-            return await ReadAsync(session, dryRun, service, site.Host, cancellationToken);
+            return await ReadAsync(session, cluster, service, site.Host, cancellationToken);
         }));
         return notes.SelectMany(list => list);
     }
@@ -38,7 +38,8 @@ internal static class TargetPortNotes
     /// <summary>Returns one sentence for each such port, or nothing if the pods cannot be listed.</summary>
     /// <param name="subject">The argument for <c>clarion check</c> that tests the port.</param>
     public static async Task<List<string>> ReadAsync(
-        ClusterSession session, DryRun dryRun, Service service, string subject, CancellationToken cancellationToken)
+        ClusterSession session, ClusterView cluster, Service service, string subject,
+        CancellationToken cancellationToken)
     {
         if (service.Spec.Selector is not { Count: > 0 } selector)
             return [];
@@ -50,7 +51,7 @@ internal static class TargetPortNotes
         var declared = pods.Items.SelectMany(pod => pod.Spec.Containers ?? [])
             .SelectMany(container => container.Ports ?? []).Select(port => port.ContainerPort)
             .Distinct().Order().ToList();
-        var slices = dryRun.Snapshot.EndpointSlices.Items.Where(slice => slice.Metadata.Namespace == key.Namespace
+        var slices = cluster.Snapshot.EndpointSlices.Items.Where(slice => slice.Metadata.Namespace == key.Namespace
             && slice.Metadata.Labels?.GetValueOrDefault(EndpointSlice.ServiceNameLabel) == key.Name).ToList();
         return
         [

@@ -12,7 +12,7 @@ internal static class TrafficPolicyReport
     private static readonly Column[] TargetColumns =
         [new Column("TARGET", "target"), new Column("SECTION", "section"), new Column("STATE", "state")];
 
-    public static CommandOutcome Create(DryRun dryRun, GatewayView view, TrafficPolicy policy)
+    public static CommandOutcome Create(ClusterView cluster, GatewayView view, TrafficPolicy policy)
     {
         Diagnostic[] findings =
             [.. GatewayFindings.CheckPods(view), .. TrafficPolicyFindings.FindForPolicy(view, policy)];
@@ -28,7 +28,7 @@ internal static class TrafficPolicyReport
                     EmptyText = "The gateway controller has not processed the policy.",
                 },
             ],
-            RouteReport.GetAdvice(dryRun, view, findings, ProxyFailures.None),
+            RouteReport.GetAdvice(cluster, view, findings, ProxyFailures.None),
             [
                 new TableSection(
                     "settings", [new Column("FIELD", "field"), new Column("VALUE", "value")], [.. settings])
@@ -37,7 +37,7 @@ internal static class TrafficPolicyReport
                     EmptyText = "The policy sets no field.",
                 },
             ],
-            [dryRun.CreateNotCheckedSection(view.ReadErrors)],
+            [cluster.CreateNotCheckedSection(view.ReadErrors)],
             findings.Any(finding => finding.IsError));
     }
 

@@ -39,19 +39,19 @@ internal static class TrafficSections
         }
     }
 
-    public static TableSection CreateEventsTable(DryRun dryRun, ServiceContext context) => new(
+    public static TableSection CreateEventsTable(ClusterView cluster, ServiceContext context) => new(
         "events",
         [new Column("LAST SEEN", "lastSeen"), new Column("TYPE", "type"), new Column("REASON", "reason"),
             new Column("MESSAGE", "message")],
-        [.. context.Events.Select(item => CreateEventRow(dryRun, item))])
+        [.. context.Events.Select(item => CreateEventRow(cluster, item))])
     {
         Title = "Events",
         IdentityColumnCount = 4,
     };
 
-    private static Cell[] CreateEventRow(DryRun dryRun, Event item) =>
+    private static Cell[] CreateEventRow(ClusterView cluster, Event item) =>
     [
-        Cell.FromAge(item.LastTimestamp ?? item.FirstTimestamp, dryRun.Snapshot.Timestamp),
+        Cell.FromAge(item.LastTimestamp ?? item.FirstTimestamp, cluster.Snapshot.Timestamp),
         ((Cell)item.Type).WithTone(item.Type == "Warning" ? Tone.Warning : Tone.Plain), item.Reason, item.Message,
     ];
 
@@ -86,7 +86,7 @@ internal static class TrafficSections
         {
             ["mode"] = proxy.Mode, ["strictArp"] = proxy.HasStrictArp, ["readyNodes"] = nodes.Count,
         };
-        if (service.Placement?.Owner is not { } owner)
+        if (service.Owner is not { } owner)
             return new Cell($"Ready on {Cell.FormatCount(nodes.Count, "node")}{mode}{strictArpText}", value);
         var isReady = nodes.Contains(owner.Value);
         value["readyOnOwner"] = isReady;

@@ -3,6 +3,7 @@ using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Api.MetalLb;
 using Clarion.Api.Vocabulary;
+using Clarion.Commands.Planning;
 using Clarion.Commands.Validate;
 using Clarion.Inputs;
 using Clarion.Kubernetes.Client;
@@ -42,19 +43,20 @@ internal static class MigrationDryRun
         var bgpStatuses = await reader.ListOptionalAsync(Kinds.ServiceBgpStatus, cancellationToken);
         var snapshot = await reader.AddNamespacesAsync(
             Migrate(current with { ClarionPods = pods }, report), cancellationToken);
-        if (!snapshot.CanComputePlacement)
+        if (!snapshot.IsComplete)
             return [.. snapshot.ReadErrors.Select(message => CreateGap(message, ExitCode.Inconclusive))];
 
-        var allocated = new DryRun(snapshot);
-        var announced = new DryRun(allocated.ApplyAllocations());
-        var changes = new ServiceChanges(layer2Statuses.Items, bgpStatuses.Items);
-        foreach (var service in allocated.Services)
+        var installed = new ClusterView(snapshot);
+        var outcomes = new DryRun(installed).Allocate();
+        var allocated = new ClusterView(snapshot.WithAllocations(outcomes));
+        var changes = new ServiceChanges(layer2Statuses.Items, bgpStatuses.Items, new DryRun(allocated));
+        foreach (var service in installed.Services.Where(service => outcomes.ContainsKey(service.Name)))
         {
             if (serviceReports.TryGetValue(service.Object.Metadata.Key, out var serviceReport))
-                changes.AddTo(serviceReport, service, announced.GetService(service.Name));
+                changes.AddTo(serviceReport, service, outcomes[service.Name]);
         }
 
-        NewServiceCheck.Run(report, announced.Snapshot);
+        NewServiceCheck.Run(report, allocated.Snapshot);
         return [.. GetLimits(snapshot, layer2Statuses, bgpStatuses)];
     }
 

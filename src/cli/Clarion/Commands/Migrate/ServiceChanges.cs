@@ -1,4 +1,5 @@
 using Clarion.Api.MetalLb;
+using Clarion.Commands.Planning;
 using Clarion.Ipam.Outcomes;
 using Clarion.Ipam.Reasons;
 using Clarion.Migration;
@@ -8,21 +9,22 @@ using Clarion.Placement.Reasons;
 namespace Clarion.Commands.Migrate;
 
 /// <summary>Compares the current IPs and announcing nodes of Services with those after the migration.</summary>
+/// <param name="dryRun">The dry run of the cluster with the new IPs.</param>
 internal sealed class ServiceChanges(
-    IEnumerable<IServiceStatus> layer2Statuses, IEnumerable<IServiceStatus> bgpStatuses)
+    IEnumerable<IServiceStatus> layer2Statuses, IEnumerable<IServiceStatus> bgpStatuses, DryRun dryRun)
 {
     private readonly ILookup<ServiceName, string> layer2Nodes = GetNodes(layer2Statuses);
     private readonly ILookup<ServiceName, string> bgpNodes = GetNodes(bgpStatuses);
 
     /// <summary>Adds the changes to a Service's report, unless the report already shows a lost IP.</summary>
-    /// <param name="allocated">The Service with its current status and the allocator's outcome.</param>
-    /// <param name="announced">The Service with its new status and its placement.</param>
-    public void AddTo(ObjectReport report, ServiceView allocated, ServiceView announced)
+    /// <param name="service">The Service with its current status.</param>
+    public void AddTo(ObjectReport report, ServiceView service, AllocationOutcome outcome)
     {
-        if (report.Lost.Exists(loss => loss.Impact == LossImpact.FixedIP) || allocated.Outcome is not { } outcome)
+        if (report.Lost.Exists(loss => loss.Impact == LossImpact.FixedIP))
             return;
-        var before = allocated.Request.AssignedAddresses;
-        var after = announced.Request.AssignedAddresses;
+
+        var before = service.Request.AssignedAddresses;
+        var after = Enumerable.Range(0, outcome.Addresses.Count).Select(index => outcome.Addresses[index]).ToArray();
         if (before.Except(after).ToList() is { Count: > 0 } lost)
         {
             ReportLostAddresses(report, lost, outcome);
@@ -34,7 +36,7 @@ internal sealed class ServiceChanges(
         else if (outcome.GetFailure() is { } failure)
             report.Notes.Add($"The Service's request would not be satisfied. {DiagnosticText.Format(failure)}");
         if (!before.IsEmpty)
-            CompareAnnouncements(report, announced);
+            CompareAnnouncements(report, service);
     }
 
     private static void ReportLostAddresses(ObjectReport report, List<IpAddress> lost, AllocationOutcome outcome)
@@ -53,12 +55,12 @@ internal sealed class ServiceChanges(
 
     private void CompareAnnouncements(ObjectReport report, ServiceView service)
     {
-        if (service.Placement is not { } placement)
+        if (!dryRun.Planner.Placements.TryGetValue(service.Name, out var placement))
             return;
         if (placement.IsAnnounced)
         {
             CompareNodes(report, "layer 2", layer2Nodes, service.Name, placement.Owner is { } node ? [node.Value] : []);
-            CompareNodes(report, "BGP", bgpNodes, service.Name, service.PlannedBgpNodes);
+            CompareNodes(report, "BGP", bgpNodes, service.Name, dryRun.GetAdvertisingNodes(service.Name));
             return;
         }
 
@@ -83,13 +85,13 @@ internal sealed class ServiceChanges(
         string protocol,
         ILookup<ServiceName, string> currentNodes,
         ServiceName name,
-        IReadOnlyList<string> plannedNodes)
+        string[] plannedNodes)
     {
         var before = FormatNodes(currentNodes[name]);
         var after = FormatNodes(plannedNodes);
         if (currentNodes.Count == 0 || before == after)
             return;
-        if (plannedNodes.Count > 0)
+        if (plannedNodes.Length > 0)
         {
             report.Notes.Add($"The {protocol} announcement would change from {before} to {after}.");
             return;

@@ -27,59 +27,60 @@ internal static class NodesCommand
             ["clarion nodes", "clarion nodes -o json", "clarion nodes -w"]),
         (session, _, cancellationToken) => Inspector.InspectAsync(
             session,
-            async dryRun => Report(dryRun, await Layer2QueryResult.QueryAllAsync(session, dryRun, cancellationToken)),
+            async cluster =>
+                Report(cluster, await Layer2QueryResult.QueryAllAsync(session, cluster, cancellationToken)),
             cancellationToken));
 
-    public static TableSection CreateTable(DryRun dryRun)
+    public static TableSection CreateTable(ClusterView cluster)
     {
-        var serviceCounts = CountServices(dryRun);
-        var problems = dryRun.Health.ClusterFindings.Where(finding => finding.Diagnostic.IsError)
+        var serviceCounts = CountServices(cluster);
+        var problems = cluster.Health.ClusterFindings.Where(finding => finding.Diagnostic.IsError)
             .ToLookup(finding => finding.Node?.Value);
-        var nodesByName = dryRun.Nodes.ToDictionary(node => node.Name.Value);
+        var nodesByName = cluster.Nodes.ToDictionary(node => node.Name.Value);
         var names = nodesByName.Keys
-            .Concat(dryRun.Pods.Where(pod => pod.IsSpeaker).Select(pod => pod.Node).OfType<string>())
+            .Concat(cluster.Pods.Where(pod => pod.IsSpeaker).Select(pod => pod.Node).OfType<string>())
             .Distinct().Order(StringComparer.Ordinal);
         return new TableSection("nodes", Columns,
         [
             .. names.Select(name => CreateRow(
-                dryRun, name, nodesByName.GetValueOrDefault(name), serviceCounts.GetValueOrDefault(new NodeName(name)),
+                cluster, name, nodesByName.GetValueOrDefault(name), serviceCounts.GetValueOrDefault(new NodeName(name)),
                 problems[name].FirstOrDefault())),
         ])
         {
-            EmptyText = dryRun.Snapshot.Nodes.IsLoaded
+            EmptyText = cluster.Snapshot.Nodes.IsLoaded
                 ? "There are no nodes."
                 : "Cannot determine the nodes: Nodes and speaker pods could not be read.",
         };
     }
 
-    private static CommandOutcome Report(DryRun dryRun, Layer2QueryResult speakers)
+    private static CommandOutcome Report(ClusterView cluster, Layer2QueryResult speakers)
     {
-        var hasProblem = dryRun.Nodes.Any(node => !node.IsReady)
-            || dryRun.Pods.Any(pod => pod is { IsSpeaker: true, Node: { } node }
-                && dryRun.FindSpeaker(node) is not { IsReady: true });
+        var hasProblem = cluster.Nodes.Any(node => !node.IsReady)
+            || cluster.Pods.Any(pod => pod is { IsSpeaker: true, Node: { } node }
+                && cluster.FindSpeaker(node) is not { IsReady: true });
         // A finding about several nodes has no single node, but its subject is one of them.
-        var findings = dryRun.Health.ClusterFindings
+        var findings = cluster.Health.ClusterFindings
             .Where(finding => finding.Node is not null || finding.Subject.Kind == "Node")
-            .Select(finding => dryRun.Snapshot.WithNamespace(finding.Diagnostic)).ToList();
+            .Select(finding => cluster.Snapshot.WithNamespace(finding.Diagnostic)).ToList();
         return CommandOutcome.FromDocument(
             new Document(
-                CreateTable(dryRun), SpeakerTable.CreateAnnouncementsTable(speakers),
+                CreateTable(cluster), SpeakerTable.CreateAnnouncementsTable(speakers),
                 PingTable.Create(speakers),
                 WarningsCommand.CreateTable(findings) with { Title = "Warnings" },
-                dryRun.CreateNotCheckedSection([.. dryRun.GetUncheckedHealth(), .. speakers.Errors])),
+                cluster.CreateNotCheckedSection([.. cluster.GetUncheckedHealth(), .. speakers.Errors])),
             hasProblem || findings.Exists(finding => finding.IsError));
     }
 
     private static Cell[] CreateRow(
-        DryRun dryRun, string name, NodeFacts? node, int serviceCount, HealthFinding? problem)
+        ClusterView cluster, string name, NodeFacts? node, int serviceCount, HealthFinding? problem)
     {
-        var speaker = dryRun.FindSpeaker(name);
-        var snapshot = dryRun.Snapshot;
-        var interfaces = dryRun.Health.Nodes.GetValueOrDefault(new NodeName(name))?.Report?.Host.Interfaces ?? [];
+        var speaker = cluster.FindSpeaker(name);
+        var snapshot = cluster.Snapshot;
+        var interfaces = cluster.Health.Nodes.GetValueOrDefault(new NodeName(name))?.Report?.Host.Interfaces ?? [];
         return
         [
             name,
-            CreateReadyCell(dryRun, node),
+            CreateReadyCell(cluster, node),
             speaker switch
             {
                 null => snapshot.ClarionPods.IsLoaded ? new Cell("none", null) : UnknownCell,
@@ -87,23 +88,24 @@ internal static class NodesCommand
                 _ => ((Cell)"Ready").WithTone(Tone.Good),
             },
             speaker?.Version,
-            snapshot is { Reports.IsLoaded: true, CanComputePlacement: true } ? serviceCount : Cell.None,
+            snapshot is { Reports.IsLoaded: true, IsComplete: true } ? serviceCount : Cell.None,
             Cell.FromList(interfaces.Where(link => link.UnusableReason is null).Select(link => link.Name)),
-            CreateStateCell(dryRun, node, speaker, problem),
+            CreateStateCell(cluster, node, speaker, problem),
         ];
     }
 
-    private static Cell CreateReadyCell(DryRun dryRun, NodeFacts? node)
+    private static Cell CreateReadyCell(ClusterView cluster, NodeFacts? node)
     {
         if (node is not null)
             return ((Cell)node.IsReady).WithTone(node.IsReady ? Tone.Good : Tone.Bad);
-        var cell = dryRun.Snapshot.Nodes.IsLoaded ? new Cell("deleted", null) : UnknownCell;
+        var cell = cluster.Snapshot.Nodes.IsLoaded ? new Cell("deleted", null) : UnknownCell;
         return cell.WithTone(Tone.Warning);
     }
 
-    private static Cell CreateStateCell(DryRun dryRun, NodeFacts? node, ComponentPod? speaker, HealthFinding? problem)
+    private static Cell CreateStateCell(
+        ClusterView cluster, NodeFacts? node, ComponentPod? speaker, HealthFinding? problem)
     {
-        var snapshot = dryRun.Snapshot;
+        var snapshot = cluster.Snapshot;
         var isNodeUnknown = node is null && !snapshot.Nodes.IsLoaded;
         var isSpeakerUnknown = node is { IsReady: true } && speaker is null && !snapshot.ClarionPods.IsLoaded;
         if (isNodeUnknown || isSpeakerUnknown)
@@ -112,10 +114,10 @@ internal static class NodesCommand
         {
             null => ("node deleted: other nodes take over its addresses", Tone.Bad),
             { IsReady: false } => ("node not Ready: other nodes take over its addresses", Tone.Bad),
-            _ when dryRun.Health.Nodes[node.Name].State == ReportState.NodeDead =>
+            _ when cluster.Health.Nodes[node.Name].State == ReportState.NodeDead =>
                 ("dead according to the other speakers", Tone.Bad),
             _ when speaker is null => ("no speaker: announces nothing", Tone.Faint),
-            _ when !IsSpeakerReady(dryRun, node, speaker) => ("speaker not Ready: announces nothing new", Tone.Bad),
+            _ when !speaker.IsReady => ("speaker not Ready: announces nothing new", Tone.Bad),
             { IsNetworkUnavailable: true } => ("condition NetworkUnavailable: announces nothing", Tone.Bad),
             { IsExcluded: true } => ($"label {Labels.ExcludeFromLoadBalancers}: announces nothing", Tone.Warning),
             { IsOutOfService: true } => ("taint out-of-service: announces nothing", Tone.Warning),
@@ -127,10 +129,10 @@ internal static class NodesCommand
     }
 
     /// <summary>Counts the Services that each node announces, without visiting every BGP node per Service.</summary>
-    private static Dictionary<NodeName, int> CountServices(DryRun dryRun)
+    private static Dictionary<NodeName, int> CountServices(ClusterView cluster)
     {
         // The IPs with the same BGP nodes share one array, and the key compares these arrays by reference.
-        var groups = dryRun.Services.Select(service => service.Health.Addresses).GroupBy(
+        var groups = cluster.Services.Select(service => service.Health.Addresses).GroupBy(
             addresses => new ValueArray<ImmutableArray<NodeName>>([.. addresses.Select(address => address.BgpNodes)]));
         var counts = new Dictionary<NodeName, int>();
         foreach (var services in groups)
@@ -145,7 +147,4 @@ internal static class NodesCommand
 
         return counts;
     }
-
-    private static bool IsSpeakerReady(DryRun dryRun, NodeFacts node, ComponentPod speaker) =>
-        dryRun.Snapshot.CanComputePlacement ? dryRun.ReadyNodes.Contains(node.Name) : speaker.IsReady;
 }

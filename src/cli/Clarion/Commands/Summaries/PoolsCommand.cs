@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
-using Clarion.Ipam.Outcomes;
+using Clarion.Api.MetalLb;
+using Clarion.Ipam.Reasons;
 using Clarion.Model.Pools;
 using Clarion.Model.Validation;
 
@@ -25,14 +26,14 @@ internal static class PoolsCommand
         (session, _, cancellationToken) => Inspector.InspectAsync(session, Report, cancellationToken));
 
     /// <summary>Creates the table of all pools, whether active, on standby or invalid.</summary>
-    public static TableSection CreateTable(DryRun dryRun) => new("pools", Columns,
+    public static TableSection CreateTable(ClusterView cluster) => new("pools", Columns,
     [
-        .. dryRun.Configuration.Pools.Select(pool => CreateRow(dryRun, pool)),
-        .. dryRun.Configuration.StandbyPools.Select(CreateRow),
-        .. dryRun.Configuration.FrozenPools.Select(pool => CreateRow(dryRun, pool)),
+        .. cluster.Configuration.Pools.Select(pool => CreateRow(cluster, pool)),
+        .. cluster.Configuration.StandbyPools.Select(CreateRow),
+        .. cluster.Configuration.FrozenPools.Select(pool => CreateRow(cluster, pool)),
     ])
     {
-        EmptyText = dryRun.Snapshot.Pools.IsLoaded
+        EmptyText = cluster.Snapshot.Pools.IsLoaded
             ? "There are no address pools. Create an IPAddressPool: see "
                 + "https://clarion-lb.dev/getting-started/first-service/."
             : null,
@@ -45,42 +46,46 @@ internal static class PoolsCommand
         .Select(length => Prefix.Create(range.First, length)).Where(prefix => IpRange.FromPrefix(prefix) == range)
         .Select(prefix => prefix.ToString()).FirstOrDefault(range.ToString());
 
-    private static CommandOutcome Report(DryRun dryRun)
+    private static CommandOutcome Report(ClusterView cluster)
     {
-        var configuration = dryRun.Configuration;
+        var configuration = cluster.Configuration;
         var hasProblem = configuration.Errors.Any(error => error.Subject.Kind is "IPAddressPool" or "ConfigMap")
-            || dryRun.Allocator.Usage.Any(usage => usage.WaitingCount > 0);
+            || cluster.Snapshot.Pools.Items.Any(pool => pool.Status is { PendingServices: > 0 })
+            || cluster.Services.Any(
+                service => service.AllocationFailure?.Code == nameof(AllocationReason.PoolExhausted));
         var hostAddressWarnings =
             configuration.Warnings.Where(warning => warning.Code == nameof(ValidationReason.ContainsHostAddress))
             .Select(warning => ((Cell)DiagnosticText.Format(warning)).WithTone(Tone.Warning));
         return CommandOutcome.FromDocument(
             new Document(
-                CreateTable(dryRun),
+                CreateTable(cluster),
                 new TextSection("neverAssigned", [.. hostAddressWarnings]) { Title = "Never assigned" },
-                dryRun.CreateNotCheckedSection()),
+                cluster.CreateNotCheckedSection(cluster.DescribeMissingController())),
             hasProblem);
     }
 
-    private static Cell[] CreateRow(DryRun dryRun, AddressPool pool)
+    private static Cell[] CreateRow(ClusterView cluster, AddressPool pool)
     {
-        var usage = dryRun.FindPoolUsage(pool.Name.Value);
-        var isFull = usage is { WaitingCount: > 0 };
+        var status = cluster.FindPoolStatus(pool.Name);
+        var isFull = status is { PendingServices: > 0 };
         var pendingTone = isFull ? Tone.Bad : Tone.Plain;
         return
         [
             pool.Name.Value,
             pool.AutoAssign,
-            usage is { } counters ? CreateUsageCell(pool, counters) : Cell.None,
-            usage is null ? Cell.None : ((Cell)usage.Value.WaitingCount).WithTone(pendingTone),
-            CreateStateCell(dryRun, pool, isFull),
+            status is null ? CountAddresses(cluster, pool) : CreateUsageCell(pool, status),
+            status is null ? Cell.None : ((Cell)status.PendingServices).WithTone(pendingTone),
+            CreateStateCell(cluster, pool, isFull),
             Cell.FromList(pool.Ranges.Select(FormatRange)),
         ];
     }
 
-    private static Cell CreateStateCell(DryRun dryRun, AddressPool pool, bool isFull)
+    private static Cell CreateStateCell(ClusterView cluster, AddressPool pool, bool isFull)
     {
-        if (FindValidationError(dryRun, pool.Name) is not null)
+        if (FindValidationError(cluster, pool.Name) is not null)
             return ((Cell)"last change rejected").WithTone(Tone.Bad);
+        if (cluster.FindPoolStatus(pool.Name) is null)
+            return "usage not recorded";
         return isFull ? ((Cell)"full").WithTone(Tone.Bad) : ((Cell)"active").WithTone(Tone.Good);
     }
 
@@ -91,21 +96,32 @@ internal static class PoolsCommand
         Cell.FromList(pool.Definition.Ranges.Select(FormatRange)),
     ];
 
-    private static Cell[] CreateRow(DryRun dryRun, FrozenPool pool) =>
+    private static Cell[] CreateRow(ClusterView cluster, FrozenPool pool) =>
     [
-        pool.Name.Value, Cell.None, Cell.None, Cell.None, ((Cell)"invalid").WithTone(Tone.Bad),
+        pool.Name.Value, Cell.None, Cell.None, Cell.None,
+        ((Cell)(cluster.IsStillActive(pool) ? "last change rejected" : "invalid")).WithTone(Tone.Bad),
         Cell.FromList(pool.Ranges.Select(FormatRange)) with
         {
-            Text = FindValidationError(dryRun, pool.Name) is { } error
+            Text = FindValidationError(cluster, pool.Name) is { } error
                 ? DiagnosticText.Format(error, DiagnosticPrefix.Field)
                 : Cell.None.Text,
         },
     ];
 
-    private static Diagnostic? FindValidationError(DryRun dryRun, PoolName pool) => dryRun.Configuration.Errors
+    private static Diagnostic? FindValidationError(ClusterView cluster, PoolName pool) => cluster.Configuration.Errors
         .FirstOrDefault(error => error.Subject == new ObjectId("IPAddressPool", pool.Value));
 
-    private static Cell CreateUsageCell(AddressPool pool, in PoolUsage usage)
+    /// <summary>Counts the assigned IPs of a pool without a status, such as one in the legacy ConfigMap.</summary>
+    private static Cell CountAddresses(ClusterView cluster, AddressPool pool)
+    {
+        var assigned = cluster.Health.Addresses.Keys.Where(pool.Contains).ToList();
+        var value = new JsonObject();
+        foreach (var (family, count) in assigned.CountBy(address => address.Family))
+            value[family == IpFamily.IPv4 ? "ipv4" : "ipv6"] = new JsonObject { ["used"] = count };
+        return new Cell($"{assigned.Count}", value);
+    }
+
+    private static Cell CreateUsageCell(AddressPool pool, IPAddressPoolStatus usage)
     {
         var value = new JsonObject();
         var texts = new List<string>();

@@ -46,7 +46,7 @@ internal static class ServicesCommand
             {
                 var ns = parsed.GetValue(allNamespaces) ? null : namespaceFilter.GetValue(parsed);
                 var subject = parsed.GetValue(name) is { } text ? ServiceArgument.Parse(text, ns) : null;
-                return Inspector.InspectAsync(session, dryRun => Report(dryRun, ns, subject), cancellationToken);
+                return Inspector.InspectAsync(session, cluster => Report(cluster, ns, subject), cancellationToken);
             });
         command.Add(name);
         command.Options.Insert(0, allNamespaces);
@@ -54,17 +54,18 @@ internal static class ServicesCommand
         return command;
     }
 
-    public static CommandOutcome Report(DryRun dryRun) => Report(dryRun, null, null);
+    public static CommandOutcome Report(ClusterView cluster) => Report(cluster, null, null);
 
     /// <summary>Builds the output of the command for the selected Services.</summary>
     /// <param name="ns">The namespace to list, or null for all namespaces.</param>
     /// <param name="subject">The Service to show, or null for all Services.</param>
-    private static CommandOutcome Report(DryRun dryRun, string? ns, ServiceArgument? subject)
+    private static CommandOutcome Report(ClusterView cluster, string? ns, ServiceArgument? subject)
     {
         bool IsSelected(string? serviceNamespace, string name) =>
             subject?.Matches(serviceNamespace, name) ?? (ns is null || serviceNamespace == ns);
-        var services = dryRun.Services.Where(service => IsSelected(service.Name.Namespace, service.Name.Name)).ToList();
-        var ignoredServices = dryRun.UnmanagedServices.Where(
+        var services = cluster.Services.Where(service => IsSelected(service.Name.Namespace, service.Name.Name))
+            .ToList();
+        var ignoredServices = cluster.UnmanagedServices.Where(
             service => IsSelected(service.Metadata.Namespace, service.Metadata.Name)).ToList();
         if (subject is not null && services.Count + ignoredServices.Count == 0)
         {
@@ -74,7 +75,7 @@ internal static class ServicesCommand
         }
         var problems = services.ConvertAll(service =>
             ServiceFindings.Find(service).FirstOrDefault(finding => finding.IsError));
-        var rows = services.Zip(problems, (service, problem) => CreateRow(dryRun, service, problem));
+        var rows = services.Zip(problems, (service, problem) => CreateRow(cluster, service, problem));
         return CommandOutcome.FromDocument(
             new Document(
                 new TableSection("services", Columns, [.. rows])
@@ -89,16 +90,17 @@ internal static class ServicesCommand
                         $"Service {service.Metadata.Key} is ignored because its loadBalancerClass is "
                         + $"\"{service.Spec.LoadBalancerClass}\".")),
                 ]),
-                dryRun.CreateNotCheckedSection(dryRun.GetUncheckedHealth())),
+                cluster.CreateNotCheckedSection(
+                    [.. cluster.DescribeMissingController(), .. cluster.GetUncheckedHealth()])),
             problems.Exists(problem => problem is not null));
     }
 
-    private static Cell[] CreateRow(DryRun dryRun, ServiceView service, Diagnostic? problem) =>
+    private static Cell[] CreateRow(ClusterView cluster, ServiceView service, Diagnostic? problem) =>
     [
         service.Name.Namespace,
         (Cell)service.Name.Name with { Subject = service.Name.ToString() },
         Cell.FromList(service.Request.AssignedAddresses.Select(address => address.ToString())),
-        service.Request.RecordedPool?.Value ?? service.Outcome?.Pool?.Value,
+        service.Request.RecordedPool?.Value,
         Cell.FromList(service.Announcers),
         service.Endpoints is { } endpoints
             ? new Cell(
@@ -107,7 +109,7 @@ internal static class ServicesCommand
                 Tone = endpoints.Usable == 0 ? Tone.Warning : Tone.Plain,
             }
             : Cell.None,
-        Cell.FromAge(service.AllocatedSince, dryRun.Snapshot.Timestamp),
+        Cell.FromAge(service.AllocatedSince, cluster.Snapshot.Timestamp),
         HealthCells.Create(service.Health.State),
         CreateStateCell(service, problem),
     ];

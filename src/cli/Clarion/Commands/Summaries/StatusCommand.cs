@@ -21,33 +21,33 @@ internal static class StatusCommand
             ["clarion status", "clarion status -w", "clarion status -o json"]),
         (session, _, cancellationToken) => Inspector.InspectAsync(
             session,
-            async dryRun => Report(
-                dryRun,
+            async cluster => Report(
+                cluster,
                 await new GatewayReader(session, cancellationToken).ReadWithFailuresAsync(),
-                await new VipReader(session, dryRun).ReadAsync(cancellationToken)),
+                await new VipReader(session, cluster).ReadAsync(cancellationToken)),
             cancellationToken));
 
     /// <summary>Returns the summary lines for the components, Services, routing and configuration.</summary>
-    public static Fact[] GetSummaryFacts(DryRun dryRun, GatewayView gateways, VipView vips)
+    public static Fact[] GetSummaryFacts(ClusterView cluster, GatewayView gateways, VipView vips)
     {
-        var speakers = dryRun.Pods.Where(pod => pod.IsSpeaker).ToList();
-        var minReadySpeakers = Math.Max(NodeFindings.IsAllocationOnly(dryRun) ? 0 : 1, speakers.Count);
+        var speakers = cluster.Pods.Where(pod => pod.IsSpeaker).ToList();
+        var minReadySpeakers = Math.Max(NodeFindings.IsAllocationOnly(cluster) ? 0 : 1, speakers.Count);
         List<Fact> facts =
         [
-            new Fact("Controller", "controller", SummarizeController(dryRun)),
-            new Fact("Speakers", "speakers", SummarizePods(dryRun, speakers, minReadySpeakers)),
-            new Fact("Services", "services", SummarizeServices(dryRun)),
+            new Fact("Controller", "controller", SummarizeController(cluster)),
+            new Fact("Speakers", "speakers", SummarizePods(cluster, speakers, minReadySpeakers)),
+            new Fact("Services", "services", SummarizeServices(cluster)),
         ];
-        var addresses = dryRun.Health.Addresses.Values
-            .Where(address => !address.Services.All(name => dryRun.GetService(name).IsScaledToZero)).ToList();
+        var addresses = cluster.Health.Addresses.Values
+            .Where(address => !address.Services.All(name => cluster.GetService(name).IsScaledToZero)).ToList();
         if (addresses.Count > 0)
             facts.Add(new Fact("IP health", "health", HealthCells.Summarize(addresses)));
         if (vips.Addresses.Count > 0)
             facts.Add(new Fact("API server VIP", "vips", SummarizeVips(vips)));
-        else if (dryRun.Snapshot.VipAgents.Error is not null)
+        else if (cluster.Snapshot.VipAgents.Error is not null)
             facts.Add(new Fact("API server VIP", "vips", new Cell("not checked (cannot list kube-system pods)", null)));
         if (gateways.Gateways.Count > 0)
-            facts.Add(new Fact("Gateways", "gateways", SummarizeGateways(dryRun, gateways)));
+            facts.Add(new Fact("Gateways", "gateways", SummarizeGateways(cluster, gateways)));
         else if (!gateways.IsListed("Gateway") || !gateways.IsListed("GatewayClass"))
             facts.Add(new Fact("Gateways", "gateways", new Cell("not checked", null)));
         if (gateways.IsIngressEnabled)
@@ -60,31 +60,34 @@ internal static class StatusCommand
             facts.Add(new Fact("TrafficPolicies", "trafficPolicies", SummarizePolicies(gateways)));
         if (gateways.MissingKinds.Count > 0)
             facts.Add(new Fact("No CRDs for", "absentKinds", Cell.FromList(gateways.MissingKinds)));
-        facts.Add(new Fact("Configuration", "configuration", SummarizeConfiguration(dryRun)));
+        facts.Add(new Fact("Configuration", "configuration", SummarizeConfiguration(cluster)));
         return [.. facts];
     }
 
-    private static CommandOutcome Report(DryRun dryRun, GatewayView gateways, VipView vips)
+    private static CommandOutcome Report(ClusterView cluster, GatewayView gateways, VipView vips)
     {
-        var findings = Finding.FindAll(dryRun, gateways, vips);
-        var notChecked = dryRun.CreateNotCheckedSection(
-            [.. dryRun.GetUncheckedHealth(), .. gateways.ReadErrors, .. vips.Unchecked]);
+        var findings = Finding.FindAll(cluster, gateways, vips);
+        var notChecked = cluster.CreateNotCheckedSection(
+        [
+            .. cluster.DescribeMissingController(), .. cluster.GetUncheckedHealth(), .. gateways.ReadErrors,
+            .. vips.Unchecked,
+        ]);
         var problems = findings.Count(finding => finding.IsError);
         var isComplete = notChecked.IsEmpty;
         var summary = new FactsSection("summary",
         [
-            .. GetSummaryFacts(dryRun, gateways, vips),
+            .. GetSummaryFacts(cluster, gateways, vips),
             new Fact("Warnings", "warnings", SummarizeWarnings(problems, findings.Count - problems, isComplete)),
         ]);
         return CommandOutcome.FromDocument(
             new Document(
                 summary,
-                PathSections.CreateSitesTable(dryRun, gateways, Site.FindAll(gateways)),
-                PoolsCommand.CreateTable(dryRun) with { Title = "Pools" },
-                LimitRows(NodesCommand.CreateTable(dryRun), "Nodes", "clarion nodes"),
+                PathSections.CreateSitesTable(cluster, gateways, Site.FindAll(gateways)),
+                PoolsCommand.CreateTable(cluster) with { Title = "Pools" },
+                LimitRows(NodesCommand.CreateTable(cluster), "Nodes", "clarion nodes"),
                 LimitRows(WarningsCommand.CreateTable(findings), "Warnings", "clarion warnings"),
                 notChecked,
-                DryRun.CreateUntestedPathSection(problems > 0)),
+                ClusterView.CreateUntestedPathSection(problems > 0)),
             problems > 0);
     }
 
@@ -104,19 +107,19 @@ internal static class StatusCommand
         return new Cell(text, new JsonObject { ["problems"] = problems, ["notices"] = notices }) { Tone = tone };
     }
 
-    private static Cell SummarizeController(DryRun dryRun)
+    private static Cell SummarizeController(ClusterView cluster)
     {
-        var cell = SummarizePods(dryRun, [.. dryRun.Pods.Where(pod => !pod.IsSpeaker)], minReady: 1);
+        var cell = SummarizePods(cluster, [.. cluster.Pods.Where(pod => !pod.IsSpeaker)], minReady: 1);
         if (cell.Value is not { } value)
             return cell;
-        var leader = dryRun.Snapshot.Lease.Single?.Spec.HolderIdentity;
+        var leader = cluster.Snapshot.Lease.Single?.Spec.HolderIdentity;
         value["leader"] = leader;
         return string.IsNullOrEmpty(leader) ? cell : cell with { Text = $"{cell.Text}, leader {leader}" };
     }
 
-    private static Cell SummarizePods(DryRun dryRun, List<ComponentPod> pods, int minReady)
+    private static Cell SummarizePods(ClusterView cluster, List<ComponentPod> pods, int minReady)
     {
-        if (!dryRun.Snapshot.ClarionPods.IsLoaded)
+        if (!cluster.Snapshot.ClarionPods.IsLoaded)
             return new Cell("unknown", null);
         var ready = pods.Count(pod => pod.IsReady);
         var versions = ComponentPod.GetVersions(pods);
@@ -130,16 +133,16 @@ internal static class StatusCommand
         };
     }
 
-    private static Cell SummarizeServices(DryRun dryRun)
+    private static Cell SummarizeServices(ClusterView cluster)
     {
-        var services = dryRun.Services;
-        var pending = services.Count(service => service.IsPending && !service.HasAddress);
+        var services = cluster.Services;
+        var pending = services.Count(service => !service.HasAddress);
         var allocated = services.Count(service => service.HasAddress);
         var unannounced = services.Count(service => service is
             { HasAddress: true, Health.State: HealthState.Down, IsAnnounced: false, IsScaledToZero: false });
         var scaledToZero = services.Count(service => service.IsScaledToZero);
-        var otherClass = dryRun.UnmanagedServices.Count(
-            service => UnmanagedServiceFindings.IsWaiting(dryRun, service));
+        var otherClass = cluster.UnmanagedServices.Count(
+            service => UnmanagedServiceFindings.IsWaiting(cluster, service));
         var text = $"{services.Count} total, {allocated} with an address"
             + (pending > 0 ? $", {pending} pending" : "")
             + (unannounced > 0 ? $", {unannounced} not announced" : "")
@@ -174,11 +177,11 @@ internal static class StatusCommand
         };
     }
 
-    private static Cell SummarizeGateways(DryRun dryRun, GatewayView view)
+    private static Cell SummarizeGateways(ClusterView cluster, GatewayView view)
     {
         var total = view.Gateways.Count;
         var withProblems = view.Gateways.Count(gateway => GatewayFindings.FindForGateway(view, gateway).Any()
-            || UnmanagedServiceFindings.FindForOwner(dryRun, view, gateway.Metadata.Key.ToObjectId("Gateway"))
+            || UnmanagedServiceFindings.FindForOwner(cluster, view, gateway.Metadata.Key.ToObjectId("Gateway"))
                 .Any(finding => finding.IsError));
         var staleText = view.Gateways.Any(GatewayFindings.HasStaleProxy) ? ", at least one proxy is stale" : "";
         return SummarizeObjects(total, withProblems, DescribeProxies(view) + staleText);
@@ -228,14 +231,14 @@ internal static class StatusCommand
         };
     }
 
-    private static Cell SummarizeConfiguration(DryRun dryRun)
+    private static Cell SummarizeConfiguration(ClusterView cluster)
     {
-        var isLegacy = dryRun.Configuration.Warnings
+        var isLegacy = cluster.Configuration.Warnings
             .Any(warning => warning.Code == nameof(ValidationReason.LegacyConfigMapInUse));
-        var pools = dryRun.Configuration.Pools.Length;
-        var l2Advertisements = dryRun.Configuration.L2Rules.Length;
-        var bgpAdvertisements = dryRun.Configuration.BgpRules.Length;
-        var peers = dryRun.Configuration.Peers.Length;
+        var pools = cluster.Configuration.Pools.Length;
+        var l2Advertisements = cluster.Configuration.L2Rules.Length;
+        var bgpAdvertisements = cluster.Configuration.BgpRules.Length;
+        var peers = cluster.Configuration.Peers.Length;
         var objects = isLegacy ? $"ConfigMap config (legacy): {Cell.FormatCount(pools, "pool")}"
             : $"{Cell.FormatCount(pools, "IPAddressPool")}, {Cell.FormatCount(l2Advertisements, "L2Advertisement")}";
         if (bgpAdvertisements + peers > 0)

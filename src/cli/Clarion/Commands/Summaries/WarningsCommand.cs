@@ -38,15 +38,15 @@ internal static class WarningsCommand
         var snapshotReader = new ClusterSnapshotReader(session) { SkipsWorkloads = isInstallationOnly };
         if (!(await snapshotReader.ReadAsync(cancellationToken)).TryGet(out var snapshot, out var error))
             return CommandOutcome.Failed(error);
-        var dryRun = new DryRun(snapshot);
+        var cluster = new ClusterView(snapshot);
         var reader = new GatewayReader(session, cancellationToken);
         var gateways = await (isInstallationOnly ? reader.ReadComponentsAsync() : reader.ReadWithFailuresAsync());
-        var vips = await new VipReader(session, dryRun).ReadAsync(cancellationToken);
-        var findings = Finding.FindAll(dryRun, gateways, vips);
+        var vips = await new VipReader(session, cluster).ReadAsync(cancellationToken);
+        var findings = Finding.FindAll(cluster, gateways, vips);
         if (isInstallationOnly)
-            findings.RemoveAll(finding => IsCausedByApplication(dryRun, gateways, finding));
-        var notChecked = dryRun.CreateNotCheckedSection(
-            [.. dryRun.GetUncheckedHealth(), .. gateways.ReadErrors, .. vips.Unchecked]);
+            findings.RemoveAll(finding => IsCausedByApplication(cluster, gateways, finding));
+        var notChecked = cluster.CreateNotCheckedSection(
+            [.. cluster.GetUncheckedHealth(), .. gateways.ReadErrors, .. vips.Unchecked]);
         var table = CreateTable(findings) with
         {
             Limit = RowLimit,
@@ -56,13 +56,13 @@ internal static class WarningsCommand
         };
         var hasProblem = findings.Exists(finding => finding.IsError);
         return CommandOutcome.FromDocument(
-            new Document(table, notChecked, DryRun.CreateUntestedPathSection(hasProblem)), hasProblem);
+            new Document(table, notChecked, ClusterView.CreateUntestedPathSection(hasProblem)), hasProblem);
     }
 
     /// <summary>Returns whether a finding is about a Service or its request, unless it is an IngressClass's.</summary>
-    private static bool IsCausedByApplication(DryRun dryRun, GatewayView gateways, Diagnostic finding)
+    private static bool IsCausedByApplication(ClusterView cluster, GatewayView gateways, Diagnostic finding)
     {
-        var ownServices = gateways.Owners.Select(owner => gateways.FindService(dryRun, owner)?.Name.ToObjectId());
+        var ownServices = gateways.Owners.Select(owner => gateways.FindService(cluster, owner)?.Name.ToObjectId());
         return (finding.Subject.Kind == "Service" || AllocationReasons.Catalog.All.Contains(finding.Reason))
             && !finding.Affected.Append(finding.Subject).Any(item => ownServices.Contains(item));
     }

@@ -2,6 +2,8 @@ using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
+using Clarion.Commands.Planning;
+using Clarion.Ipam.Outcomes;
 using Clarion.Ipam.Reasons;
 using Clarion.Model.Advertisements;
 using Clarion.Model.Services;
@@ -48,13 +50,18 @@ internal static class AllocationValidator
             .DistinctBy(service => service.Metadata.Key).ToList();
         var namespaces = all.Select(service => service.Metadata.Key.Namespace).Distinct()
             .Select(name => CreateNamespace(snapshot, name));
-        var dryRun = new DryRun(snapshot with
+        var cluster = new ClusterView(snapshot with
         {
             Services = new ListResult<Service>(all, null),
             Namespaces = new ListResult<Namespace>([.. namespaces], null),
         });
-        return dryRun.Services.SelectMany(FindProblems, (service, problem) => (service.Object.Metadata.Key, problem))
-            .ToLookup(entry => entry.Key, entry => entry.problem);
+        var outcomes = new DryRun(cluster).Allocate();
+        var problems =
+            from service in cluster.Services
+            where outcomes.ContainsKey(service.Name)
+            from problem in FindProblems(service, outcomes[service.Name])
+            select (service.Object.Metadata.Key, Problem: problem);
+        return problems.ToLookup(entry => entry.Key, entry => entry.Problem);
     }
 
     /// <summary>Returns the IPs that a Service requests in any way, or else those that it has.</summary>
@@ -65,13 +72,11 @@ internal static class AllocationValidator
         return [.. addresses.Concat(request.AssignedAddresses).DistinctBy(address => address.Family)];
     }
 
-    private static IEnumerable<Diagnostic> FindProblems(ServiceView service)
+    private static IEnumerable<Diagnostic> FindProblems(ServiceView service, AllocationOutcome outcome)
     {
-        if (service.Outcome is not { } outcome)
-            yield break;
         var allocated = Enumerable.Range(0, outcome.Addresses.Count).Select(index => outcome.Addresses[index]).ToList();
         var missing = GetFixedIPs(service.Object).Except(allocated).ToList();
-        var configuration = service.DryRun.Configuration;
+        var configuration = service.Cluster.Configuration;
         var pools = configuration.Pools.Where(pool => allocated.Concat(missing).Any(ip => pool.Contains(ip))).ToList();
         if (allocated.Count == 0 || missing.Count > 0)
         {

@@ -2,6 +2,8 @@ using System.Text.Json;
 using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Meta;
+using Clarion.Ipam.Outcomes;
+using Clarion.Model.Services;
 
 namespace Clarion.Commands.Validate;
 
@@ -71,30 +73,21 @@ internal static class PlannedSnapshot
     /// <summary>
     /// Returns the snapshot after the controller has written its allocations to the status of each Service.
     /// </summary>
-    public static ClusterSnapshot ApplyAllocations(this DryRun dryRun)
+    public static ClusterSnapshot WithAllocations(
+        this ClusterSnapshot snapshot, Dictionary<ServiceName, AllocationOutcome> outcomes)
     {
-        var outcomes = dryRun.Services.ToDictionary(service => service.Object, service => service.Outcome);
-        return dryRun.Snapshot with
+        var services = snapshot.Services;
+        return snapshot with { Services = services with { Items = [.. services.Items.Select(Apply)] } };
+
+        Service Apply(Service service)
         {
-            Services = dryRun.Snapshot.Services with
-            {
-                Items =
-                [
-                    .. dryRun.Snapshot.Services.Items.Select(service =>
-                        outcomes.GetValueOrDefault(service) is not { } outcome ? service : service with
-                        {
-                            Status = service.Status with
-                            {
-                                LoadBalancer = new LoadBalancerStatus(
-                                [
-                                    .. Enumerable.Range(0, outcome.Addresses.Count).Select(
-                                        index => new LoadBalancerIngress($"{outcome.Addresses[index]}")),
-                                ]),
-                            },
-                        }),
-                ],
-            },
-        };
+            var name = new ServiceName(service.Metadata.Key.Namespace, service.Metadata.Name);
+            if (!outcomes.TryGetValue(name, out var outcome))
+                return service;
+            var ingress = Enumerable.Range(0, outcome.Addresses.Count)
+                .Select(index => new LoadBalancerIngress($"{outcome.Addresses[index]}"));
+            return service with { Status = service.Status with { LoadBalancer = new([.. ingress]) } };
+        }
     }
 
     /// <summary>Deserializes a manifest object and sets its creation timestamp.</summary>

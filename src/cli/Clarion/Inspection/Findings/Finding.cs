@@ -17,51 +17,53 @@ internal static class Finding
     /// Returns the findings about the installation, the configuration and the allocation of IPs. They precede the
     /// health findings, which they often cause.
     /// </summary>
-    private static IEnumerable<Diagnostic> FindInObjects(DryRun dryRun) => InstallationFindings.Find(dryRun)
-        .Concat(ConfigurationFindings.Find(dryRun))
-        .Concat(dryRun.Services.Select(ServiceFindings.CheckAssignedAddresses).OfType<Diagnostic>());
+    private static IEnumerable<Diagnostic> FindInObjects(ClusterView cluster) => InstallationFindings.Find(cluster)
+        .Concat(ConfigurationFindings.Find(cluster))
+        .Concat(cluster.Services.Select(ServiceFindings.CheckAssignedAddresses).OfType<Diagnostic>());
 
     /// <summary>Returns one finding for each cause, errors first. It is about the object that must be edited.</summary>
-    public static List<Diagnostic> FindAll(DryRun dryRun, GatewayView gateways, VipView vips)
+    public static List<Diagnostic> FindAll(ClusterView cluster, GatewayView gateways, VipView vips)
     {
-        var findings = Collect(dryRun, gateways, vips);
-        var routing = new RoutingCauses(dryRun, gateways, findings);
+        var findings = Collect(cluster, gateways, vips);
+        var routing = new RoutingCauses(cluster, gateways, findings);
         var merged = FindingGroups.Merge(
             findings.Where(finding => !EndpointFindings.IsScaledToZero(finding)).Select(routing.AddRoutes),
-            CreateRule(dryRun, routing, findings));
-        return merged.ConvertAll(dryRun.Snapshot.WithNamespace);
+            CreateRule(cluster, routing, findings));
+        return merged.ConvertAll(cluster.Snapshot.WithNamespace);
     }
 
     /// <summary>Replaces the findings of one site or object with their causes, as in <see cref="FindAll"/>.</summary>
     /// <param name="gateways">The view, or null for a Service, whose causes are in the load balancer.</param>
-    public static List<Diagnostic> FindCauses(DryRun dryRun, GatewayView? gateways, IEnumerable<Diagnostic> findings) =>
-        CreateCauseFinder(dryRun, gateways ?? new GatewayView(dryRun.Snapshot.Timestamp, []))(findings);
+    public static List<Diagnostic> FindCauses(
+        ClusterView cluster, GatewayView? gateways, IEnumerable<Diagnostic> findings) =>
+        CreateCauseFinder(cluster, gateways ?? new GatewayView(cluster.Snapshot.Timestamp, []))(findings);
 
     /// <summary>Returns <see cref="FindCauses"/> as a function that examines the cluster only once.</summary>
-    public static Func<IEnumerable<Diagnostic>, List<Diagnostic>> CreateCauseFinder(DryRun dryRun, GatewayView gateways)
+    public static Func<IEnumerable<Diagnostic>, List<Diagnostic>> CreateCauseFinder(
+        ClusterView cluster, GatewayView gateways)
     {
-        var candidates = Collect(dryRun, gateways, VipView.Empty);
-        var rule = CreateRule(dryRun, new RoutingCauses(dryRun, gateways, candidates), candidates);
+        var candidates = Collect(cluster, gateways, VipView.Empty);
+        var rule = CreateRule(cluster, new RoutingCauses(cluster, gateways, candidates), candidates);
         return findings =>
-            FindingGroups.Merge(findings, rule, isComplete: false).ConvertAll(dryRun.Snapshot.WithNamespace);
+            FindingGroups.Merge(findings, rule, isComplete: false).ConvertAll(cluster.Snapshot.WithNamespace);
     }
 
-    private static Diagnostic[] Collect(DryRun dryRun, GatewayView gateways, VipView vips) =>
+    private static Diagnostic[] Collect(ClusterView cluster, GatewayView gateways, VipView vips) =>
     [
-        .. FindInObjects(dryRun),
-        .. ServiceFindings.FindInVerdicts(dryRun),
+        .. FindInObjects(cluster),
+        .. ServiceFindings.FindInVerdicts(cluster),
         .. vips.Findings,
-        .. UnmanagedServiceFindings.Find(dryRun, gateways),
-        .. MissingClassFindings.Find(dryRun, gateways),
+        .. UnmanagedServiceFindings.Find(cluster, gateways),
+        .. MissingClassFindings.Find(cluster, gateways),
         .. GatewayFindings.Find(gateways),
-        .. GatewayFindings.CheckDeadEndpointRemoval(dryRun.Snapshot, gateways),
+        .. GatewayFindings.CheckDeadEndpointRemoval(cluster.Snapshot, gateways),
     ];
 
     /// <summary>Returns the function that finds the direct cause of a finding among the candidates.</summary>
     private static Func<Diagnostic, Diagnostic?> CreateRule(
-        DryRun dryRun, RoutingCauses routing, Diagnostic[] candidates)
+        ClusterView cluster, RoutingCauses routing, Diagnostic[] candidates)
     {
-        var loadBalancer = new LoadBalancerCauses(dryRun, candidates);
+        var loadBalancer = new LoadBalancerCauses(cluster, candidates);
         return finding =>
             routing.FindCause(finding) ?? loadBalancer.FindCause(finding) ?? routing.FindRequester(finding);
     }

@@ -10,7 +10,6 @@ internal enum FindingReason
     SpeakerNotReady,
     VersionMismatch,
     CiliumPoolExists,
-    StatusOutdated,
     PoolExhausted,
     NoNodeSelected,
     KubeProxyUnhealthy,
@@ -64,9 +63,6 @@ internal static class FindingReasons
             "Cilium has an IP pool, so Cilium and Clarion may both assign IPs to Services without a class.",
             "Set Clarion's Helm value loadBalancerClass and the same spec.loadBalancerClass on its Services, or delete "
             + "Cilium's pools (https://clarion-lb.dev/guides/migrate-from-cilium/)."),
-        FindingReason.StatusOutdated => (
-            "The Service's status is out of date.",
-            "Wait a few seconds. If this persists, check the controller log."),
         FindingReason.PoolExhausted => (
             "All addresses in the pool are in use, so the next Service that needs one will stay pending.",
             "Add addresses to the pool."),

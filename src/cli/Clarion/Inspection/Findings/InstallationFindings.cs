@@ -16,9 +16,9 @@ internal static class InstallationFindings
     /// <summary>The time after which a running controller should be Ready. An invalid option prevents that.</summary>
     private static readonly TimeSpan MaxStartupTime = TimeSpan.FromMinutes(1);
 
-    public static IEnumerable<Diagnostic> Find(DryRun dryRun)
+    public static IEnumerable<Diagnostic> Find(ClusterView cluster)
     {
-        var snapshot = dryRun.Snapshot;
+        var snapshot = cluster.Snapshot;
         if (snapshot.Pools.Error?.Reason == ApiErrorReason.KindNotServed)
         {
             yield return Finding.Create(
@@ -28,7 +28,7 @@ internal static class InstallationFindings
 
         if (!snapshot.ClarionPods.IsLoaded)
             yield break;
-        if (dryRun.Pods.Count == 0 && snapshot.CreationFailures.Count == 0)
+        if (cluster.Pods.Count == 0 && snapshot.CreationFailures.Count == 0)
         {
             yield return Finding.Create(
                 DiagnosticSeverity.Error, FindingReason.NotInstalled, new ObjectId("Namespace", snapshot.Namespace),
@@ -38,11 +38,12 @@ internal static class InstallationFindings
 
         Diagnostic[] findings =
         [
-            .. CheckController(dryRun), .. CheckSpeakers(dryRun), .. NodeFindings.Find(dryRun), .. CheckCilium(dryRun),
+            .. CheckController(cluster), .. CheckSpeakers(cluster), .. NodeFindings.Find(cluster),
+            .. CheckCilium(cluster),
         ];
         foreach (var finding in findings)
             yield return finding;
-        if (ComponentPod.GetVersions(dryRun.Pods) is { Count: > 1 } versions)
+        if (ComponentPod.GetVersions(cluster.Pods) is { Count: > 1 } versions)
         {
             yield return Finding.Create(
                 DiagnosticSeverity.Warning, FindingReason.VersionMismatch,
@@ -51,17 +52,17 @@ internal static class InstallationFindings
         }
     }
 
-    private static IEnumerable<Diagnostic> CheckController(DryRun dryRun)
+    private static IEnumerable<Diagnostic> CheckController(ClusterView cluster)
     {
-        var controllers = dryRun.Pods.Where(pod => !pod.IsSpeaker).ToList();
+        var controllers = cluster.Pods.Where(pod => !pod.IsSpeaker).ToList();
         if (!controllers.Any(pod => pod.IsReady))
         {
-            yield return DescribeMissingController(dryRun, controllers);
+            yield return DescribeMissingController(cluster, controllers);
             yield break;
         }
 
-        var now = dryRun.Snapshot.Timestamp;
-        var lease = dryRun.Snapshot.Lease.Single?.Spec;
+        var now = cluster.Snapshot.Timestamp;
+        var lease = cluster.Snapshot.Lease.Single?.Spec;
         foreach (var pod in controllers.Where(pod => !pod.IsReady))
         {
             // A standby cannot replace a leader that fails at its work but still renews the Lease.
@@ -91,7 +92,7 @@ internal static class InstallationFindings
         }
     }
 
-    private static Diagnostic DescribeMissingController(DryRun dryRun, List<ComponentPod> controllers)
+    private static Diagnostic DescribeMissingController(ClusterView cluster, List<ComponentPod> controllers)
     {
         var reasons = controllers.Select(pod => $"{pod.Name}: {pod.NotReadyReason}").ToList();
         var cause = reasons.Count == 0 ? "the Deployment has no pods" : string.Join("; ", reasons);
@@ -99,23 +100,23 @@ internal static class InstallationFindings
             DiagnosticSeverity.Error, FindingReason.ControllerNotReady, new ObjectId("Deployment", "controller"),
             $"No controller is Ready ({cause}), so Services may get no addresses");
         return controllers.Count == 0
-            ? PodCauses.AddCreationFailure(finding, "controller", dryRun.Snapshot.CreationFailures)
+            ? PodCauses.AddCreationFailure(finding, "controller", cluster.Snapshot.CreationFailures)
             : PodCauses.AddPodFailure(finding, controllers);
     }
 
     /// <summary>Reports Cilium's pools, unless Clarion handles only its own class, which Cilium ignores.</summary>
-    private static IEnumerable<Diagnostic> CheckCilium(DryRun dryRun) =>
-        from pool in dryRun.Snapshot.CiliumPools.Items
-        where dryRun.LoadBalancerClass.Length == 0
+    private static IEnumerable<Diagnostic> CheckCilium(ClusterView cluster) =>
+        from pool in cluster.Snapshot.CiliumPools.Items
+        where cluster.LoadBalancerClass.Length == 0
         select Finding.Create(
             DiagnosticSeverity.Warning, FindingReason.CiliumPoolExists,
             new ObjectId("CiliumLoadBalancerIPPool", pool.Metadata.Name),
             $"Cilium has the IP pool \"{pool.Metadata.Name}\", so Cilium and Clarion may both assign IPs to Services "
                 + "without a class");
 
-    private static IEnumerable<Diagnostic> CheckSpeakers(DryRun dryRun)
+    private static IEnumerable<Diagnostic> CheckSpeakers(ClusterView cluster)
     {
-        var speakers = dryRun.Pods.Where(pod => pod.IsSpeaker).ToList();
+        var speakers = cluster.Pods.Where(pod => pod.IsSpeaker).ToList();
         if (speakers.Count == 0)
             return [];
         if (!speakers.Exists(pod => pod.IsReady))
@@ -129,25 +130,25 @@ internal static class InstallationFindings
 
         var unready =
             from pod in speakers
-            where !pod.IsReady && (pod.Node is not { } node || dryRun.FindSpeaker(node) is not { IsReady: true })
+            where !pod.IsReady && (pod.Node is not { } node || cluster.FindSpeaker(node) is not { IsReady: true })
             let finding = Finding.Create(
                 DiagnosticSeverity.Error, FindingReason.SpeakerNotReady, new ObjectId("Pod", pod.Name),
                 $"The speaker on node {pod.Node ?? "<none>"} is not Ready ({pod.NotReadyReason})")
             let cause = $"The speaker is not Ready ({pod.NotReadyReason})"
             select PodCauses.AddPodFailure(finding with { Cause = cause }, pod);
-        return unready.Concat(CheckMissingSpeakers(dryRun, speakers));
+        return unready.Concat(CheckMissingSpeakers(cluster, speakers));
     }
 
     /// <summary>Reports a creation failure that no newer speaker pod has made obsolete.</summary>
-    private static IEnumerable<Diagnostic> CheckMissingSpeakers(DryRun dryRun, List<ComponentPod> speakers)
+    private static IEnumerable<Diagnostic> CheckMissingSpeakers(ClusterView cluster, List<ComponentPod> speakers)
     {
         var newestCreation = speakers.Max(pod => pod.Object.Metadata.CreationTimestamp);
-        if (PodCauses.FindCreationFailure("speaker", dryRun.Snapshot.CreationFailures) is { } failure
+        if (PodCauses.FindCreationFailure("speaker", cluster.Snapshot.CreationFailures) is { } failure
             && failure.LastTimestamp > newestCreation)
         {
             var finding = Finding.Create(
                 DiagnosticSeverity.Error, FindingReason.SpeakerNotReady, NodeFindings.Speakers,
-                $"Only {speakers.Count} of {dryRun.Nodes.Count} nodes have a speaker");
+                $"Only {speakers.Count} of {cluster.Nodes.Count} nodes have a speaker");
             yield return PodCauses.AddCreationFailure(finding, "speaker", [failure]);
         }
     }

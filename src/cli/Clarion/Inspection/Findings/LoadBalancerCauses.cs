@@ -4,6 +4,7 @@ using Clarion.Health.General;
 using Clarion.Health.Layer2;
 using Clarion.Ipam.Reasons;
 using Clarion.Model.Advertisements;
+using Clarion.Model.Pools;
 using Clarion.Model.Validation;
 using Clarion.Placement.Reasons;
 
@@ -11,14 +12,14 @@ namespace Clarion.Inspection.Findings;
 
 /// <summary>Traces the findings of the load balancer back to the findings that cause them.</summary>
 /// <param name="findings">All findings, among which the causes are searched.</param>
-internal sealed class LoadBalancerCauses(DryRun dryRun, IReadOnlyList<Diagnostic> findings)
+internal sealed class LoadBalancerCauses(ClusterView cluster, IReadOnlyList<Diagnostic> findings)
 {
     private const string PoolKind = "IPAddressPool";
 
     private readonly ILookup<string, Diagnostic> findingsByKind = findings.ToLookup(finding => finding.Subject.Kind);
 
     private readonly Dictionary<ObjectId, ServiceView> services =
-        dryRun.Services.ToDictionary(service => service.Name.ToObjectId());
+        cluster.Services.ToDictionary(service => service.Name.ToObjectId());
 
     /// <summary>Returns the direct cause of a finding, or null if it must be fixed on its own object.</summary>
     public Diagnostic? FindCause(Diagnostic finding) => services.TryGetValue(finding.Subject, out var service)
@@ -27,7 +28,7 @@ internal sealed class LoadBalancerCauses(DryRun dryRun, IReadOnlyList<Diagnostic
 
     private Diagnostic? FindAllocationCause(Diagnostic finding, ServiceView service) => finding.Code switch
     {
-        nameof(PlacementReason.NoAddress) or nameof(FindingReason.StatusOutdated) =>
+        nameof(PlacementReason.NoAddress) =>
             Find("Deployment", nameof(FindingReason.ControllerNotReady))
                 ?? Find("Lease", nameof(FindingReason.ControllerNotReady))
                 ?? Find("Namespace", nameof(FindingReason.NotInstalled)),
@@ -36,12 +37,11 @@ internal sealed class LoadBalancerCauses(DryRun dryRun, IReadOnlyList<Diagnostic
             FindMisplaced(PoolKind) ?? FindMisplaced("ConfigMap") ?? finding with { Subject = new(PoolKind, "") },
         nameof(AllocationReason.UnknownPool) =>
             Find(PoolKind, nameof(ValidationReason.NamespaceNotWatched), service.Request.RequestedPool?.Value),
-        nameof(AllocationReason.PoolInvalid) => FindError(FindPool(service, PoolReason.PoolInvalid))
+        nameof(AllocationReason.PoolInvalid) => FindError(FindInvalidPool(service))
             ?? findingsByKind["ConfigMap"].FirstOrDefault(other => other.IsError),
-        nameof(AllocationReason.PoolExhausted)
-            when FindPool(service, PoolReason.PoolExhausted) is { IsEmpty: false } pool =>
-            finding with { Subject = pool },
-        nameof(AllocationReason.NoMatchingPool) when dryRun.Configuration.Pools is [var onlyPool] =>
+        nameof(AllocationReason.PoolExhausted) when FindFullPool(service) is { } pool =>
+            finding with { Subject = new ObjectId(PoolKind, pool.Value) },
+        nameof(AllocationReason.NoMatchingPool) when cluster.Configuration.Pools is [var onlyPool] =>
             finding with { Subject = new ObjectId(PoolKind, onlyPool.Name.Value) },
         _ => null,
     };
@@ -85,9 +85,9 @@ internal sealed class LoadBalancerCauses(DryRun dryRun, IReadOnlyList<Diagnostic
 
     /// <summary>Finds the speaker that is missing or not Ready on a node that could announce the Service.</summary>
     private Diagnostic? FindUnreadySpeaker(ServiceView service) => (
-        from node in dryRun.ExplainPlacement(service.Name)?.Nodes ?? []
+        from node in cluster.ExplainPlacement(service)?.Nodes ?? []
         where node.Reason == NodeReason.SpeakerNotReady
-        let pod = dryRun.FindSpeaker(node.Node.Value)
+        let pod = cluster.FindSpeaker(node.Node.Value)
         select Find(pod is null ? "DaemonSet" : "Pod", nameof(FindingReason.SpeakerNotReady), pod?.Name))
         .FirstOrDefault(cause => cause is not null);
 
@@ -106,7 +106,7 @@ internal sealed class LoadBalancerCauses(DryRun dryRun, IReadOnlyList<Diagnostic
     /// <summary>Explains why an advertisement has no peer, or why a peer has no advertisement.</summary>
     private Diagnostic? FindBgpCause(ObjectId subject)
     {
-        var rules = dryRun.Configuration.BgpRules;
+        var rules = cluster.Configuration.BgpRules;
         if (subject.Kind == "BGPPeer" && !rules.Any(rule => rule.SelectsPeer(subject.Name)))
         {
             return rules.IsEmpty
@@ -114,12 +114,12 @@ internal sealed class LoadBalancerCauses(DryRun dryRun, IReadOnlyList<Diagnostic
                 : rules.Select(FindNoticeWithoutPeer).FirstOrDefault(cause => cause is not null);
         }
 
-        var lacksPeer = subject.Kind == "BGPAdvertisement" && dryRun.Configuration.Peers.IsEmpty;
+        var lacksPeer = subject.Kind == "BGPAdvertisement" && cluster.Configuration.Peers.IsEmpty;
         return lacksPeer ? findingsByKind["BGPPeer"].FirstOrDefault(other => other.IsError) : null;
     }
 
     private Diagnostic? FindNoticeWithoutPeer(BgpRule rule) =>
-        dryRun.Configuration.Peers.Any(peer => rule.SelectsPeer(peer.Name))
+        cluster.Configuration.Peers.Any(peer => rule.SelectsPeer(peer.Name))
             ? null
             : Find(ConfigurationFindings.GetId(rule), nameof(BgpHealthReason.SettingIgnored));
 
@@ -128,9 +128,9 @@ internal sealed class LoadBalancerCauses(DryRun dryRun, IReadOnlyList<Diagnostic
     {
         var request = service.Request;
         if (!service.HasAddress
-            || dryRun.Configuration.FindPool(request.AssignedAddresses[0], request.RecordedPool) is not { } pool)
+            || cluster.Configuration.FindPool(request.AssignedAddresses[0], request.RecordedPool) is not { } pool)
             return (null, []);
-        var rules = ConfigurationFindings.GetAdvertisements(dryRun);
+        var rules = ConfigurationFindings.GetAdvertisements(cluster);
         return (pool.Name.Value, rules.FindAll(rule => rule.SelectsPool(pool.Name, pool.Labels)));
     }
 
@@ -138,13 +138,25 @@ internal sealed class LoadBalancerCauses(DryRun dryRun, IReadOnlyList<Diagnostic
     private Diagnostic? FindUnknownPool() => findingsByKind["L2Advertisement"]
         .Concat(findingsByKind["BGPAdvertisement"])
         .Where(other => other is { Code: nameof(ValidationReason.UnknownReference), Related.Kind: PoolKind })
-        .FirstOrDefault(other => !ConfigurationFindings.GetAdvertisements(dryRun).Exists(rule =>
+        .FirstOrDefault(other => !ConfigurationFindings.GetAdvertisements(cluster).Exists(rule =>
             ConfigurationFindings.GetId(rule) == other.Subject
-            && dryRun.Configuration.Pools.Any(pool => rule.SelectsPool(pool.Name, pool.Labels))));
+            && cluster.Configuration.Pools.Any(pool => rule.SelectsPool(pool.Name, pool.Labels))));
 
-    private ObjectId FindPool(ServiceView service, PoolReason reason) => dryRun.Allocator.Explain(service.Name)
-        .Where(verdict => verdict.Reason == reason)
-        .Select(verdict => new ObjectId(PoolKind, verdict.Pool.Value)).FirstOrDefault();
+    private ObjectId FindInvalidPool(ServiceView service)
+    {
+        var request = service.Request;
+        var pool = request.RequestedPool ?? cluster.Configuration.FrozenPools.FirstOrDefault(
+            frozen => request.RequestedAddresses.All(ip => frozen.Ranges.Any(range => range.Contains(ip))))?.Name;
+        return new ObjectId(PoolKind, pool?.Value ?? "");
+    }
+
+    /// <summary>Returns the pool that a Service waits for, or null if its message has to name several.</summary>
+    private PoolName? FindFullPool(ServiceView service)
+    {
+        var pools = cluster.Configuration.Pools.Select(pool => pool.Name)
+            .Where(name => cluster.FindPoolStatus(name) is not { PendingServices: 0 }).ToList();
+        return service.Request.RequestedPool ?? (pools is [var onlyPool] ? onlyPool : null);
+    }
 
     private static Diagnostic? FindInVerdict(ServiceView service, Func<HealthFinding, bool> matches) =>
         service.Health.Findings.FirstOrDefault(matches)?.Diagnostic;

@@ -9,9 +9,9 @@ internal static class MissingClassFindings
     /// <summary>The name of the IngressClass that the chart and the manifests install.</summary>
     private const string DefaultClassName = "clarion";
 
-    public static IEnumerable<Diagnostic> Find(DryRun dryRun, GatewayView view) =>
+    public static IEnumerable<Diagnostic> Find(ClusterView cluster, GatewayView view) =>
         view.AllGateways.SelectMany(gateway => FindForGateway(view, gateway))
-            .Concat(FindForIngresses(dryRun, view, view.AllIngresses));
+            .Concat(FindForIngresses(cluster, view, view.AllIngresses));
 
     public static IEnumerable<Diagnostic> FindForGateway(GatewayView view, Api.Gateways.Gateway gateway)
     {
@@ -29,12 +29,12 @@ internal static class MissingClassFindings
     /// points to Clarion.
     /// </summary>
     public static IEnumerable<Diagnostic> FindForIngresses(
-        DryRun dryRun, GatewayView view, IEnumerable<Ingress> ingresses)
+        ClusterView cluster, GatewayView view, IEnumerable<Ingress> ingresses)
     {
         if (!view.IsListed("IngressClass"))
             yield break;
         var selector = view.IngressSelector;
-        var heldAddresses = dryRun.Snapshot.Services.Items.SelectMany(service => GetIps(service.Status.LoadBalancer))
+        var heldAddresses = cluster.Snapshot.Services.Items.SelectMany(service => GetIps(service.Status.LoadBalancer))
             .ToHashSet();
         var hasOtherController = view.IngressClasses.Any(item => item.Spec.Controller != ControllerNames.Ingress)
             || view.AllIngresses.Any(item => selector.Find(selector.GetRequestedName(item)) is null
@@ -81,13 +81,13 @@ internal static class MissingClassFindings
             }
         }
 
-        bool IsStale(IpAddress address) => !heldAddresses.Contains(address) && dryRun.FindHost(address) is null
-            && dryRun.Configuration.Pools.Any(pool => pool.Contains(address));
+        bool IsStale(IpAddress address) => !heldAddresses.Contains(address) && cluster.FindHost(address) is null
+            && cluster.Configuration.Pools.Any(pool => pool.Contains(address));
     }
 
     /// <summary>Explains why Clarion does not serve an Ingress.</summary>
     /// <returns>A warning if another controller can be expected to serve the Ingress, or else an error.</returns>
-    public static Diagnostic DescribeUnserved(DryRun dryRun, GatewayView view, Ingress ingress)
+    public static Diagnostic DescribeUnserved(ClusterView cluster, GatewayView view, Ingress ingress)
     {
         var subject = ingress.Metadata.Key.ToObjectId("Ingress");
         var selector = view.IngressSelector;
@@ -95,7 +95,7 @@ internal static class MissingClassFindings
         var fix = DescribeHowToServe(view, selector, name);
         if (selector.Find(name) is not null)
             return Create(DiagnosticSeverity.Error, "The gateway controller runs without --ingress.");
-        if (FindForIngresses(dryRun, view, [ingress]).FirstOrDefault() is { } finding)
+        if (FindForIngresses(cluster, view, [ingress]).FirstOrDefault() is { } finding)
             return finding.Code == nameof(FindingReason.ClassNotFound) ? finding with { Fix = fix } : finding;
         return view.IngressClasses.FirstOrDefault(item => item.Metadata.Name == name) is { } other
             ? Create(

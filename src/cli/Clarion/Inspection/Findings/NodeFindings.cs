@@ -16,53 +16,53 @@ internal static class NodeFindings
     public static readonly ObjectId Speakers = new("DaemonSet", "speaker");
 
     /// <summary>Returns one error for each cause, or nothing if a node can announce or none has to.</summary>
-    public static IEnumerable<Diagnostic> Find(DryRun dryRun)
+    public static IEnumerable<Diagnostic> Find(ClusterView cluster)
     {
-        if (IsAllocationOnly(dryRun))
+        if (IsAllocationOnly(cluster))
             return [];
-        if (!dryRun.Pods.Any(pod => pod.IsSpeaker))
+        if (!cluster.Pods.Any(pod => pod.IsSpeaker))
         {
             var finding = Finding.Create(DiagnosticSeverity.Error, FindingReason.NoSpeakers, Speakers, null);
-            return [PodCauses.AddCreationFailure(finding, "speaker", dryRun.Snapshot.CreationFailures)];
+            return [PodCauses.AddCreationFailure(finding, "speaker", cluster.Snapshot.CreationFailures)];
         }
 
-        // An observed announcement outranks the prediction below.
-        if (dryRun.Health.Addresses.Values.Any(address => address.IsAnnounced))
+        // An observed announcement outranks the obstacles below.
+        if (cluster.Health.Addresses.Values.Any(address => address.IsAnnounced))
             return [];
-        var nodesByObstacle = dryRun.Nodes.Where(node => dryRun.FindSpeaker(node.Name.Value) is not null)
-            .ToLookup(node => FindObstacle(dryRun, node), node => node.Name);
+        var nodesByObstacle = cluster.Nodes.Where(node => cluster.FindSpeaker(node.Name.Value) is not null)
+            .ToLookup(node => FindObstacle(cluster, node), node => node.Name);
         return nodesByObstacle.Contains(null)
             ? []
-            : nodesByObstacle.Select(nodes => Describe(dryRun, nodes.Key!.Value, [.. nodes]));
+            : nodesByObstacle.Select(nodes => Describe(cluster, nodes.Key!.Value, [.. nodes]));
     }
 
     /// <summary>Returns whether the operator has stated that another program announces every pool.</summary>
-    public static bool IsAllocationOnly(DryRun dryRun) =>
-        dryRun.Configuration is { L2Rules.IsEmpty: true, BgpRules.IsEmpty: true, Pools: { IsEmpty: false } pools }
+    public static bool IsAllocationOnly(ClusterView cluster) =>
+        cluster.Configuration is { L2Rules.IsEmpty: true, BgpRules.IsEmpty: true, Pools: { IsEmpty: false } pools }
         && pools.All(pool => pool.Acknowledged.Contains(nameof(ValidationReason.UnannouncedPool)));
 
-    private static NodeReason? FindObstacle(DryRun dryRun, NodeFacts node) => node switch
+    private static NodeReason? FindObstacle(ClusterView cluster, NodeFacts node) => node switch
     {
         { IsNetworkUnavailable: true } => NodeReason.NodeNetworkUnavailable,
         { IsExcluded: true } => NodeReason.NodeLabeledExcludeBalancers,
         { IsOutOfService: true } => NodeReason.NodeOutOfService,
         { IsCordoned: true } => NodeReason.NodeCordoned,
-        _ when !node.IsReady || !dryRun.FindSpeaker(node.Name.Value)!.IsReady => NodeReason.SpeakerNotReady,
-        _ when IsUnselected(dryRun, node) => NodeReason.NotSelected,
+        _ when !node.IsReady || !cluster.FindSpeaker(node.Name.Value)!.IsReady => NodeReason.SpeakerNotReady,
+        _ when IsUnselected(cluster, node) => NodeReason.NotSelected,
         _ => null,
     };
 
     /// <summary>Returns whether there are advertisements, and none of them selects the node.</summary>
-    private static bool IsUnselected(DryRun dryRun, NodeFacts node)
+    private static bool IsUnselected(ClusterView cluster, NodeFacts node)
     {
-        var configuration = dryRun.Configuration;
-        return dryRun.Snapshot.CanComputePlacement
+        var configuration = cluster.Configuration;
+        return cluster.Snapshot.IsComplete
             && configuration.L2Rules.Length + configuration.BgpRules.Length > 0
             && !configuration.L2Rules.Any(rule => rule.SelectsNode(node.Labels))
             && !configuration.BgpRules.Any(rule => rule.SelectsNode(node.Labels));
     }
 
-    private static Diagnostic Describe(DryRun dryRun, NodeReason obstacle, List<NodeName> nodes)
+    private static Diagnostic Describe(ClusterView cluster, NodeReason obstacle, List<NodeName> nodes)
     {
         var reason = NodeReasons.Catalog[obstacle];
         var cause = obstacle == NodeReason.NotSelected ? "No advertisement selects the node." : reason.Sentence;
@@ -78,7 +78,7 @@ internal static class NodeFindings
             NodeReason.SpeakerNotReady => finding with { Related = new ObjectId("Pod", "") },
             NodeReason.NotSelected => finding with
             {
-                Related = ConfigurationFindings.GetId(ConfigurationFindings.GetAdvertisements(dryRun)[0]),
+                Related = ConfigurationFindings.GetId(ConfigurationFindings.GetAdvertisements(cluster)[0]),
             },
             _ => finding with { Related = new ObjectId("Node", nodes[0].Value), Cause = finding.Detail },
         };

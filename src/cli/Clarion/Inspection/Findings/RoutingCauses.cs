@@ -7,7 +7,7 @@ namespace Clarion.Inspection.Findings;
 
 /// <summary>Traces the findings of Gateways, routes and Ingresses back to the findings that cause them.</summary>
 /// <param name="findings">All findings, among which the causes are searched.</param>
-internal sealed class RoutingCauses(DryRun dryRun, GatewayView view, IReadOnlyList<Diagnostic> findings)
+internal sealed class RoutingCauses(ClusterView cluster, GatewayView view, IReadOnlyList<Diagnostic> findings)
 {
     private readonly ILookup<ObjectId, Diagnostic> errorsBySubject =
         findings.Where(finding => finding.IsError).ToLookup(finding => finding.Subject);
@@ -21,7 +21,7 @@ internal sealed class RoutingCauses(DryRun dryRun, GatewayView view, IReadOnlyLi
     /// <summary>The Gateway or IngressClass that clients reach through each Service.</summary>
     private readonly ILookup<ObjectId, ObjectId> ownersByService = (
         from owner in view.Owners
-        from service in dryRun.Snapshot.Services.Items
+        from service in cluster.Snapshot.Services.Items
         where view.IsEntryPoint(owner, service)
         select (Service: service.Metadata.Key.ToObjectId("Service"), Owner: owner))
         .ToLookup(entry => entry.Service, entry => entry.Owner);

@@ -1,11 +1,10 @@
 using Clarion.Health;
-using Clarion.Health.Addresses;
 using Clarion.Health.General;
 using Clarion.Placement.Reasons;
 
 namespace Clarion.Inspection.Findings;
 
-/// <summary>Combines a Service's health verdict with the changes that the controller would make to its IPs.</summary>
+/// <summary>Combines a Service's health verdict with the requests that the controller has not satisfied.</summary>
 internal static class ServiceFindings
 {
     /// <summary>Returns the findings about a Service, root cause first.</summary>
@@ -17,14 +16,14 @@ internal static class ServiceFindings
     }
 
     /// <summary>Returns the findings of all verdicts. A finding about another object lists the Services.</summary>
-    public static IEnumerable<Diagnostic> FindInVerdicts(DryRun dryRun)
+    public static IEnumerable<Diagnostic> FindInVerdicts(ClusterView cluster)
     {
-        var servicesByFinding = dryRun.Services
+        var servicesByFinding = cluster.Services
             .SelectMany(service => service.Health.Findings, (service, finding) => (Service: service, Finding: finding))
             .ToLookup(entry => entry.Finding, entry => entry.Service);
 
         // An Unknown verdict is listed among the checks that could not be made.
-        return from finding in dryRun.Health.GetAllFindings()
+        return from finding in cluster.Health.GetAllFindings()
                where finding.Effect != DiagnosticEffect.Unknown
                let services = servicesByFinding[finding].ToList()
                let diagnostic = services is [var service, ..] ? ExplainEndpoints(service, finding) : finding.Diagnostic
@@ -32,32 +31,15 @@ internal static class ServiceFindings
     }
 
     /// <summary>
-    /// Returns a finding if a Service has other IPs than it requests or than the allocator would assign. This is a
-    /// prediction and not part of the verdict, because the current IPs may work.
+    /// Returns a finding if a Service keeps other IPs than it requests. It is not part of the verdict, because the
+    /// current IPs may work.
     /// </summary>
-    public static Diagnostic? CheckAssignedAddresses(ServiceView service)
-    {
-        if (!service.HasAddress || service.Outcome is not { } outcome)
-            return null;
-        var isDifferenceExplained = service.Health.Findings.Any(finding => finding.Code
-            is nameof(AddressHealthReason.StatusWriterConflict) or nameof(AddressHealthReason.DuplicateAllocation));
-        if (isDifferenceExplained && !service.IsStatusCurrent)
-            return null;
-
-        if (service.IsPending)
-            return outcome.GetFailure();
-
-        if (service.IsStatusCurrent)
-            return null;
-        var outdated = Finding.Create(DiagnosticSeverity.Error, FindingReason.StatusOutdated, service.Name.ToObjectId(),
-            $"The Service's status shows {string.Join(", ", service.Request.AssignedAddresses)}, but should show "
-                + $"{outcome.Addresses} from pool \"{outcome.Pool}\"");
-        return outdated with { Cause = $"The status does not show the IPs from pool \"{outcome.Pool}\"" };
-    }
+    public static Diagnostic? CheckAssignedAddresses(ServiceView service) =>
+        service.HasAddress ? service.AllocationFailure : null;
 
     /// <summary>Adds what the workloads show about missing endpoints. The verdict does not know them.</summary>
     private static Diagnostic ExplainEndpoints(ServiceView service, HealthFinding finding) =>
         finding.Code is nameof(PlacementReason.NoEndpoints) or nameof(HealthReason.EndpointsTerminating)
-            ? EndpointFindings.Find(service.DryRun.ServicePods, service.Object.Metadata.Key) ?? finding.Diagnostic
+            ? EndpointFindings.Find(service.Cluster.ServicePods, service.Object.Metadata.Key) ?? finding.Diagnostic
             : finding.Diagnostic;
 }

@@ -13,24 +13,24 @@ internal static class UnmanagedServiceFindings
     /// <summary>How long another load balancer may take to assign an IP.</summary>
     private static readonly TimeSpan AllocationTimeout = TimeSpan.FromMinutes(5);
 
-    public static IEnumerable<Diagnostic> Find(DryRun dryRun, GatewayView view) =>
+    public static IEnumerable<Diagnostic> Find(ClusterView cluster, GatewayView view) =>
     [
-        .. dryRun.UnmanagedServices.Where(service => IsWaiting(dryRun, service))
-            .Select(service => DescribeOtherClass(dryRun, service)),
-        .. view.Owners.SelectMany(owner => FindForOwner(dryRun, view, owner)),
+        .. cluster.UnmanagedServices.Where(service => IsWaiting(cluster, service))
+            .Select(service => DescribeOtherClass(cluster, service)),
+        .. view.Owners.SelectMany(owner => FindForOwner(cluster, view, owner)),
     ];
 
     /// <summary>Returns whether a Service of another class has waited too long for an IP.</summary>
-    public static bool IsWaiting(DryRun dryRun, Service service) =>
-        dryRun.Pods.Count > 0
+    public static bool IsWaiting(ClusterView cluster, Service service) =>
+        cluster.Pods.Count > 0
         && service is { Status.LoadBalancer.Ingress: null or [], Metadata.DeletionTimestamp: null }
-        && dryRun.Snapshot.Timestamp - service.Metadata.CreationTimestamp > AllocationTimeout;
+        && cluster.Snapshot.Timestamp - service.Metadata.CreationTimestamp > AllocationTimeout;
 
     /// <summary>Explains why Clarion ignores a LoadBalancer Service. A waiting Service is an error.</summary>
-    public static Diagnostic DescribeOtherClass(DryRun dryRun, Service service)
+    public static Diagnostic DescribeOtherClass(ClusterView cluster, Service service)
     {
-        var clarionClass = dryRun.LoadBalancerClass;
-        var isWaiting = IsWaiting(dryRun, service);
+        var clarionClass = cluster.LoadBalancerClass;
+        var isWaiting = IsWaiting(cluster, service);
         var mismatch = $"The Service has {DescribeClass(service.Spec.LoadBalancerClass)}, and Clarion handles Services "
             + $"with {DescribeClass(clarionClass)}";
         var finding = Finding.Create(
@@ -47,15 +47,15 @@ internal static class UnmanagedServiceFindings
     }
 
     /// <param name="subject">A Gateway or an IngressClass.</param>
-    public static IEnumerable<Diagnostic> FindForOwner(DryRun dryRun, GatewayView view, ObjectId subject)
+    public static IEnumerable<Diagnostic> FindForOwner(ClusterView cluster, GatewayView view, ObjectId subject)
     {
         // Clarion's class is known only from the arguments of its pods.
-        if (dryRun.Pods.Count == 0)
+        if (cluster.Pods.Count == 0)
             return [];
 
         // A class that is requested explicitly can belong to a second installation of Clarion.
         var requestedClass = view.Served.Find(subject)?.LoadBalancerClass;
-        return from service in dryRun.UnmanagedServices
+        return from service in cluster.UnmanagedServices
                where view.IsEntryPoint(subject, service) && HasAddressFromClarion(service)
                let serviceClass = service.Spec.LoadBalancerClass
                let isRequested = requestedClass is not null && serviceClass == requestedClass
@@ -65,7 +65,7 @@ internal static class UnmanagedServiceFindings
                    subject,
                    $"Clarion no longer announces the IP of Service {service.Metadata.Key}, because the Service has "
                        + $"{DescribeClass(serviceClass)} and Clarion handles Services with "
-                       + DescribeClass(dryRun.LoadBalancerClass));
+                       + DescribeClass(cluster.LoadBalancerClass));
     }
 
     /// <summary>A Service without the condition was given to another load balancer, for example by a webhook.</summary>

@@ -12,7 +12,7 @@ namespace Clarion.Inspection.Findings;
 /// Queries the agents of <c>clarion vip</c> through the API server's pod proxy, and checks that the controller knows
 /// their addresses. An instance reads once. It sends no request in a cluster without agents.
 /// </summary>
-internal sealed class VipReader(ClusterSession session, DryRun dryRun)
+internal sealed class VipReader(ClusterSession session, ClusterView cluster)
 {
     private const string ControlPlaneLabel = "node-role.kubernetes.io/control-plane";
 
@@ -23,7 +23,7 @@ internal sealed class VipReader(ClusterSession session, DryRun dryRun)
 
     public async Task<VipView> ReadAsync(CancellationToken cancellationToken)
     {
-        var agents = dryRun.Snapshot.VipAgents;
+        var agents = cluster.Snapshot.VipAgents;
 
         // The permission is optional, and most clusters have no agents, so only the summary mentions its absence.
         if (agents.Error is { Reason: not ApiErrorReason.Forbidden } error)
@@ -39,7 +39,7 @@ internal sealed class VipReader(ClusterSession session, DryRun dryRun)
         }
 
         var addresses = new List<ObservedVip>();
-        foreach (var address in dryRun.Snapshot.Vips)
+        foreach (var address in cluster.Snapshot.Vips)
         {
             var group = reports.FindAll(entry => VipPods.GetAddresses(entry.Pod).Contains(address));
             addresses.Add(new ObservedVip(address, CheckOwners(address, group)));
@@ -54,10 +54,10 @@ internal sealed class VipReader(ClusterSession session, DryRun dryRun)
     /// <summary>Reports what the agents cannot know. It is a warning, because an agent may run under systemd.</summary>
     private void FindNodesWithoutAgent()
     {
-        var nodes = dryRun.Snapshot.Nodes.Items
+        var nodes = cluster.Snapshot.Nodes.Items
             .Where(node => node.Metadata.Labels?.ContainsKey(ControlPlaneLabel) == true)
             .Select(node => node.Metadata.Name)
-            .Where(name => dryRun.Snapshot.VipAgents.Items.All(pod => pod.Spec.NodeName != name));
+            .Where(name => cluster.Snapshot.VipAgents.Items.All(pod => pod.Spec.NodeName != name));
         findings.AddRange(nodes.Select(name => Finding.Create(
             DiagnosticSeverity.Warning, FindingReason.VipProblem, new ObjectId("Node", name),
             $"Control-plane node {name} has no clarion-vip pod, so the virtual IP cannot fail over to it")));
@@ -65,7 +65,7 @@ internal sealed class VipReader(ClusterSession session, DryRun dryRun)
 
     /// <summary>Reports the Services to which kube-proxy sends the API server's traffic (CVE-2020-8554).</summary>
     private void FindDivertingServices(IpAddress address, int apiPort) => findings.AddRange(
-        from service in dryRun.Snapshot.Services.Items.Concat(dryRun.Snapshot.OtherServices.Items)
+        from service in cluster.Snapshot.Services.Items.Concat(cluster.Snapshot.OtherServices.Items)
         where IpAddress.ParseDistinct(service.Spec.ExternalIPs ?? []).Contains(address)
         where service.Spec.Ports?.Any(port => port.Port == apiPort && port.Protocol is null or "TCP") == true
         select Finding.Create(
@@ -129,9 +129,9 @@ internal sealed class VipReader(ClusterSession session, DryRun dryRun)
     /// <summary>Reports a virtual IP that is in a pool, if the controller may not read the pods that have it.</summary>
     private async Task CheckReservationAsync(IpAddress address, CancellationToken cancellationToken)
     {
-        var pool = dryRun.Configuration.Pools.FirstOrDefault(candidate => candidate.Contains(address));
-        var controller = dryRun.Pods.FirstOrDefault(pod => !pod.IsSpeaker)?.Object;
-        if (pool is null || controller is null || dryRun.Snapshot.ConfiguredVips.Contains(address))
+        var pool = cluster.Configuration.Pools.FirstOrDefault(candidate => candidate.Contains(address));
+        var controller = cluster.Pods.FirstOrDefault(pod => !pod.IsSpeaker)?.Object;
+        if (pool is null || controller is null || cluster.Snapshot.ConfiguredVips.Contains(address))
             return;
         var ns = controller.Metadata.Namespace;
         var request = new SubjectAccessReview

@@ -25,7 +25,7 @@ internal static class PathSections
     ];
 
     /// <summary>Creates the table of sites, the worst first.</summary>
-    public static TableSection CreateSitesTable(DryRun dryRun, GatewayView view, IEnumerable<Site> sites) => new(
+    public static TableSection CreateSitesTable(ClusterView cluster, GatewayView view, IEnumerable<Site> sites) => new(
         "sites",
         [
             new Column("SITE", "host"), new Column("STATE", "state"), new Column("CERTIFICATE", "certificateExpiry"),
@@ -33,7 +33,7 @@ internal static class PathSections
         ],
         [
             .. from site in sites
-               let path = TrafficPath.ForSite(dryRun, view, site)
+               let path = TrafficPath.ForSite(cluster, view, site)
                orderby path.State descending
                select new Cell[]
                {

@@ -9,9 +9,9 @@ namespace Clarion.Inspection.Sites;
 /// <summary>Builds the path of a Service, whose first two steps are also those of a site.</summary>
 internal static class ServicePath
 {
-    public static TrafficPath Create(DryRun dryRun, ServiceView service)
+    public static TrafficPath Create(ClusterView cluster, ServiceView service)
     {
-        var findings = ServiceFindings.Find(service).Select(dryRun.Snapshot.WithNamespace).ToLookup(GetStage);
+        var findings = ServiceFindings.Find(service).Select(cluster.Snapshot.WithNamespace).ToLookup(GetStage);
         var podState = StepState.Ok;
         if (service.Endpoints is null)
             podState = StepState.Unverified;

@@ -8,7 +8,7 @@ using Clarion.Translation.Views;
 namespace Clarion.Inspection.Sites;
 
 /// <summary>Builds the path of a site, and assigns the findings of the objects on that path to its steps.</summary>
-internal sealed class SitePath(DryRun dryRun, GatewayView view, Site site)
+internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
 {
     private readonly List<ObjectId> owners = [.. site.Rules.Select(rule => rule.Owner).Distinct()];
     private readonly IReadOnlyList<ServedRule> rules = site.MainRules;
@@ -16,7 +16,7 @@ internal sealed class SitePath(DryRun dryRun, GatewayView view, Site site)
 
     public TrafficPath Create()
     {
-        var routeFindings = FindInRoutes().Select(dryRun.Snapshot.WithNamespace).ToList();
+        var routeFindings = FindInRoutes().Select(cluster.Snapshot.WithNamespace).ToList();
         if (view.Served.View is null)
         {
             var path = CreateRuleOnly(StepState.Unverified, ["not checked"], routeFindings);
@@ -35,14 +35,14 @@ internal sealed class SitePath(DryRun dryRun, GatewayView view, Site site)
             return CreateRuleOnly(state, lines, routeFindings);
         }
 
-        var services = owners.Select(owner => view.FindService(dryRun, owner)).OfType<ServiceView>().ToList();
+        var services = owners.Select(owner => view.FindService(cluster, owner)).OfType<ServiceView>().ToList();
         var findings = FindInOwners().Concat(routeFindings).Where(AffectsSite)
             .Select(finding => (Stage: GetStage(finding), Finding: finding))
             .Concat(
                 from finding in services.SelectMany(ServiceFindings.Find)
                 let isAboutAddress = ServicePath.GetStage(finding) == PathStage.Address
                 select (Stage: isAboutAddress ? PathStage.Address : PathStage.Nodes, Finding: finding))
-            .ToLookup(entry => entry.Stage, entry => dryRun.Snapshot.WithNamespace(entry.Finding));
+            .ToLookup(entry => entry.Stage, entry => cluster.Snapshot.WithNamespace(entry.Finding));
         return new TrafficPath(
             site.Host,
             [
@@ -125,7 +125,7 @@ internal sealed class SitePath(DryRun dryRun, GatewayView view, Site site)
     private IEnumerable<Diagnostic> FindInOwners() =>
     [
         .. GatewayFindings.CheckPods(view),
-        .. owners.SelectMany(owner => UnmanagedServiceFindings.FindForOwner(dryRun, view, owner)),
+        .. owners.SelectMany(owner => UnmanagedServiceFindings.FindForOwner(cluster, view, owner)),
         .. from gateway in view.Gateways
            let id = gateway.Metadata.Key.ToObjectId("Gateway")
            where owners.Contains(id)
@@ -151,7 +151,7 @@ internal sealed class SitePath(DryRun dryRun, GatewayView view, Site site)
         if (item is Ingress ingress)
         {
             return view.FindClass(ingress) is null
-                ? [MissingClassFindings.DescribeUnserved(dryRun, view, ingress)]
+                ? [MissingClassFindings.DescribeUnserved(cluster, view, ingress)]
                 : IngressFindings.FindForIngress(view, ingress);
         }
 

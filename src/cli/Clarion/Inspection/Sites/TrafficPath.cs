@@ -29,10 +29,11 @@ internal sealed record TrafficPath(string Name, IReadOnlyList<TrafficStep> Steps
         init;
     }
 
-    public static TrafficPath ForService(DryRun dryRun, ServiceView service) => ServicePath.Create(dryRun, service);
+    public static TrafficPath ForService(ClusterView cluster, ServiceView service) =>
+        ServicePath.Create(cluster, service);
 
-    public static TrafficPath ForSite(DryRun dryRun, GatewayView view, Site site) =>
-        new SitePath(dryRun, view, site).Create();
+    public static TrafficPath ForSite(ClusterView cluster, GatewayView view, Site site) =>
+        new SitePath(cluster, view, site).Create();
 }
 
 /// <summary>One step of a <see cref="TrafficPath"/>.</summary>

@@ -142,8 +142,8 @@ public sealed class OverviewTests
     private static async Task<PageContent> CreatePageAsync(RecordedApiServer api, string page = "")
     {
         await using var session = CreateSession(api);
-        var dryRun = new DryRun((await new ClusterSnapshotReader(session).ReadAsync(Cancellation)).ValueOrThrow);
-        var polled = await PolledState.QueryAsync(session, dryRun, Cancellation);
-        return new Overview(dryRun, polled, new ListResult<Api.Core.Event>([], null)).FindPage(new PageQuery(page))!;
+        var cluster = new ClusterView((await new ClusterSnapshotReader(session).ReadAsync(Cancellation)).ValueOrThrow);
+        var polled = await PolledState.QueryAsync(session, cluster, Cancellation);
+        return new Overview(cluster, polled, new ListResult<Api.Core.Event>([], null)).FindPage(new PageQuery(page))!;
     }
 }

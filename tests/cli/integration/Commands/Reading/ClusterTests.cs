@@ -23,9 +23,7 @@ public abstract class ClusterTests(ServerFixture api)
         await using var cluster = await StartAnnouncingClusterAsync();
         var explanation = await RunJsonAsync(cluster, $"explain {cluster.Namespace}/web");
         Assert.Equal(["10.7.0.1"], ToStrings(explanation["service"]!["addresses"]!));
-        Assert.Equal("first Selected", DescribeRow(explanation["pools"]!, "pool", "first", "reason"));
-        var owner = (string)explanation["announcement"]!["owner"]!;
-        Assert.Equal([owner], ToStrings(explanation["announcement"]!["announcedBy"]!));
+        var owner = Assert.Single(ToStrings(explanation["announcement"]!["announcedBy"]!));
         Assert.Equal($"{owner} Owner", DescribeRow(explanation["nodes"]!, "node", owner, "reason"));
         Assert.Equal("all Applies", DescribeRow(explanation["l2Advertisements"]!, "name", "all", "reason"));
         Assert.Equal(1, (int)explanation["traffic"]!["endpoints"]!["usable"]!);
@@ -51,7 +49,7 @@ public abstract class ClusterTests(ServerFixture api)
         var status = await RunJsonAsync(cluster, "status", ExitCode.ProblemFound);
         Assert.Contains("ControllerNotReady", GetWarningCodes(status));
         Assert.Equal(1, (int)status["summary"]!["services"]!["withAddress"]!);
-        Assert.Equal("{\"used\":1,\"free\":15}", status["pools"]![0]!["used"]!["ipv4"]!.ToJsonString());
+        Assert.Equal("{\"used\":1}", status["pools"]![0]!["used"]!["ipv4"]!.ToJsonString());
     }
 
     [Fact]

@@ -208,7 +208,7 @@ public sealed class DiagnosisTests
     [InlineData("192.0.2.1111", "\"192.0.2.1111\" is not an IP address")]
     [InlineData("198.51.100.1", "198.51.100.1 is not in any pool")]
     [InlineData("2001:db8::1", "The Service requests 2001:db8::1, but its ClusterIPs are IPv4")]
-    public async Task Explain_command_reports_why_a_requested_IP_is_unusable_and_marks_no_pool_as_LowerPriority(
+    public async Task Explain_command_reports_why_a_requested_IP_is_unusable(
         string requestedIp, string expectedReason)
     {
         await using var api = await RecordedApiServer.StartAsync("healthy");
@@ -218,8 +218,7 @@ public sealed class DiagnosisTests
              spec: {type: LoadBalancer, clusterIPs: [10.96.0.9]}}
             """);
         var result = await RecordedCli.RunAsync(api, "explain shop/new");
-        Assert.Contains(expectedReason, result.Output.Split("Pools")[0], StringComparison.Ordinal);
-        Assert.DoesNotContain("LowerPriority", result.Output, StringComparison.Ordinal);
+        Assert.Contains(expectedReason, result.Output, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -287,13 +286,13 @@ public sealed class DiagnosisTests
             """);
         var run = await RecordedCli.RunAsync(api, "explain 192.0.2.7");
         Assert.Contains("Used by others:   shop/cloud\n", run.Output, StringComparison.Ordinal);
-        Assert.DoesNotContain("The address is free", run.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("No Service has the address", run.Output, StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData("192.0.2.7", "192.0.2.7 is in spec.externalIPs of Service shop/internal.")]
+    [InlineData("192.0.2.7", "Used by others:   shop/internal\n")]
     [InlineData("192.0.2.0", "192.0.2.0 is excluded by avoidBuggyIPs")]
-    [InlineData("192.0.2.8", "The address is free")]
+    [InlineData("192.0.2.8", "No Service has the address")]
     public async Task Explain_command_reports_whether_an_unassigned_IP_is_available(string ip, string expected)
     {
         await using var api = await RecordedApiServer.StartAsync("healthy");
@@ -322,8 +321,7 @@ public sealed class DiagnosisTests
             service["metadata"]!["annotations"]!["metallb.io/loadBalancerIPs"] = "192.0.2.1");
         var result = JsonNode.Parse((await RecordedCli.RunAsync(api, "explain shop/web -o json")).Output)!;
         Assert.Equal("AddressReserved", (string?)result["service"]!["allocation"]);
-        Assert.Contains(
-            OwnerMessage, (string?)result["pools"]![0]!["explanation"]!["message"], StringComparison.Ordinal);
+        Assert.Contains(OwnerMessage, (string?)result["whatToDo"]![0], StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using Clarion.Commands.Planning;
 using Clarion.Inspection;
 using Clarion.Tests.Integration.Commands.Dashboard;
 
@@ -18,20 +19,17 @@ internal static class EverydayCluster
         return api;
     }
 
-    private static void Allocate(RecordedApiServer api, DryRun dryRun)
+    private static void Allocate(RecordedApiServer api, ClusterView cluster)
     {
-        if (!dryRun.Pods.Any(pod => pod is { IsSpeaker: false, IsReady: true }))
+        if (!cluster.Pods.Any(pod => pod is { IsSpeaker: false, IsReady: true }))
             return;
-        foreach (var service in dryRun.Services.Where(service => service.Outcome?.Addresses.Count > 0))
-        {
-            var address = service.Outcome!.Value.Addresses.First;
-            api.Set($"Service/{service.Name.Name}/status/loadBalancer/ingress", $"[{{ip: {address}}}]");
-        }
+        foreach (var (name, outcome) in new DryRun(cluster).Allocate().Where(entry => entry.Value.Addresses.Count > 0))
+            api.Set($"Service/{name.Name}/status/loadBalancer/ingress", $"[{{ip: {outcome.Addresses.First}}}]");
     }
 
-    private static void Announce(RecordedApiServer api, DryRun dryRun)
+    private static void Announce(RecordedApiServer api, ClusterView cluster)
     {
-        var owners = dryRun.Planner.Placements.Values.Where(placement => placement.Owner is not null)
+        var owners = new DryRun(cluster).Planner.Placements.Values.Where(placement => placement.Owner is not null)
             .GroupBy(placement => placement.Owner!.Value.Value);
         foreach (var placements in owners)
         {
@@ -46,10 +44,10 @@ internal static class EverydayCluster
         }
     }
 
-    private static async Task<DryRun> ReadAsync(RecordedApiServer api)
+    private static async Task<ClusterView> ReadAsync(RecordedApiServer api)
     {
         await using var session = OverviewTests.CreateSession(api);
         var snapshot = await new ClusterSnapshotReader(session).ReadAsync(TestContext.Current.CancellationToken);
-        return new DryRun(snapshot.ValueOrThrow);
+        return new ClusterView(snapshot.ValueOrThrow);
     }
 }

@@ -24,7 +24,7 @@ internal static class EverydayMistakes
 
     private static EverydayMistake[] InPools =>
     [
-        new("no pool", "IPAddressPool", $"{AllServices}.*create an IPAddressPool", api => api.Remove("IPAddressPool")),
+        new("no pool", "IPAddressPool", $"create an IPAddressPool.*{AllServices}", api => api.Remove("IPAddressPool")),
         new("pool in the wrong namespace", "IPAddressPool/default/first", AllServices, api => api
             .Set($"{Pool}/metadata/namespace", "default").Set($"{Advertisement}/spec/ipAddressPools", "[first]")),
         new("reversed range", Pool, $"is reversed.*{AllServices}",

@@ -198,10 +198,12 @@ internal sealed class RecordedApiServer : IAsyncDisposable
             var selected = matchingObjects
                 .Where(item => MatchesFieldSelector(item, context.Request.Query["fieldSelector"].ToString()))
                 .Where(item => MatchesLabelSelector(item, context.Request.Query["labelSelector"].ToString()));
+            var hasStatus = requestPath.Resource is "services" or "ipaddresspools";
+            var controller = new RecordedController(hasStatus ? objects : []);
             return WriteAsync(context, new JsonObject
             {
                 ["metadata"] = new JsonObject { ["resourceVersion"] = "1" },
-                ["items"] = new JsonArray([.. selected.Select(item => item.DeepClone())]),
+                ["items"] = new JsonArray([.. selected.Select(controller.AddStatus)]),
             });
         }
 

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Clarion.CommandLine;
 using Clarion.Output;
 
@@ -25,17 +24,6 @@ public sealed class RequestTests
         Assert.Equal(22, api.Requests.Count);
         Assert.DoesNotContain(
             api.Requests, request => request.StartsWith("GET /api/v1/pods", StringComparison.Ordinal));
-    }
-
-    [Fact]
-    public async Task Status_command_lists_namespaces_when_a_pool_selects_them_by_label()
-    {
-        await using var api = await RecordedApiServer.StartAsync("healthy");
-        api.Modify("IPAddressPool", "first", pool => pool["spec"]!["serviceAllocation"] =
-            JsonNode.Parse("""{"namespaceSelectors": [{"matchLabels": {"team": "x"}}]}"""));
-        await RecordedCli.RunAsync(api, "status");
-        Assert.Equal(23, api.Requests.Count);
-        Assert.Contains("GET /api/v1/namespaces?limit=5000", api.Requests);
     }
 
     [Fact]

@@ -38,7 +38,7 @@ public sealed class VipReservationTests(ControllerApiServerFixture api) : IClass
             "first", pool => pool.Status is { AssignedIPv4: 1, AvailableIPv4: 2, AvailableIPv6: 3 });
         await CreateControllerPodAsync(harness);
         var explanation = await RunAsync(harness, $"explain {harness.Namespace}/field");
-        Assert.Equal("AddressReserved", (string?)explanation["pools"]![0]!["reason"]);
+        Assert.Equal("AddressReserved", (string?)explanation["service"]!["allocation"]);
     }
 
     [Fact]

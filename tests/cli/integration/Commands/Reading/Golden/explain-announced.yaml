@@ -37,45 +37,15 @@ health:
   - n1
   - n2
   cause: NoEndpoints
-pools:
-- pool: bank
-  reason: PoolNotAllowed
-  explanation:
-    message: The pool is reserved for namespace bank.
-    remedy: Make the Service's namespace and labels match the pool's serviceAllocation, or use another pool.
-    docs: https://clarion-lb.dev/reference/reasons/#poolnotallowed
-- pool: first
-  reason: Selected
-  explanation:
-    message: The Service's address is from this pool.
-    remedy: No action needed.
-    docs: https://clarion-lb.dev/reference/reasons/#selected
-- pool: manual
-  reason: NotRequested
-  explanation:
-    message: "The pool assigns addresses only on request (autoAssign: false)."
-    remedy: To use this pool, request it with the metallb.io/address-pool annotation, or request one of its addresses.
-    docs: https://clarion-lb.dev/reference/reasons/#notrequested
-- pool: broken
-  reason: PoolInvalid
-  explanation:
-    message: The pool is invalid and assigns no new addresses.
-    remedy: Run "clarion warnings" to see the validation error, and fix the pool.
-    docs: https://clarion-lb.dev/reference/reasons/#poolinvalid
 announcement:
   announcedBy:
   - n1
   - n2
-  owner: n1
-  reason: Claimed
-  interfaces:
-  - eth0
-  - eth9
+  reason: Ranked
 nodes:
 - node: n1
   reason: Owner
   weight: 0
-  load: 1
   explanation:
     message: The node announces the Service.
     remedy: No action needed.
@@ -83,7 +53,6 @@ nodes:
 - node: n2
   reason: Successor
   weight: 0
-  load: 0
   explanation:
     message: The node is a standby that takes over if the nodes ranked above it fail.
     remedy: No action needed. To prefer this node, give it a weight in the L2Advertisement's preferredNodeSelectors.
@@ -91,7 +60,6 @@ nodes:
 - node: n3
   reason: SpeakerNotReady
   weight: 0
-  load: 0
   explanation:
     message: The node or its speaker pod is not Ready.
     remedy: "Check the node's speaker pod: kubectl -n metallb-system get pods -l component=speaker -o wide."
@@ -99,7 +67,6 @@ nodes:
 - node: n4
   reason: NodeLabeledExcludeBalancers
   weight: 0
-  load: 0
   explanation:
     message: The node is excluded by label.
     remedy: Remove the label node.kubernetes.io/exclude-from-external-load-balancers from the node, or start the speakers with --ignore-exclude-lb.

@@ -32,24 +32,14 @@ health:
   - n1
   bgpNodes: []
   cause: null
-pools:
-- pool: first
-  reason: Selected
-  explanation:
-    message: The Service's address is from this pool.
-    remedy: No action needed.
-    docs: https://clarion-lb.dev/reference/reasons/#selected
 announcement:
   announcedBy:
   - n1
-  owner: n1
   reason: Claimed
-  interfaces: []
 nodes:
 - node: n1
   reason: Owner
   weight: 0
-  load: 1
   explanation:
     message: The node announces the Service.
     remedy: No action needed.

@@ -33,40 +33,13 @@ health:
   layer2Nodes: []
   bgpNodes: []
   cause: NoLocalEndpoints
-pools:
-- pool: bank
-  reason: PoolNotAllowed
-  explanation:
-    message: The pool is reserved for namespace bank.
-    remedy: Make the Service's namespace and labels match the pool's serviceAllocation, or use another pool.
-    docs: https://clarion-lb.dev/reference/reasons/#poolnotallowed
-- pool: first
-  reason: Selected
-  explanation:
-    message: The Service's address is from this pool.
-    remedy: No action needed.
-    docs: https://clarion-lb.dev/reference/reasons/#selected
-- pool: manual
-  reason: NotRequested
-  explanation:
-    message: "The pool assigns addresses only on request (autoAssign: false)."
-    remedy: To use this pool, request it with the metallb.io/address-pool annotation, or request one of its addresses.
-    docs: https://clarion-lb.dev/reference/reasons/#notrequested
-- pool: broken
-  reason: PoolInvalid
-  explanation:
-    message: The pool is invalid and assigns no new addresses.
-    remedy: Run "clarion warnings" to see the validation error, and fix the pool.
-    docs: https://clarion-lb.dev/reference/reasons/#poolinvalid
 announcement:
   announcedBy: []
-  owner: null
   reason: NoLocalEndpoints
 nodes:
 - node: n1
   reason: NoLocalEndpoints
   weight: 0
-  load: 1
   explanation:
     message: externalTrafficPolicy is Local, and the node has no ready endpoint.
     remedy: Run one of the Service's pods on the node, or set externalTrafficPolicy to Cluster.
@@ -74,7 +47,6 @@ nodes:
 - node: n2
   reason: NoLocalEndpoints
   weight: 0
-  load: 0
   explanation:
     message: externalTrafficPolicy is Local, and the node has no ready endpoint.
     remedy: Run one of the Service's pods on the node, or set externalTrafficPolicy to Cluster.
@@ -82,7 +54,6 @@ nodes:
 - node: n3
   reason: NoLocalEndpoints
   weight: 0
-  load: 0
   explanation:
     message: externalTrafficPolicy is Local, and the node has no ready endpoint.
     remedy: Run one of the Service's pods on the node, or set externalTrafficPolicy to Cluster.
@@ -90,7 +61,6 @@ nodes:
 - node: n4
   reason: NodeLabeledExcludeBalancers
   weight: 0
-  load: 0
   explanation:
     message: The node is excluded by label.
     remedy: Remove the label node.kubernetes.io/exclude-from-external-load-balancers from the node, or start the speakers with --ignore-exclude-lb.

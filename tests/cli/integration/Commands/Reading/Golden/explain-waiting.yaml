@@ -27,31 +27,6 @@ service:
   created: "2025-12-31T23:50:00Z"
   allocation: PoolExhausted
 health: []
-pools:
-- pool: bank
-  reason: PoolNotAllowed
-  explanation:
-    message: The pool is reserved for namespace bank.
-    remedy: Make the Service's namespace and labels match the pool's serviceAllocation, or use another pool.
-    docs: https://clarion-lb.dev/reference/reasons/#poolnotallowed
-- pool: first
-  reason: PoolExhausted
-  explanation:
-    message: The pool has no free IPv4 address (4 in use).
-    remedy: Add addresses to the pool, or delete unused Services.
-    docs: https://clarion-lb.dev/reference/reasons/#poolexhausted
-- pool: manual
-  reason: NotRequested
-  explanation:
-    message: "The pool assigns addresses only on request (autoAssign: false)."
-    remedy: To use this pool, request it with the metallb.io/address-pool annotation, or request one of its addresses.
-    docs: https://clarion-lb.dev/reference/reasons/#notrequested
-- pool: broken
-  reason: PoolInvalid
-  explanation:
-    message: The pool is invalid and assigns no new addresses.
-    remedy: Run "clarion warnings" to see the validation error, and fix the pool.
-    docs: https://clarion-lb.dev/reference/reasons/#poolinvalid
 announcement: {}
 nodes: []
 l2Advertisements: []

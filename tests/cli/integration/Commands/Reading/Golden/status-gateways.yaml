@@ -79,8 +79,8 @@ warnings:
   finding:
     code: PoolExhausted
     field: ""
-    detail: Pool "first" is full. Affects 1 Service (shop/back), 1 Gateway (shop/back).
-    fix: Add addresses to a pool or delete unused Services. An address is assigned as soon as one is free.
+    detail: Pool "first" is full. Add addresses to a pool or delete unused Services. An address is assigned as soon as one is free. Affects 1 Service (shop/back), 1 Gateway (shop/back).
+    fix: ""
     effect: Down
     affected:
     - kind: Service

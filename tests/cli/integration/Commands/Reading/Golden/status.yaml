@@ -140,8 +140,8 @@ warnings:
   finding:
     code: PoolExhausted
     field: ""
-    detail: "Pool \"first\" is full; pool \"bank\" is reserved for other Services; pool \"manual\" assigns addresses only on request (autoAssign: false); pool \"broken\" is invalid. Affects 1 Service (shop/waiting)."
-    fix: Add addresses to a pool or delete unused Services. An address is assigned as soon as one is free.
+    detail: "Pool \"first\" is full; pool \"bank\" is reserved for other Services; pool \"manual\" assigns addresses only on request (autoAssign: false); pool \"broken\" is invalid. Add addresses to a pool or delete unused Services. An address is assigned as soon as one is free. Affects 1 Service (shop/waiting)."
+    fix: ""
     effect: Down
     affected:
     - kind: Service

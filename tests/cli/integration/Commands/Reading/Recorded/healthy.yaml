@@ -39,6 +39,7 @@ items:
     - type: clarion-lb.dev/AddressAllocated
       status: "True"
       reason: Allocated
+      message: Assigned 192.0.2.1 from pool "first".
       lastTransitionTime: "2025-12-28T00:00:00Z"
 - kind: EndpointSlice
   metadata: {name: web-1, namespace: shop, labels: {kubernetes.io/service-name: web}}
