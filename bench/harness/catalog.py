@@ -20,5 +20,9 @@ SCENARIOS = {
     "scale": Scenario("largecluster.scenarios:run_scale"),
     "proxy": Scenario("proxies.scenarios:run_proxy", chart_filter="100 bytes: CPU time"),
     "routes": Scenario("proxies.scenarios:run_routes"),
+    "gateway-changes": Scenario("gateways.scenarios:run_changes"),
+    "gateway-rollout": Scenario("gateways.rollout:run"),
+    "gateway-routes": Scenario("gateways.scenarios:run_many_routes"),
+    "listener-sets": Scenario("gateways.scenarios:run_listener_sets"),
     "control-plane-vip": Scenario("controlplane.scenarios:run"),
 }

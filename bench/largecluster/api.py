@@ -26,15 +26,9 @@ METALLB = f"/apis/metallb.io/v1beta1/namespaces/{NAMESPACE}"
 L2_STATUSES = f"{METALLB}/servicel2statuses"
 INGRESSES = "/apis/networking.k8s.io/v1/namespaces/default/ingresses"
 
-ETCD_FOLDERS = {
-    NODES: "minions",
-    PODS: f"pods/{NAMESPACE}",
-    SERVICES: "services/specs/default",
-    SLICES: "endpointslices/default",
-    CLUSTER_IPS: "ipaddresses",
-    L2_STATUSES: f"metallb.io/servicel2statuses/{NAMESPACE}",
-    INGRESSES: "ingress/default",
-}
+# The resources whose folder in etcd has another name. A custom resource's folder starts with its group.
+ETCD_FOLDERS = {"nodes": "minions", "services": "services/specs", "ingresses": "ingress"}
+CUSTOM_GROUPS = ["metallb.io", "gateway.networking.k8s.io"]
 OBJECTS_PER_TRANSACTION = 50
 TIMEOUT_SECONDS = 300
 
@@ -62,26 +56,35 @@ class Api(threading.local):
     def patch(self, path, body):
         return json.loads(self._send("PATCH", path, body))
 
+    def delete(self, path):
+        self._send("DELETE", path)
+
     def count_requests(self):
         """Returns the number of requests from service accounts so far. Only the load balancer uses one."""
         pattern = r'^apiserver_flowcontrol_dispatched_requests_total\{flow_schema="service-accounts".* (\S+)$'
         return sum(int(float(count)) for count in re.findall(pattern, self._send("GET", "/metrics"), re.MULTILINE))
 
-    def load(self, collection, objects):
-        """Writes objects to etcd, which is much faster than creating them, and waits for the API server's cache."""
+    def load(self, collection, objects, batch_size=OBJECTS_PER_TRANSACTION):
+        """Writes objects to etcd, which is much faster than creating them, and waits for the API server's cache.
+
+        The objects of a batch share a resourceVersion, so a watch that restarts within a batch misses the rest of it.
+        """
         objects = iter(objects)
         last_path = None
-        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", 2379, timeout=TIMEOUT_SECONDS)) as etcd:
-            with lan.inside("cp"):
-                etcd.connect()
-            while batch := list(itertools.islice(objects, OBJECTS_PER_TRANSACTION)):
-                puts = [_create_put(collection, item) for item in batch]
-                etcd.request("POST", "/v3/kv/txn", json.dumps({"success": puts}))
-                if not (result := json.load(etcd.getresponse())).get("succeeded"):
-                    raise ClusterError(f"etcd rejected the objects of {collection}: {result}")
+        with _connect_to_etcd() as etcd:
+            while batch := list(itertools.islice(objects, batch_size)):
+                _commit(etcd, collection, [_create_put(collection, item) for item in batch])
                 last_path = f"{collection}/{batch[-1]['metadata']['name']}?resourceVersion=0"
         if last_path:
             wait_until(f"the API server has cached {collection}", lambda: self.get(last_path), TIMEOUT_SECONDS)
+
+    @staticmethod
+    def unload(collection, names):
+        """Deletes objects from etcd, one at a time."""
+        with _connect_to_etcd() as etcd:
+            for name in names:
+                key = _encode(key=f"{_get_etcd_folder(collection)}/{name}")
+                _commit(etcd, collection, [{"requestDeleteRange": key}])
 
     def _send(self, method, path, body=None):
         content_type = "application/merge-patch+json" if method == "PATCH" else "application/json"
@@ -108,10 +111,34 @@ class Api(threading.local):
         return text
 
 
+@contextlib.contextmanager
+def _connect_to_etcd():
+    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", 2379, timeout=TIMEOUT_SECONDS)) as etcd:
+        with lan.inside("cp"):
+            etcd.connect()
+        yield etcd
+
+
+def _commit(etcd, collection, operations):
+    etcd.request("POST", "/v3/kv/txn", json.dumps({"success": operations}))
+    if not (result := json.load(etcd.getresponse())).get("succeeded"):
+        raise ClusterError(f"etcd rejected the changes to {collection}: {result}")
+
+
+def _get_etcd_folder(collection):
+    group, namespace, resource = re.fullmatch(
+        r"/(?:api|apis/([^/]+))/[^/]+(?:/namespaces/([^/]+))?/([^/]+)", collection).groups()
+    parts = [group if group in CUSTOM_GROUPS else None, ETCD_FOLDERS.get(resource, resource), namespace]
+    return "/registry/" + "/".join(filter(None, parts))
+
+
+def _encode(**fields):
+    return {name: base64.b64encode(text.encode()).decode() for name, text in fields.items()}
+
+
 def _create_put(collection, item):
     metadata = item["metadata"]
     metadata.pop("resourceVersion", None)
     metadata.setdefault("creationTimestamp", "2025-01-01T00:00:00Z")
     metadata["uid"] = get_uid(collection, metadata["name"])
-    fields = {"key": f"/registry/{ETCD_FOLDERS[collection]}/{metadata['name']}", "value": json.dumps(item)}
-    return {"requestPut": {name: base64.b64encode(text.encode()).decode() for name, text in fields.items()}}
+    return {"requestPut": _encode(key=f"{_get_etcd_folder(collection)}/{metadata['name']}", value=json.dumps(item))}

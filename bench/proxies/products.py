@@ -30,8 +30,10 @@ _FORWARDED_HEADERS = [
     ("X-Forwarded-Port", "$server_port", "%[dst_port]"),
     ("X-Forwarded-Proto", "$scheme", "%[ssl_fc,iif(https,http)]"),
 ]
+# The test cluster starts its processes with a higher GOGC, which is not Traefik's default.
 _TRAEFIK = [
-    TOOLS / "traefik", "--global.checkNewVersion=false", "--serversTransport.maxIdleConnsPerHost=128",
+    "env", "GOGC=100", TOOLS / "traefik",
+    "--global.checkNewVersion=false", "--serversTransport.maxIdleConnsPerHost=128",
     f"--entryPoints.http.address=:{HTTP_PORT}", f"--entryPoints.https.address=:{HTTPS_PORT}",
 ]
 
@@ -39,13 +41,7 @@ _TRAEFIK = [
 def start_backend(api):
     """Starts nginx as the endpoint of the Service "web", and creates the certificate of the site."""
     write_file(STATE / "www/large", "x" * BODY_BYTES["/large"])
-    start_process("backend", HOST, _write_nginx_configuration("backend", f"""
-        server {{
-            listen {BACKEND_PORT} backlog=4096;
-            root {STATE}/www;
-            sendfile on;
-            location = /small {{ return 200 {"x" * BODY_BYTES["/small"]}; }}
-        }}"""))
+    start_nginx_backend("backend", BACKEND_PORT)
     api.create(SERVICES, {"metadata": {"name": "web"}, "spec": {"ports": [{"port": 80}]}})
     api.create(SLICES, {
         "metadata": {"name": "web", "labels": {"kubernetes.io/service-name": "web"}},
@@ -56,6 +52,16 @@ def start_backend(api):
     api.create("/api/v1/namespaces/default/secrets", {
         "metadata": {"name": "site"}, "type": "kubernetes.io/tls",
         "stringData": {"tls.crt": CERTIFICATE.read_text(), "tls.key": KEY.read_text()}})
+
+
+def start_nginx_backend(name, port):
+    start_process(name, HOST, _write_nginx_configuration(name, f"""
+        server {{
+            listen {port} backlog=4096;
+            root {STATE}/www;
+            sendfile on;
+            location = /small {{ return 200 {"x" * BODY_BYTES["/small"]}; }}
+        }}"""))
 
 
 def configure_clarion(api):
@@ -85,16 +91,14 @@ def configure_baseline(executable):
 
 
 def configure_traefik(api):
-    """Disables throttling, and provides a default certificate so that Traefik does not generate one for each change."""
-    write_file(STATE / "traefik.yaml", f"""
-        tls:
-          stores:
-            default:
-              defaultCertificate: {{certFile: {CERTIFICATE}, keyFile: {KEY}}}\n""")
     _create_ingress_class(api, "traefik.io/ingress-controller")
-    return ["env", f"KUBECONFIG={ADMIN_KUBECONFIG}", *_TRAEFIK, "--entryPoints.http.asDefault",
-            "--providers.kubernetesIngress", "--providers.providersThrottleDuration=0s",
-            f"--providers.file.filename={STATE}/traefik.yaml", "--providers.file.watch=false"]
+    return _configure_traefik_provider("--entryPoints.http.asDefault", "--providers.kubernetesIngress",
+                                       "--providers.providersThrottleDuration=0s")
+
+
+def configure_traefik_for_gateways():
+    """Keeps Traefik's default settings."""
+    return _configure_traefik_provider("--providers.kubernetesGateway")
 
 
 def configure_traefik_from_file():
@@ -157,6 +161,17 @@ def configure_haproxy():
             {headers}
             server web {BACKEND_IP}:{BACKEND_PORT}\n""")
     return ["haproxy", "-db", "-f", STATE / "haproxy.cfg"]
+
+
+def _configure_traefik_provider(*options):
+    """Provides a default certificate, so that Traefik does not generate one for each change."""
+    write_file(STATE / "traefik.yaml", f"""
+        tls:
+          stores:
+            default:
+              defaultCertificate: {{certFile: {CERTIFICATE}, keyFile: {KEY}}}\n""")
+    return ["env", f"KUBECONFIG={ADMIN_KUBECONFIG}", *_TRAEFIK, *options,
+            f"--providers.file.filename={STATE}/traefik.yaml", "--providers.file.watch=false"]
 
 
 def _create_ingress_class(api, controller):

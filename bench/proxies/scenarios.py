@@ -20,6 +20,7 @@ TIMEOUT_SECONDS = 120
 POLL_SECONDS = 0.002
 CHANGE_PAUSE_SECONDS = 1
 LOAD_SECONDS = 0.5
+SETTLE_SECONDS = 15
 
 
 def run_proxy(recorder):
@@ -28,7 +29,7 @@ def run_proxy(recorder):
     recorder.add_version("OpenSSL", sys.executable, "-c", "import ssl; print(ssl.OPENSSL_VERSION)")
     *other_cores, proxy_core = sorted(os.sched_getaffinity(0))
     os.sched_setaffinity(0, other_cores)
-    with _open_cluster(recorder, "all") as api:
+    with open_cluster(recorder, "all") as api:
         ingress = _create_ingress(products.SITE)
         ingress["metadata"]["annotations"] = {"nginx.ingress.kubernetes.io/ssl-redirect": "false"}
         ingress["spec"]["tls"] = [{"hosts": [products.SITE], "secretName": "site"}]
@@ -47,7 +48,7 @@ def run_routes(recorder):
     """Starts each proxy after the existing Ingresses are loaded, because only single changes are measured."""
     recorder.add_version("Traefik", TOOLS / "traefik", "version")
     for product, configure in {"Clarion": products.configure_clarion, "Traefik": products.configure_traefik}.items():
-        with _open_cluster(recorder, product) as api:
+        with open_cluster(recorder, product) as api:
             command = configure(api)
             existing_count = 0
             for count in recorder.choose([100, 5_000], quick=[10, 100]):
@@ -62,7 +63,7 @@ def run_routes(recorder):
 
 
 @contextlib.contextmanager
-def _open_cluster(recorder, name):
+def open_cluster(recorder, name):
     """Starts an API server with Clarion's CRDs, and the backend."""
     with recorder.cluster_scope(name):
         start_api_server()
@@ -171,6 +172,7 @@ def _measure_new_ingresses(recorder, product, api, count):
         api.create(INGRESSES, _create_ingress(host))
         _wait_until_served(host)
         recorder.add(f"{count:,} Ingresses: new Ingress served", product, (time.monotonic() - start) * 1000, "ms")
+    time.sleep(recorder.choose(SETTLE_SECONDS, quick=0))
     recorder.add(f"{count:,} Ingresses: memory", product, sum(map(read_private_megabytes, pids)), "MB")
 
 
