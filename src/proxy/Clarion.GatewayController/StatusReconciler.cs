@@ -50,7 +50,7 @@ internal sealed class StatusReconciler : IDisposable
     private readonly GatewayInformers informers;
     private readonly List<IDisposable> subscriptions = [];
 
-    /// <summary>For each resource with many objects, the function that checks those that may need a write.</summary>
+    /// <summary>The functions that return the writes of the resources with many objects.</summary>
     private readonly List<Func<Pass, List<ApiWrite>>> checks = [];
 
     private TranslationResult previous = new();

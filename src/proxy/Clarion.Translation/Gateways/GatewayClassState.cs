@@ -4,7 +4,7 @@ using Clarion.Translation.Policies;
 
 namespace Clarion.Translation.Gateways;
 
-/// <summary>What one of Clarion's GatewayClasses means for its Gateways.</summary>
+/// <summary>The effect of one of Clarion's GatewayClasses on its Gateways.</summary>
 /// <param name="Policies">The default policy, which <c>spec.parametersRef</c> names.</param>
 /// <param name="Error">The error that disables all Gateways of the class, or null.</param>
 internal sealed record GatewayClassState(TargetPolicies Policies, Diagnostic? Error)

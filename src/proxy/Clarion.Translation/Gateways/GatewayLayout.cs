@@ -6,7 +6,7 @@ using Clarion.Translation.Inputs;
 
 namespace Clarion.Translation.Gateways;
 
-/// <summary>What results from the listeners of a Gateway and of all its ListenerSets together.</summary>
+/// <summary>The ports and conflicts of the listeners of a Gateway and of all its ListenerSets together.</summary>
 /// <param name="Features">The features of the whole Gateway, without those of its ports and its Service.</param>
 /// <param name="Ports">The ports of the Gateway's Service.</param>
 /// <param name="Conflicts">The listeners of ListenerSets that conflict with an earlier listener.</param>

@@ -11,7 +11,7 @@ using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Ingresses.Admission;
 
-/// <summary>What an Ingress of one of Clarion's classes requests, before any of its references is resolved.</summary>
+/// <summary>The hosts and settings of one of Clarion's Ingresses, before any of its references is resolved.</summary>
 internal class DeclaredIngress
 {
     private readonly AdmittedHosts admitted;
