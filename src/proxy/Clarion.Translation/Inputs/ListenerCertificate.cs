@@ -126,7 +126,9 @@ internal sealed record ListenerCertificate(CertificateSource Source, ValueArray<
             return null;
         if (hasPassed(notAfter))
             return Describe(RoutingReason.CertificateExpired, $"expired at {Format(notAfter)}");
-        if (!hasPassed(notBefore))
+
+        // The period includes its first instant.
+        if (notBefore.UtcTicks > 0 && !hasPassed(notBefore.ToUniversalTime().AddTicks(-1)))
             return Describe(RoutingReason.CertificateNotYetValid, $"is not valid before {Format(notBefore)}");
         return hasPassed(value.RenewalDeadline!.Value)
             ? Describe(RoutingReason.CertificateExpiring, $"expires at {Format(notAfter)}")

@@ -54,7 +54,7 @@ public sealed class ListenerCertificateTests
         Assert.All(status.Listeners![0].Conditions.Take(3), condition => Assert.Equal("True", condition.Status));
         Assert.Equal(reason, FindValidityReason(status.Listeners[0].Conditions));
         Assert.Equal(reason, FindValidityReason(status.Conditions!));
-        Assert.Equal(nextDay, (result.ValidUntil - start)?.Days);
+        Assert.Equal(nextDay, (result.ValidUntil?.AddTicks(1) - start)?.Days);
     }
 
     [Theory]
