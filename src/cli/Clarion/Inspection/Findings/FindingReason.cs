@@ -107,7 +107,7 @@ internal static class FindingReasons
             "A condition of a Gateway API object reports a problem that this version of the CLI does not know.",
             "Run kubectl describe on the object for details."),
         FindingReason.ParentNotFound => (
-            "The route refers to a Gateway that does not exist.",
+            "The route or ListenerSet refers to a Gateway that does not exist.",
             "Correct the name and namespace in spec.parentRefs. The namespace defaults to that of the route."),
         FindingReason.BackendUnavailable => (
             "A backend has no ready endpoints, so its share of the requests fails with 503.",

@@ -41,6 +41,16 @@ internal static class GatewayFindings
                view, new ObjectId("GatewayClass", gatewayClass.Metadata.Name), gatewayClass.Status.Conditions)
            select finding,
         .. view.Gateways.SelectMany(gateway => FindForGateway(view, gateway)),
+        .. from set in view.ListenerSets
+           let parent = set.GetParentKey()
+           where parent is not null && view.IsListed("Gateway")
+           where view.AllGateways.All(gateway => gateway.Metadata.Key != parent)
+           select Finding.Create(
+               DiagnosticSeverity.Error, FindingReason.ParentNotFound, set.Metadata.Key.ToObjectId("ListenerSet"),
+               $"Parent Gateway \"{parent?.Name}\" not found") with
+           {
+               Fix = "Create the Gateway, or correct spec.parentRef.",
+           },
         .. view.Routes.OrderBy(entry => entry.Route.Metadata.Key).SelectMany(
             entry => FindForRoute(view, entry.Kind, entry.Route)),
         .. view.BackendTlsPolicies.SelectMany(policy => FindForBackendPolicy(view, policy)),

@@ -9,6 +9,20 @@ public sealed class GatewayCommandTests
     private const string ApiVersionField = "apiVersion: gateway.networking.k8s.io/v1";
 
     [Fact]
+    public async Task ListenerSet_of_a_deleted_Gateway_is_reported_although_its_status_remains()
+    {
+        await using var api = await RecordedApiServer.StartAsync("gateways");
+        api.Add("""
+            {kind: ListenerSet, metadata: {name: orphan, namespace: shop}, spec: {parentRef: {name: deleted}},
+             status: {conditions: [{type: Accepted, status: "True"}, {type: Programmed, status: "True"}]}}
+            """);
+
+        var run = await RecordedCli.RunAsync(api, "warnings");
+
+        Assert.Matches("ListenerSet/shop/orphan +Parent Gateway \"deleted\" not found", run.Output);
+    }
+
+    [Fact]
     public async Task Gateway_routes_command_names_the_matching_rule_and_explains_why_the_others_do_not_apply()
     {
         await using var api = await RecordedApiServer.StartAsync("healthy");
