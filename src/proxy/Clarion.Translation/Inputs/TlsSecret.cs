@@ -19,7 +19,7 @@ public sealed record TlsSecret(TlsCertificate? Certificate)
 internal readonly record struct CertificateSource(ObjectKey Secret, bool AcceptsAnyType);
 
 /// <summary>
-/// What a TLS Secret means for its users. It omits the key and the dates, so a renewal does not change it.
+/// The effect of a TLS Secret on its users. It omits the key and the dates, so a renewal does not change it.
 /// </summary>
 /// <param name="Unusable">The Secret if it has no certificate. Both values are null for a missing Secret.</param>
 internal sealed record CertificateLookup(ListenerCertificate? Certificate, TlsSecret? Unusable)
