@@ -107,6 +107,13 @@ internal sealed class ClientConnections : IDisposable
     private static void AbortIfIdle(IRequestInFlight request)
     {
         var idleTime = request.Transfer.IdleTime;
+        if (request.Transfer.IsBlocked)
+        {
+            if (idleTime >= request.Transfer.SendTimeout)
+                request.Abort(LocalReplyReason.SendTimeout);
+            return;
+        }
+
         // A timeout of the route gets one interval to end the request with a response.
         if (idleTime >= IdleTimeout && !request.AllowsWait(idleTime - SweepInterval))
             request.Abort(LocalReplyReason.IdleTimeout);

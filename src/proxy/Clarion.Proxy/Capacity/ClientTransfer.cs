@@ -23,6 +23,9 @@ internal sealed class ClientTransfer(TimeProvider time, long startTimestamp)
     /// <summary>Whether response data is waiting for the client to accept it.</summary>
     public bool IsBlocked { get; private set; }
 
+    /// <summary>The longest time for which the request may be blocked. The default is that of nginx.</summary>
+    public TimeSpan SendTimeout { get; set; } = TimeSpan.FromSeconds(60);
+
     public TimeSpan IdleTime => time.GetElapsedTime(LastActivity);
 
     /// <summary>

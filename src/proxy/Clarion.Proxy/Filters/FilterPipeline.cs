@@ -110,7 +110,7 @@ internal sealed class FilterPipeline : IDisposable
         scope.Rule is null ? null : CorsFilter.Create(scope.Rule),
         BasicAuthFilter.Create(policy, access, admission),
         JwtFilter.Create(policy, access, admission),
-        BodyTimeoutFilter.Create(policy),
+        ClientTimeoutFilter.Create(policy),
         ExternalAuthFilter.Create(policy, admission),
         BodyLimitFilter.Create(policy),
     ];

@@ -160,8 +160,8 @@ internal sealed class HttpServer : IDisposable
         // ClientBody enforces each route's size limit and timeout.
         options.Limits.MaxRequestBodySize = null;
         options.Limits.MinRequestBodyDataRate = null;
-        // This limit applies only while response data is waiting for the client to read it.
-        options.Limits.MinResponseDataRate = new MinDataRate(240, TimeSpan.FromSeconds(60));
+        // ClientConnections enforces each route's send timeout.
+        options.Limits.MinResponseDataRate = null;
         options.Limits.MaxRequestLineSize = maxHeaderBytes;
         options.Limits.MaxRequestHeadersTotalSize = maxHeaderBytes;
         options.Limits.MaxRequestHeaderCount = MaxHeaderCount;

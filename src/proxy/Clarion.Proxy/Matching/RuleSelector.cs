@@ -39,14 +39,25 @@ internal sealed class RuleSelector(NamespaceQueue queue)
     private static RuleSelection Select(Exchange exchange, RouteTable table, int steps)
     {
         exchange.MatchMeter.Reset(steps);
-        var (rule, spelling) = table.Select(exchange.RoutableRequest, exchange.Snapshot.Policies, exchange.MatchMeter);
+        var selection = table.Select(exchange.RoutableRequest, exchange.Snapshot.Policies, exchange.MatchMeter);
+        var (rule, spelling) = selection;
         exchange.Rule = rule;
         if (rule is null)
             return exchange.MatchMeter.IsExhausted ? RuleSelection.TooExpensive : RuleSelection.NoRoute;
-        if (spelling == SafeSpelling.Matched)
+        if (selection.Rewritten is { } rewritten)
+        {
+            // As in nginx, redirects and authorization servers still get the URL that the client requested.
             exchange.Target = exchange.RoutableRequest.MatchedTarget;
-        if (spelling is SafeSpelling.Normalized or SafeSpelling.Matched)
+            exchange.RoutableRequest = rewritten;
+            exchange.UpstreamTarget = spelling == SafeSpelling.Matched ? rewritten.MatchedTarget : rewritten.Target;
+        }
+        else if (spelling is SafeSpelling.Normalized or SafeSpelling.Matched)
+        {
+            if (spelling == SafeSpelling.Matched)
+                exchange.Target = exchange.RoutableRequest.MatchedTarget;
             exchange.ForwardedTarget = exchange.Target;
+        }
+
         return spelling == SafeSpelling.None ? RuleSelection.Ambiguous : RuleSelection.Selected;
     }
 

@@ -28,7 +28,7 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
         RecordFailures(exchange);
         RecordResult(exchange);
         RecordDroppedHeader(exchange);
-        if (isAccessLogEnabled)
+        if (isAccessLogEnabled && exchange.Rule is not { IsUnlogged: true })
             AccessLog.Write(logger, exchange);
     }
 

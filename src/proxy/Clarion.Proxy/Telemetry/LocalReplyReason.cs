@@ -102,6 +102,9 @@ internal static class LocalReplyReason
     /// <summary>The request was reset, because it transferred no data within the idle timeout.</summary>
     public const string IdleTimeout = "IdleTimeout";
 
+    /// <summary>The request was reset, because the client accepted no response data within the send timeout.</summary>
+    public const string SendTimeout = "SendTimeout";
+
     /// <summary>A configuration change removed the client's access while the request was in flight.</summary>
     public const string AccessRevoked = "AccessRevoked";
 

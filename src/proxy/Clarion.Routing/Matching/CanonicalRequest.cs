@@ -11,8 +11,8 @@ public class CanonicalRequest
 {
     private readonly string hostText;
     private readonly int hostLength;
-    private readonly string clientTarget;
-    private readonly int queryLength;
+    private string clientTarget = "";
+    private int queryLength;
 
     /// <summary>The canonical path, or null if the client's path is plain.</summary>
     private string? decodedPath;
@@ -30,18 +30,7 @@ public class CanonicalRequest
         Method = method.ToUpperInvariant();
         hostText = host.ToLowerInvariant();
         hostLength = RemovePort(hostText).TrimEnd('.').Length;
-        clientTarget = target;
-        Target = target;
-        queryLength = target.IndexOf('?', StringComparison.Ordinal) is >= 0 and var start ? target.Length - start : 0;
-        if (PathSteps.IsPlain(ClientPath))
-            return;
-
-        using var buffer = new PathBuffer(ClientPath);
-        var path = PathSteps.Apply(PathStep.DecodeUnreserved, buffer.Span, out _);
-        path = PathSteps.Apply(PathStep.ResolveDots, path, out _);
-        if (!ClientPath.SequenceEqual(path))
-            Target = string.Concat(path, Query);
-        decodedPath = PathSteps.Apply(PathStep.Decode, path, out _).ToString();
+        SetTarget(target);
     }
 
     /// <summary>The method in uppercase.</summary>
@@ -60,7 +49,7 @@ public class CanonicalRequest
     public ReadOnlySpan<char> NormalizedPath => Target.AsSpan(0, Target.Length - queryLength);
 
     /// <summary>The <see cref="NormalizedPath"/> and the query.</summary>
-    public string Target { get; private set; }
+    public string Target { get; private set; } = "";
 
     /// <summary>
     /// The spelling of <see cref="Path"/>. It differs from <see cref="NormalizedPath"/> only with
@@ -119,6 +108,16 @@ public class CanonicalRequest
         return ReadQueryParameter(ref query, name, StringComparison.Ordinal);
     }
 
+    /// <summary>Returns the same request with the path and query that a rewrite has produced.</summary>
+    internal CanonicalRequest WithTarget(string target)
+    {
+        var request = (CanonicalRequest)MemberwiseClone();
+        request.decodedPath = null;
+        request.nginxTarget = null;
+        request.SetTarget(target);
+        return request;
+    }
+
     /// <summary>Returns the next decoded value of a parameter, or null if there is none.</summary>
     /// <param name="query">The unread part of <see cref="Query"/>, which starts with a separator.</param>
     internal static string? ReadQueryParameter(ref ReadOnlySpan<char> query, string name, StringComparison comparison)
@@ -144,4 +143,20 @@ public class CanonicalRequest
 
     private static ReadOnlySpan<char> DecodeForm(ReadOnlySpan<char> text) =>
         text.ContainsAny('%', '+') ? Uri.UnescapeDataString(text.ToString().Replace('+', ' ')) : text;
+
+    private void SetTarget(string target)
+    {
+        clientTarget = target;
+        Target = target;
+        queryLength = target.IndexOf('?', StringComparison.Ordinal) is >= 0 and var start ? target.Length - start : 0;
+        if (PathSteps.IsPlain(ClientPath))
+            return;
+
+        using var buffer = new PathBuffer(ClientPath);
+        var path = PathSteps.Apply(PathStep.DecodeUnreserved, buffer.Span, out _);
+        path = PathSteps.Apply(PathStep.ResolveDots, path, out _);
+        if (!ClientPath.SequenceEqual(path))
+            Target = string.Concat(path, Query);
+        decodedPath = PathSteps.Apply(PathStep.Decode, path, out _).ToString();
+    }
 }

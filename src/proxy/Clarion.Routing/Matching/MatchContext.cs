@@ -16,9 +16,15 @@ internal readonly record struct MatchContext(
 
     private bool SkipsGrpcRules { get; init; }
 
+    private bool SkipsScopedRules { get; init; }
+
     /// <summary>Returns whether a rule takes part in the search. No other rule may use steps of the meter.</summary>
-    public bool Includes(HttpRule rule) =>
-        Tenants.Admits(rule.Route) && SkippedRules?.Contains(rule) != true && !(SkipsGrpcRules && rule.IsGrpc);
+    public bool Includes(HttpRule rule) => Tenants.Admits(rule.Route) && SkippedRules?.Contains(rule) != true
+        && !(SkipsGrpcRules && rule.IsGrpc) && !(SkipsScopedRules && rule.IsScoped);
+
+    /// <summary>Returns whether a route gets a path if no rule <see cref="HttpRule.IsScoped"/>.</summary>
+    public bool IsInScope(string route, ReadOnlySpan<char> path) =>
+        (this with { SkipsScopedRules = true }).Search(path).Match?.Rule.Route == route;
 
     /// <summary>Searches the tables from the most specific hostname to the least specific.</summary>
     /// <param name="path">The canonical path, or an interpretation of the client's path.</param>

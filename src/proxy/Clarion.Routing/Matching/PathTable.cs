@@ -71,6 +71,7 @@ internal sealed class PathTable
             if (!context.Includes(match.Rule))
                 continue;
             if (match.Matches(request, path, meter)
+                && (!match.Rule.IsScoped || context.IsInScope(match.Rule.Route, path))
                 && !(context.SkipsContradictedMatches && match.IsContradicted(request, meter)))
                 return match;
             if (meter.IsExhausted)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text;
 using Clarion.Routing.Paths;
 using Clarion.Routing.Patterns;
@@ -20,6 +21,8 @@ public sealed class RegexSubstitution
     /// template that repeats a capture would multiply the size of a request.
     /// </summary>
     private const int MaxGrowth = 8 * 1024;
+
+    private static readonly ConditionalWeakTable<object, RegexSubstitution?> Cache = [];
 
     private readonly CapturingPattern pattern;
     private readonly TargetTemplate template;
@@ -49,6 +52,14 @@ public sealed class RegexSubstitution
         return Create(rule.Pattern, rule.Location, isRedirect: true);
     }
 
+    /// <summary>Returns the compiled rule, which is kept for as long as the rule is alive. Null if invalid.</summary>
+    public static RegexSubstitution? Get(RegexRewriteRule rule) =>
+        Cache.GetValue(rule, static key => Create((RegexRewriteRule)key).Substitution);
+
+    /// <inheritdoc cref="Get(RegexRewriteRule)"/>
+    public static RegexSubstitution? Get(RegexRedirectRule rule) =>
+        Cache.GetValue(rule, static key => Create((RegexRedirectRule)key).Substitution);
+
     /// <summary>Searches the path of a target, and fills in the template.</summary>
     /// <param name="target">The request's path and query, without spaces, control characters or a fragment.</param>
     /// <param name="scheme">The value of <c>$scheme</c>.</param>
@@ -56,8 +67,7 @@ public sealed class RegexSubstitution
     /// <param name="meter">The limit on the work.</param>
     /// <param name="requestUri">The value of <c>$request_uri</c>, or null for the target.</param>
     /// <returns>
-    /// The result. Its path starts with exactly one slash, but the caller must check it for dot segments and invalid
-    /// percent-encoding.
+    /// The result. Its path starts with exactly one slash, and has neither dot segments nor invalid percent-encoding.
     /// </returns>
     public SubstitutionResult Apply(
         string target, string scheme, string host, MatchMeter meter, string? requestUri = null)
@@ -89,8 +99,10 @@ public sealed class RegexSubstitution
             .Replace(TargetTemplate.HostVariable, host, StringComparison.Ordinal);
         // Browsers read both //example.com and /\example.com as a host.
         path = "/" + path.TrimStart('/', '\\');
+        if (!PathEncoding.HasValidPercentEncoding(path) || PathSteps.CanHaveDotSegments(path))
+            return new SubstitutionResult(SubstitutionStatus.Invalid);
         var separator = query.Length > 0 ? "?" : "";
-        return new SubstitutionResult(SubstitutionStatus.Replaced, path, origin + path + separator + query + fragment);
+        return new SubstitutionResult(SubstitutionStatus.Replaced, origin + path + separator + query + fragment);
     }
 
     private static (RegexSubstitution? Substitution, string? Error) Create(string pattern, string text, bool isRedirect)
@@ -166,9 +178,8 @@ public sealed class RegexSubstitution
 }
 
 /// <summary>The result of <see cref="RegexSubstitution.Apply"/>.</summary>
-/// <param name="Path">The path within the text.</param>
 /// <param name="Text">The new target or location, or an empty string unless the status is Replaced.</param>
-public readonly record struct SubstitutionResult(SubstitutionStatus Status, string Path = "", string Text = "");
+public readonly record struct SubstitutionResult(SubstitutionStatus Status, string Text = "");
 
 /// <summary>The outcome of <see cref="RegexSubstitution.Apply"/>.</summary>
 public enum SubstitutionStatus

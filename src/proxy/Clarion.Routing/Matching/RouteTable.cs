@@ -79,26 +79,31 @@ public sealed class RouteTable
     /// <summary>Finds the rule for a request, and the spelling of the path that its backend may receive.</summary>
     /// <param name="policies">The value of <see cref="RoutingSnapshot.Policies"/>.</param>
     /// <param name="meter">The limit for the work.</param>
-    /// <returns>The rule is null if there is none or the meter is exhausted.</returns>
-    public (HttpRule? Rule, SafeSpelling Spelling) Select(
+    public RouteSelection Select(
         CanonicalRequest request, IReadOnlyDictionary<string, ProxyPolicy> policies, MatchMeter meter)
     {
         ArgumentNullException.ThrowIfNull(request);
         ArgumentNullException.ThrowIfNull(meter);
         if (FindListenerTable(request.Host, meter) is not { } table)
-            return (null, SafeSpelling.None);
-        request = request.ForListener(table.Listener);
-        var context = new MatchContext(request, table.Hosts, meter, new TenantFilter(port, request.Host));
-        var result = context.Search(request.Path);
+            return default;
+        var original = request.ForListener(table.Listener);
+        var context = new MatchContext(original, table.Hosts, meter, new TenantFilter(port, request.Host));
+        if (!TryRewrite(ref context, table.Listener, out var response))
+            return default;
+        var rewritten = context.Request == original ? null : context.Request;
+        if (response is not null)
+            return new RouteSelection(response, SafeSpelling.Client) { Rewritten = rewritten };
+
+        var result = context.Search(context.Request.Path);
         if (result.Match is not { } match)
-            return (null, SafeSpelling.None);
+            return default;
         var spelling = new PathGuard(context, table.Listener, GetProtections(policies), match).FindSafeSpelling(result);
         if (!meter.IsExhausted)
-            return (match.Rule, spelling);
+            return new RouteSelection(match.Rule, spelling) { Rewritten = rewritten };
 
         // Fail closed: the undecided rule could be the one with the access controls.
         meter.ExhaustingRoute ??= match.Rule.Route;
-        return (null, SafeSpelling.None);
+        return default;
     }
 
     /// <summary>Finds the rule for a TLS, TCP or UDP connection that is forwarded without HTTP processing.</summary>
@@ -120,6 +125,45 @@ public sealed class RouteTable
         }
 
         return null;
+    }
+
+    /// <summary>
+    /// Runs <see cref="GatewayListener.Rewrites"/>. The rule is selected afterward, so a rewritten path gets its own
+    /// protections.
+    /// </summary>
+    /// <param name="response">The rule of the step that responds, or null.</param>
+    /// <returns>False if a rewrite has an unsafe result or exhausts the meter.</returns>
+    private static bool TryRewrite(ref MatchContext context, GatewayListener listener, out HttpRule? response)
+    {
+        response = null;
+        if (listener.Rewrites is not { } blocks)
+            return true;
+        foreach (var block in blocks)
+        {
+            if (block.Route is { } route && !context.IsInScope(route, context.Request.Path))
+                continue;
+            foreach (var step in block.Steps)
+            {
+                var result = RegexSubstitution.Get(step.Rewrite)
+                    ?.Apply(context.Request.MatchedTarget, scheme: "", host: "", context.Meter);
+                if (result?.Status == SubstitutionStatus.NoMatch)
+                    continue;
+                if (result is not { Status: SubstitutionStatus.Replaced, Text: var target })
+                {
+                    context.Meter.ExhaustingRoute ??= listener.Rules is [var first, ..] ? first.Route : null;
+                    return false;
+                }
+
+                response = step.Response;
+                if (response is not null)
+                    return true;
+                context = context with { Request = context.Request.WithTarget(target).ForListener(listener) };
+                if (step.IsLast)
+                    break;
+            }
+        }
+
+        return true;
     }
 
     /// <summary>Builds a listener's tables. Only the hostnames of changed routes are indexed again.</summary>
@@ -200,4 +244,12 @@ public sealed class RouteTable
         HostTable<PathTable> Hosts,
         RuleList<StreamRule> StreamRules,
         HostTable<StreamRule[]> Streams);
+}
+
+/// <summary>The result of <see cref="RouteTable.Select"/>.</summary>
+/// <param name="Rule">The rule, or null if there is none or the meter is exhausted.</param>
+public readonly record struct RouteSelection(HttpRule? Rule, SafeSpelling Spelling)
+{
+    /// <summary>The request after <see cref="GatewayListener.Rewrites"/>, or null if they did not change it.</summary>
+    public CanonicalRequest? Rewritten { get; init; }
 }

@@ -38,6 +38,19 @@ public static class PathEncoding
         return Decode(valid.ToString());
     }
 
+    /// <summary>Returns whether two hexadecimal digits follow each percent sign (RFC 3986, section 2.1).</summary>
+    public static bool HasValidPercentEncoding(ReadOnlySpan<char> path)
+    {
+        for (var remaining = path; remaining.IndexOf('%') is >= 0 and var index; remaining = remaining[(index + 1)..])
+        {
+            if (index + 2 >= remaining.Length || !char.IsAsciiHexDigit(remaining[index + 1])
+                || !char.IsAsciiHexDigit(remaining[index + 2]))
+                return false;
+        }
+
+        return true;
+    }
+
     /// <summary>Percent-encodes the characters of a canonical path that a client cannot send literally.</summary>
     public static string Encode(string path)
     {

@@ -21,6 +21,14 @@ internal static class RegexPrefixes
     public static string ToWholePathPattern(string pattern) =>
         IsAlternation(pattern) ? $"(?s:.*)(?i:^{pattern})(?s:.*)" : $"(?i:{pattern})(?s:.*)";
 
+    /// <summary>Converts a valid expression that can match any part of a path, as that of a location does.</summary>
+    public static string FromSearchPattern(string pattern, bool ignoresCase)
+    {
+        var isAnchored = pattern is ['^', '/', ..] && !IsAlternation(pattern);
+        var prefix = isAnchored ? pattern[1..] : $"(?s:.*)(?:{pattern})";
+        return ignoresCase ? prefix : $"(?-i){prefix}";
+    }
+
     /// <inheritdoc cref="StringMatcher.ValidatePattern"/>
     public static string? Validate(string pattern) => IsSimple(pattern)
         ? null

@@ -8,6 +8,15 @@ namespace Clarion.Routing.Snapshots;
 /// </param>
 public sealed record RegexRewriteRule(string Pattern, string Replacement);
 
+/// <summary>The <c>rewrite</c> and <c>return</c> directives of one snippet, in the order in which they run.</summary>
+/// <param name="Route">The route to whose requests the block applies, or null for all requests.</param>
+public sealed record RewriteBlock(IReadOnlyList<RewriteStep> Steps, string? Route = null);
+
+/// <summary>A step of a <see cref="RewriteBlock"/>, which has no effect unless its pattern matches.</summary>
+/// <param name="IsLast">Whether the remaining steps of the block are skipped.</param>
+/// <param name="Response">The rule without a backend that responds instead of the rewrite, or null.</param>
+public sealed record RewriteStep(RegexRewriteRule Rewrite, bool IsLast = false, HttpRule? Response = null);
+
 /// <summary>Redirects a request if a regular expression matches any part of its path.</summary>
 /// <param name="Pattern">The expression, in the syntax of route matches. It can use anchors.</param>
 /// <param name="Location">

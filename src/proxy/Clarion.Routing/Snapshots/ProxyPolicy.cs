@@ -45,6 +45,9 @@ public sealed record ProxyPolicy
     /// <summary>The longest pause in a request body while the proxy waits for it. It is positive.</summary>
     public TimeSpan? BodyTimeout { get; init; }
 
+    /// <summary>The longest time for which a client may accept no response data. It is positive.</summary>
+    public TimeSpan? SendTimeout { get; init; }
+
     public RegexRedirectRule? RegexRedirect { get; init; }
 
     public DirectResponseRule? DirectResponse { get; init; }

@@ -29,7 +29,7 @@ public sealed record HttpRule(
     /// <summary>The policies of the route and the rule, in the format of <see cref="GatewayPort.Policies"/>.</summary>
     public IReadOnlyList<string>? Policies { get; init; }
 
-    /// <summary>The length with which a <see cref="RegexPrefix"/> match competes, or null for its own.</summary>
+    /// <summary>The length with which a <see cref="RegexPrefix"/> or a string prefix competes, or null.</summary>
     public int? PrefixPrecedence { get; init; }
 
     /// <summary>
@@ -37,6 +37,14 @@ public sealed record HttpRule(
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool WinsTies { get; init; }
+
+    /// <summary>Whether the rule takes only the requests that another rule of its route would otherwise get.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsScoped { get; init; }
+
+    /// <summary>Whether the access log omits the rule's requests.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsUnlogged { get; init; }
 
     /// <summary>Whether the proxy adds and hides the same headers as ingress-nginx.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

@@ -169,6 +169,9 @@ public sealed record GatewayListener(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool UsesNginxPaths { get; init; }
 
+    /// <summary>The blocks that a request passes in order before its rule is selected, or null.</summary>
+    public IReadOnlyList<RewriteBlock>? Rewrites { get; init; }
+
     /// <summary>The client certificate validation settings, or null if no client certificate is requested.</summary>
     public ClientValidation? ClientValidation { get; init; }
 

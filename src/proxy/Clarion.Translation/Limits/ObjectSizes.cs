@@ -197,15 +197,20 @@ internal static class ObjectSizes
         var secretCopies = CountCopies("auth-secret", 1)
             + CountCopies("auth-tls-secret", Math.Max(ingress.Spec.Rules.Count, 1))
             + CountCopies("proxy-ssl-secret", paths.Count + 1);
-        var bytes = (ruleCount * annotationBytes) + expressionBytes + (secretCopies * AnnotationSecrets.MaxSize);
+        var snippetBytes = MeasureSnippet(NginxSnippet.Server) + MeasureSnippet(NginxSnippet.Configuration);
+        var bytes = (ruleCount * annotationBytes) + expressionBytes + (secretCopies * AnnotationSecrets.MaxSize)
+            + (ingress.Spec.Rules.DistinctBy(rule => rule.Host).DefaultIfEmpty().Count() * snippetBytes);
         return new ObjectSize(guardBytes + bytes) { GuardBytes = guardBytes };
 
         long CountCopies(string annotation, long copies) => FindAnnotation(ingress, annotation) is null ? 0 : copies;
+
+        long MeasureSnippet(string name) => FindAnnotation(ingress, name) is { } text
+            ? new NginxSnippet(name, text).Rules.Sum(rule => RuleBytes + rule.ExpressionBytes)
+            : 0;
     }
 
-    private static IEnumerable<string> GetAliases(Ingress ingress) => (FindAnnotation(ingress, "server-alias") ?? "")
-        .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-        .Distinct().Take(RoutingAnnotations.MaxAliases);
+    private static IEnumerable<string> GetAliases(Ingress ingress) => RoutingAnnotations
+        .SplitAliases(FindAnnotation(ingress, "server-alias") ?? "").Take(RoutingAnnotations.MaxAliases);
 
     private static IEnumerable<(string Name, long Bytes)> MeasureBackends(
         (string Kind, string Namespace) owner, IEnumerable<BackendReference> backends, TrackedObjects objects) =>

@@ -150,8 +150,9 @@ public static class RoutingReasons
             "An Ingress receives no requests for an alias, or no HTTPS requests for a host with ssl-passthrough.",
             "Use another host."),
         RoutingReason.RequestsDenied => (
-            "An Ingress rejects all requests for a host, because of the auth-tls annotations of another Ingress.",
-            "Use the same valid auth-tls annotations on all Ingresses of the host."),
+            "An Ingress rejects all requests for a host, because another Ingress has auth-tls annotations or a "
+            + "server-snippet that cannot be enforced.",
+            "Use the same valid settings on all Ingresses of the host."),
         RoutingReason.UnsupportedProtocol => (
             "The protocol of a listener or backend is not supported as configured.",
             "Use HTTP, HTTPS with tls.mode Terminate, TLS, TCP or UDP, and a BackendTLSPolicy for a TLS backend."),

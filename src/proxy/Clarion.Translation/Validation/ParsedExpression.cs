@@ -45,7 +45,7 @@ internal sealed record ParsedExpression(int Length, int InstructionCount, string
         _ => null,
     };
 
-    private static ParsedExpression Parse(RegexRewriteRule rule)
+    public static ParsedExpression Parse(RegexRewriteRule rule)
     {
         var (result, error) = RegexSubstitution.Create(rule);
         var length = rule.Pattern.Length + rule.Replacement.Length;

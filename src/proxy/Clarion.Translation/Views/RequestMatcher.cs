@@ -65,6 +65,7 @@ internal static class RequestMatcher
     private static MatchResult? ExplainLoser(
         GatewayPort port, GatewayListener listener, HttpRule rule, CanonicalRequest request)
     {
+        rule = rule with { IsScoped = false };
         if (Matches(rule))
             return MatchResult.Outranked;
         if (!Matches(rule with { Matches = [new HttpRouteMatch()], IsGrpc = false }))

@@ -196,7 +196,8 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
         var oldRule = scope.Rule!;
 
         // The headers are left out, because filters may have changed them.
-        var request = new CanonicalRequest(exchange.RoutableRequest.Method, exchange.Host, exchange.Target)
+        var routed = exchange.RoutableRequest;
+        var request = new CanonicalRequest(routed.Method, exchange.Host, routed.Target)
         {
             IsGrpc = oldRule.IsGrpc,
         };

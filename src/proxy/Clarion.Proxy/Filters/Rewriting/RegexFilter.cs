@@ -2,10 +2,8 @@ using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Capacity.Cpu;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Matching;
-using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Matching;
-using Clarion.Routing.Paths;
 using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Filters.Rewriting;
@@ -40,18 +38,12 @@ internal abstract class RegexFilter(RegexSubstitution? substitution, string owne
     /// <param name="result">The new target or location.</param>
     protected abstract Task OnMatchAsync(Exchange exchange, string result, FilterChain next);
 
-    /// <summary>Returns false if captures have assembled a dot segment or have split a percent-encoding.</summary>
-    private static bool IsSafe(string path) => RequestTarget.IsValid(path) && !PathSteps.CanHaveDotSegments(path);
-
     private SubstitutionResult Substitute(Exchange exchange, int steps)
     {
         exchange.MatchMeter.Reset(steps);
-        var result = substitution!.Apply(
+        return substitution!.Apply(
             GetTarget(exchange), exchange.Context.Request.Scheme, exchange.RoutableRequest.Host.ToString(),
             exchange.MatchMeter, GetRequestUri(exchange));
-        return result.Status == SubstitutionStatus.Replaced && !IsSafe(result.Path)
-            ? new SubstitutionResult(SubstitutionStatus.Invalid)
-            : result;
     }
 
     private async Task SubstituteOnThreadPoolAsync(Exchange exchange, FilterChain next)

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Exchanges;
 using Clarion.Routing.Matching;
@@ -11,16 +10,10 @@ internal sealed class RegexRedirectFilter(
     RegexSubstitution? substitution, int status, string owner, NamespaceQueue queue)
     : RegexFilter(substitution, owner, queue)
 {
-    /// <summary>Shares each compiled rule between chains and snapshots for as long as the rule is alive.</summary>
-    private static readonly ConditionalWeakTable<RegexRedirectRule, RegexSubstitution?> Cache = [];
-
-    public static RegexRedirectFilter? Create(EffectivePolicy policy, FilterScope scope, NamespaceQueue queue)
-    {
-        if (policy.Find(entry => entry.RegexRedirect) is not { } rule)
-            return null;
-        var substitution = Cache.GetValue(rule, key => RegexSubstitution.Create(key).Substitution);
-        return new RegexRedirectFilter(substitution, rule.StatusCode, scope.Owner, queue);
-    }
+    public static RegexRedirectFilter? Create(EffectivePolicy policy, FilterScope scope, NamespaceQueue queue) =>
+        policy.Find(entry => entry.RegexRedirect) is { } rule
+            ? new RegexRedirectFilter(RegexSubstitution.Get(rule), rule.StatusCode, scope.Owner, queue)
+            : null;
 
     protected override string GetTarget(Exchange exchange) => exchange.RoutableRequest.MatchedTarget;
 

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Exchanges;
 using Clarion.Routing.Matching;
@@ -10,16 +9,10 @@ namespace Clarion.Proxy.Filters.Rewriting;
 internal sealed class RegexRewriteFilter(RegexSubstitution? substitution, string owner, NamespaceQueue queue)
     : RegexFilter(substitution, owner, queue)
 {
-    /// <summary>Shares each compiled rule between chains and snapshots for as long as the rule is alive.</summary>
-    private static readonly ConditionalWeakTable<RegexRewriteRule, RegexSubstitution?> Cache = [];
-
-    public static RegexRewriteFilter? Create(EffectivePolicy policy, FilterScope scope, NamespaceQueue queue)
-    {
-        if (policy.Find(entry => entry.RegexRewrite) is not { } rule)
-            return null;
-        var substitution = Cache.GetValue(rule, key => RegexSubstitution.Create(key).Substitution);
-        return new RegexRewriteFilter(substitution, scope.Owner, queue);
-    }
+    public static RegexRewriteFilter? Create(EffectivePolicy policy, FilterScope scope, NamespaceQueue queue) =>
+        policy.Find(entry => entry.RegexRewrite) is { } rule
+            ? new RegexRewriteFilter(RegexSubstitution.Get(rule), scope.Owner, queue)
+            : null;
 
     protected override string GetTarget(Exchange exchange) => exchange.UpstreamTarget;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Clarion.Routing.Paths;
 
 namespace Clarion.Proxy.Protocols.Http;
 
@@ -15,7 +16,8 @@ internal static class RequestTarget
     {
         var path = GetPath(rawTarget);
         var query = rawTarget.AsSpan(path.Length);
-        return !path.ContainsAnyExceptInRange('!', '~') && !path.Contains('#') && HasValidPercentEncoding(path)
+        return !path.ContainsAnyExceptInRange('!', '~') && !path.Contains('#')
+            && PathEncoding.HasValidPercentEncoding(path)
             && !query.ContainsAnyInRange('\0', ' ') && !query.ContainsAny('#', '\u007f');
     }
 
@@ -55,17 +57,5 @@ internal static class RequestTarget
     {
         var end = target.IndexOf('?', StringComparison.Ordinal);
         return end < 0 ? target : target.AsSpan(0, end);
-    }
-
-    private static bool HasValidPercentEncoding(ReadOnlySpan<char> path)
-    {
-        for (var remaining = path; remaining.IndexOf('%') is >= 0 and var index; remaining = remaining[(index + 1)..])
-        {
-            if (index + 2 >= remaining.Length || !char.IsAsciiHexDigit(remaining[index + 1])
-                || !char.IsAsciiHexDigit(remaining[index + 2]))
-                return false;
-        }
-
-        return true;
     }
 }

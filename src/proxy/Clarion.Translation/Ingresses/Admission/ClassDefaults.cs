@@ -15,7 +15,7 @@ internal static class ClassDefaults
         var requested = default(OverridableControls);
         if (settings.SetsBodySize)
             requested |= OverridableControls.BodySize;
-        if (settings.Policy.SourceRanges?.Allow is not null)
+        if (settings.AnnotatedRanges?.Allow is not null)
             requested |= OverridableControls.AllowList;
         return requested & (FindPolicy(ingressClass)?.Overridable ?? default);
     }

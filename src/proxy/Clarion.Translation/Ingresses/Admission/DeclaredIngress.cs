@@ -20,10 +20,10 @@ internal class DeclaredIngress
     /// <param name="requestedClass">The class name that the Ingress requests, which can be <c>nginx</c>.</param>
     public DeclaredIngress(Ingress ingress, IngressClassState ingressClass, string requestedClass, PolicyBinder binder)
     {
-        Parsed = new ParsedIngress(ingress);
+        IsNginxClass = ingressClass.IsNginxCompatible || requestedClass == IngressClassSelector.NginxClassName;
+        Parsed = new ParsedIngress(ingress, IsNginxClass);
         Class = ingressClass;
         Name = IngressNames.GetName(Key);
-        IsNginxClass = ingressClass.IsNginxCompatible || requestedClass == IngressClassSelector.NginxClassName;
         WritesStatus = requestedClass == ingressClass.Name || ingressClass.WritesStatusOfOtherClasses;
         Settings = Parsed.Settings;
         if (ingressClass.ForcesSsl && Settings.Redirects.ForcesSsl is null)
@@ -106,6 +106,9 @@ internal class DeclaredIngress
     /// <summary>Whether the Ingress fails closed because of another proxy's annotation.</summary>
     public bool HasForeignAccessControl => Settings.Problems.Any(problem =>
         problem.FailsClosed && IngressAnnotationPrefixes.FindUnsupportedProduct(problem.Annotation) is not null);
+
+    /// <summary>Whether <c>server-snippet</c> has a part that could restrict access and is not in effect.</summary>
+    public bool HasUnsupportedServerSnippet => FindProblem(NginxSnippet.Server)?.FailsClosed == true;
 
     /// <summary>Whether the Ingress requests client certificates, even if its settings are unusable.</summary>
     public bool ValidatesClients => Settings.ClientValidation is not null

@@ -50,7 +50,7 @@ internal sealed class IngressPolicies
         var paths = ingress.Hosts.SelectMany(spec => RootLocation.GetRewrittenPaths(ingress, spec));
         foreach (var path in paths.DistinctBy(path => path.Index))
         {
-            if (ingress.Parsed.FindRewrite(path, ingress.IsNginxClass) is { } rewrite)
+            if (ingress.Parsed.FindRewrite(path) is { } rewrite)
                 Add(GetRewriteName(path), "rewrite-target", rewrite.Policy, rewrite.Expression);
         }
 

@@ -4,6 +4,7 @@ using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Backends;
 using Clarion.Translation.Ingresses.Classes;
+using Clarion.Translation.Ingresses.Nginx;
 using Clarion.Translation.Ingresses.Parsing;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Policies;
@@ -32,6 +33,12 @@ internal sealed class IngressState : DeclaredIngress
             references = new IngressReferences(this, objects, backends);
         if (references is { IsUsable: true } && !IsCanary)
             Policies = new IngressPolicies(this, references);
+        if (references is not null && !IsCanary)
+        {
+            SnippetPolicies = Settings.Snippets.ToImmutableDictionary(
+                snippet => snippet, snippet => new SnippetPolicies(this, snippet));
+        }
+
         var controls = IsCanary ? DeclaredControls : Policies?.AccessControls ?? ProxyPolicy.DenyAll;
         (OwnProtection, Protection) = GetProtection(controls, ClientValidation);
     }
@@ -40,7 +47,7 @@ internal sealed class IngressState : DeclaredIngress
     public IngressMode Mode => rejection switch
     {
         null => IngressMode.Served,
-        { AllowsGuard: true } when DeclaresProtection || Settings.UsesRegex => IngressMode.Guard,
+        { AllowsGuard: true } when DeclaresProtection || Settings.UsesRegex || DeniesPaths => IngressMode.Guard,
         _ => IngressMode.Omitted,
     };
 
@@ -75,9 +82,15 @@ internal sealed class IngressState : DeclaredIngress
     /// <summary>The policies for the annotations. Null if the Ingress is unusable or a canary.</summary>
     public IngressPolicies? Policies { get; }
 
-    /// <summary>The parts that only this Ingress uses.</summary>
-    public IEnumerable<SnapshotPart> Parts =>
-        Policies is null ? [] : Policies.Parts.Append(references!.Secrets!.BackendCertificate).OfType<SnapshotPart>();
+    /// <summary>The policies of the snippets. An unusable Ingress has them too, because others inherit them.</summary>
+    public ImmutableDictionary<NginxSnippet, SnippetPolicies> SnippetPolicies { get; } = [];
+
+    /// <summary>Whether a snippet has a location that keeps clients from the backend.</summary>
+    public bool DeniesPaths => Settings.Snippets.Any(snippet => snippet.DeniesPaths);
+
+    /// <summary>The parts that belong to this Ingress.</summary>
+    public IEnumerable<SnapshotPart> Parts => SnippetPolicies.Values.SelectMany(policies => policies.Parts)
+        .Concat(Policies?.Parts ?? []).Append(references?.Secrets?.BackendCertificate).OfType<SnapshotPart>();
 
     /// <summary>The TrafficPolicies that must be in the snapshot, from the lowest precedence to the highest.</summary>
     public IEnumerable<PolicyPart> PolicyParts =>
@@ -85,12 +98,16 @@ internal sealed class IngressState : DeclaredIngress
 
     /// <summary>The backends that the snapshot needs. The hosts add those of canaries and DNS logins.</summary>
     public IEnumerable<Backend> Backends => Policies is null
-        ? []
+        ? Hosts.SelectMany(host => host.Paths).Where(ServesChallenges).Select(FindBackend).OfType<Backend>()
+            .Select(ApplyTls)
         : references!.Backends.All.Select(ApplyTls).Append(Fallback)
             .Append(AuthUrl is { NamesService: true } ? AuthUrl.Backend : null).OfType<Backend>();
 
     /// <summary>The usable certificates, by Secret. Empty unless the Ingress is served.</summary>
     public ImmutableDictionary<ObjectKey, ListenerCertificate> Certificates => references?.Certificates ?? [];
+
+    /// <summary>Returns whether a path leads to cert-manager's solver, which an unusable Ingress serves too.</summary>
+    public bool ServesChallenges(PathSpec path) => path.LeadsToSolver && references is not null && !IsCanary;
 
     /// <summary>Returns a backend with the TLS settings of this Ingress.</summary>
     public Backend ApplyTls(Backend backend) =>

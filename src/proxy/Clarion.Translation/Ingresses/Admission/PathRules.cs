@@ -18,10 +18,11 @@ internal static class PathRules
         new(ingress.Name, [""], [new HttpRouteMatch(path.Match)], [], []) { Index = path.Index };
 
     /// <param name="isRegex">Whether the path is a regular expression on its host.</param>
-    public static HttpRule Create(IngressState ingress, PathSpec path, bool isRegex = false) =>
+    /// <param name="hiddenHeaders">The filter that the path inherits from its host, or null.</param>
+    public static HttpRule Create(IngressState ingress, PathSpec path, bool isRegex, HttpHeaderFilter? hiddenHeaders) =>
         CreateWithoutBackend(ingress, path) with
         {
-            Filters = CreateFilters(ingress.Settings),
+            Filters = CreateFilters(ingress.Settings, hiddenHeaders),
             Backends = ingress.OnlyRedirects ? [] : [ingress.CreateBackend(path)],
             UsesNginxHeaders = ingress.IsNginxClass,
             BuffersBody = true,
@@ -34,14 +35,14 @@ internal static class PathRules
                 : null,
         };
 
-    private static List<HttpRouteFilter> CreateFilters(NginxSettings settings)
+    private static List<HttpRouteFilter> CreateFilters(NginxSettings settings, HttpHeaderFilter? hiddenHeaders)
     {
         var filters = new List<HttpRouteFilter>();
         if (settings.Cors is { } cors)
             filters.Add(new HttpRouteFilter("CORS", Cors: cors));
         if (settings.Backend.Host is { } host)
             filters.Add(new HttpRouteFilter("URLRewrite", UrlRewrite: new HttpUrlRewrite(host)));
-        if (settings.HiddenHeaders is { } hidden)
+        foreach (var hidden in new[] { hiddenHeaders, settings.HiddenHeaders }.OfType<HttpHeaderFilter>())
             filters.Add(new HttpRouteFilter("ResponseHeaderModifier", ResponseHeaderModifier: hidden));
         return filters;
     }

@@ -73,7 +73,7 @@ internal static class HostPassthrough
     {
         if (!ingress.IsUsable)
             return null;
-        if (host.FindStricterIngress(ingress) is { } sibling)
+        if ((host.FindStricterIngress(ingress) ?? host.PathDenier) is { } sibling)
             return $"an access control of Ingress {sibling.Key}";
         var needsHttp = ingress.TrafficPolicies.ForObject.Concat(ingress.Class.Policies.ForObject).Where(binding =>
             binding.Protection is { RequiresIdentity: true } or { IsClosed: true });

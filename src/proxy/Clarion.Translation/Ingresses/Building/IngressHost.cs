@@ -40,11 +40,13 @@ internal sealed class IngressHost
         if (host is { Oldest: null, Name.Length: > 0, Locations.Count: 0 })
             return;
 
-        var rules = new RuleBuilder(AddHostPolicies(), Certificates.RequiresTls).Build(host.Locations, links.Canaries);
+        var builder = new RuleBuilder(host, AddHostPolicies(), Certificates.RequiresTls);
+        var rules = builder.Build(links.Canaries);
         Part = AddClientValidation(new GatewayListener(host.Name, host.Name, rules, Certificates.Names)
         {
             Policies = Certificates.RequiresTls ? [IngressNames.HttpsRedirectPolicy] : null,
             Tls = ingressClass.Tls,
+            Rewrites = builder.BuildRewrites(),
             UsesNginxPaths = host.Oldest is { IsNginxClass: true },
         });
         if (stream is not null)
@@ -85,7 +87,8 @@ internal sealed class IngressHost
         var expressions = matches.SelectMany(RuleValidator.GetPatterns).Select(ParsedExpression.Get)
             .Concat(paths.Select(path => path.Parsed));
         return JsonSerializer.SerializeToUtf8Bytes(Part, SnapshotJson.Default.HostPart).Length
-            + expressions.Sum(expression => expression.Bytes);
+            + expressions.Sum(expression => expression.Bytes)
+            + Host.Snippets.Rules.Where(entry => entry.Rule.Step is not null).Sum(entry => entry.Rule.ExpressionBytes);
     }
 
     /// <summary>Adds the access controls that depend on other Ingresses.</summary>
@@ -96,7 +99,8 @@ internal sealed class IngressHost
         foreach (var ingress in Host.Locations.Select(location => location.Ingress).Distinct())
         {
             var auth = FindAuth(ingress);
-            if ((CheckClientValidation(ingress) ?? auth?.Error?.AtAnnotation(IngressAuthUrl.Annotation)) is { } error)
+            var hostError = CheckClientValidation(ingress) ?? CheckServerSnippet(ingress);
+            if ((hostError ?? auth?.Error?.AtAnnotation(IngressAuthUrl.Annotation)) is { } error)
             {
                 Problems.Add(new IngressProblem(ingress, IngressErrors.AddDenial(error)));
                 names.Add(ingress, IngressNames.DenyAllPolicy);
@@ -122,7 +126,7 @@ internal sealed class IngressHost
         {
             return RoutingReason.RequestsDenied.ToDiagnostic(
                 $"The auth-tls annotations of Ingress {validator.Key} cannot be enforced for {Host.Description}.",
-                "Resolve the problems of that Ingress.");
+                "Resolve the problems of that Ingress.").WithRelated(IngressNames.Kind, validator.Key);
         }
 
         if (!ingress.ValidatesClients || ingress.ClientValidation == validator.ClientValidation)
@@ -131,6 +135,28 @@ internal sealed class IngressHost
             $"The auth-tls annotations cannot apply to {Host.Description}, because Ingress {validator.Key} has other "
                 + "settings for client certificates.",
             "Use the same auth-tls annotations on all Ingresses of the host, or use another host.");
+    }
+
+    private Diagnostic? CheckServerSnippet(IngressState ingress)
+    {
+        var snippets = Host.Snippets;
+        if (snippets.Owner is not { } owner || !ingress.IsUsable || ingress.IsCanary || ingress.IsSolver(Host.Name))
+            return null;
+        var subject = $"The server-snippet of Ingress {owner.Key} applies to all paths of {Host.Description}";
+        if (snippets.ClosesHost)
+        {
+            return RoutingReason.RequestsDenied
+                .ToDiagnostic($"{subject}, and cannot be enforced.", "Resolve the problems of that Ingress.")
+                .WithRelated(IngressNames.Kind, owner.Key);
+        }
+
+        var changesAuthRequest = snippets.FindInherited(ingress) is not null && snippets.Server!.Shared.ChangesInput
+            && ingress.Settings.ExternalAuth is not null;
+        return changesAuthRequest
+            ? RoutingReason.RequestsDenied.ToDiagnostic(
+                $"{subject}, but cannot change the headers for the auth-url of another Ingress.",
+                "Set the same server-snippet on this Ingress.")
+            : null;
     }
 
     private HostPart AddClientValidation(GatewayListener listener)
@@ -145,6 +171,7 @@ internal sealed class IngressHost
         var cleartext = Protection.Create(validation).IsOpen ? listener : listener with
         {
             Rules = [.. listener.Rules.Where(IsAcmeRule)],
+            Rewrites = null,
             Policies = [IngressNames.HttpsRedirectPolicy],
         };
         return new HostPart(ingressClass.Gateway, cleartext)

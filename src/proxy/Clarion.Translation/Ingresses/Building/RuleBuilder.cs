@@ -10,22 +10,48 @@ namespace Clarion.Translation.Ingresses.Building;
 /// <summary>Converts the locations of a host into rules, and keeps their order.</summary>
 /// <param name="hostPolicies">The name of the further policy that an Ingress needs on this host.</param>
 /// <param name="requiresTls">The value of <see cref="HostCertificates.RequiresTls"/>.</param>
-internal sealed class RuleBuilder(Dictionary<IngressState, string> hostPolicies, bool requiresTls)
+internal sealed class RuleBuilder(MergedHost host, Dictionary<IngressState, string> hostPolicies, bool requiresTls)
 {
+    private readonly bool hasSnippetExpressions =
+        host.Locations.Exists(location => location is { Snippet.IsScoped: false, IsExpression: true });
+
+    private HashSet<string?> ExactPaths =>
+        field ??= [.. host.Locations.Where(location => location.IsExact).Select(location => location.Match.Value)];
+
     /// <param name="canaries">The canaries of the host, or null if there are none.</param>
-    public List<HttpRule> Build(List<Location> locations, CanaryLinks? canaries) =>
+    public List<HttpRule> Build(CanaryLinks? canaries) =>
     [
-        .. from location in locations
+        .. from location in host.Locations
            let main = Build(location)
            from rule in canaries?.Split(main, location) ?? [main]
            select rule,
     ];
 
-    private static HttpRule CreateAction(Location location)
+    /// <summary>Returns the value of <see cref="GatewayListener.Rewrites"/>.</summary>
+    public List<RewriteBlock>? BuildRewrites()
+    {
+        List<RewriteBlock> blocks =
+        [
+            .. from entry in host.Snippets.Rules
+               where entry.Rule.Step is not null
+               let response = entry.Rule.Policy == new ProxyPolicy() ? null : Build(entry)
+               group entry.Rule.Step! with { Response = response }
+                   by (entry.Snippet, Route: entry.IsScoped ? entry.Ingress.Name : null) into steps
+               select new RewriteBlock([.. steps], steps.Key.Route),
+        ];
+        return blocks.Count > 0 ? blocks : null;
+    }
+
+    private HttpRule CreateAction(Location location)
     {
         var (kind, ingress, path, _) = location;
-        if (kind == LocationKind.Backend && ingress.IsUsable)
-            return PathRules.Create(ingress, path, location.IsExpression);
+        if (kind == LocationKind.Backend && (ingress.IsUsable || ingress.ServesChallenges(path)))
+        {
+            var inherits =
+                host.Snippets.FindInherited(ingress) is not null && ingress.Settings.Inherits("proxy_hide_header");
+            var hiddenHeaders = inherits ? host.Snippets.Server!.Shared.HiddenHeaders : null;
+            return PathRules.Create(ingress, path, location.IsExpression, hiddenHeaders);
+        }
 
         var rule = PathRules.CreateWithoutBackend(ingress, path);
         if (kind != LocationKind.SlashRedirect)
@@ -37,14 +63,44 @@ internal sealed class RuleBuilder(Dictionary<IngressState, string> hostPolicies,
 
     private HttpRule Build(Location location)
     {
+        if (location.Snippet is { } snippet)
+            return Build(snippet) with { PrefixPrecedence = location.Precedence };
         List<string> policies = [.. GetHttpsPolicy(location.Ingress), .. GetPolicies(location)];
         return CreateAction(location) with
         {
-            Matches = [new HttpRouteMatch(location.Match)],
+            Matches = [.. GetMatches(location).Select(match => new HttpRouteMatch(match))],
             PrefixPrecedence = location.IsExpression ? location.Length : null,
             Policies = policies.Count > 0 ? policies : null,
         };
     }
+
+    /// <summary>As in nginx, the response of a snippet precedes the redirect to HTTPS and the annotations.</summary>
+    private HttpRule Build(HostSnippetRule entry)
+    {
+        var (ingress, snippet, rule, isScoped) = entry;
+        IEnumerable<string?> names = IsClosed(ingress)
+            ? [IngressNames.DenyAllPolicy]
+            : [IngressNames.CleartextPolicy, .. ingress.SnippetPolicies[snippet].GetNames(rule)];
+        return new HttpRule(ingress.Name, [""], [new HttpRouteMatch(rule.Match)], [], [])
+        {
+            Index = ingress.Root.Index,
+            WinsTies = true,
+            IsScoped = isScoped,
+            IsUnlogged = rule.IsUnlogged,
+            Policies = [.. names.OfType<string>(), .. ingress.PolicyParts.Select(part => part.Name)],
+        };
+    }
+
+    /// <summary>ingress-nginx adds an exact location to a prefix, which precedes the expressions of snippets.</summary>
+    private IEnumerable<HttpPathMatch> GetMatches(Location location)
+    {
+        var needsExactMatch = hasSnippetExpressions && location is { Match.Type: "PathPrefix", Path.IsRoot: false }
+            && location.Ingress.IsNginxClass && !ExactPaths.Contains(location.Match.Value);
+        return needsExactMatch ? [location.Match, location.Match with { Type = "Exact" }] : [location.Match];
+    }
+
+    private bool IsClosed(IngressState ingress) =>
+        !ingress.IsUsable || hostPolicies.GetValueOrDefault(ingress) == IngressNames.DenyAllPolicy;
 
     private IEnumerable<string> GetHttpsPolicy(IngressState ingress)
     {
@@ -57,19 +113,21 @@ internal sealed class RuleBuilder(Dictionary<IngressState, string> hostPolicies,
     private IEnumerable<string> GetPolicies(Location location)
     {
         var (kind, ingress, path, _) = location;
-        var hostPolicy = hostPolicies.GetValueOrDefault(ingress);
-        if (kind == LocationKind.Guard || !ingress.IsUsable || hostPolicy == IngressNames.DenyAllPolicy)
+        var isChallenge = kind == LocationKind.Backend && ingress.ServesChallenges(path);
+        if (kind == LocationKind.Guard || (IsClosed(ingress) && !isChallenge))
             return [IngressNames.DenyAllPolicy];
-
-        var annotations = ingress.Policies!;
+        if (ingress.Policies is not { } annotations)
+            return [];
         if (kind == LocationKind.AppRoot)
             return [annotations.AppRoot!];
 
+        var hostPolicy = hostPolicies.GetValueOrDefault(ingress);
+        var inherited = host.Snippets.FindInherited(ingress)?.GetNames(ingress.Settings) ?? [];
         string?[] names = kind switch
         {
             LocationKind.SlashRedirect => [annotations.SlashRedirect],
             _ when path.LeadsToSolver => [annotations.Challenge, annotations.FindRewriteName(path)],
-            _ => [annotations.Main, annotations.FindRewriteName(path), hostPolicy],
+            _ => [.. inherited, annotations.Main, annotations.FindRewriteName(path), hostPolicy],
         };
         var response = kind == LocationKind.NotFound ? IngressNames.NotFoundPolicy : null;
         return names.Append(response).OfType<string>().Concat(ingress.PolicyParts.Select(part => part.Name));

@@ -92,6 +92,8 @@ internal sealed class AuthServerFinder(IngressState ingress)
             return Rejects;
         if (server.OwnProtection.RequiresIdentity)
             return "has its own authentication";
+        if (kind == LocationKind.Snippet)
+            return "a snippet rewrites or responds to";
         if (kind != LocationKind.Backend || server.Settings.RedirectsAll)
             return "redirects";
         if (server.FindBackend(path)?.Name is null)
@@ -116,7 +118,14 @@ internal sealed class AuthServerFinder(IngressState ingress)
     {
         var path = new CanonicalRequest("GET", "", auth.Url.PathAndQuery).Path.ToString();
         var location = host.FindLocation(path, steps);
-        return location?.Kind == LocationKind.NotFound ? null : location;
+        if (location is null or { Kind: LocationKind.NotFound })
+            return null;
+
+        // The backend could respond with 200 to a path that a snippet replaces.
+        var rewrite = host.Snippets.Rules.Find(entry => (!entry.IsScoped || entry.Ingress == location.Ingress)
+            && entry.Rule.Step is { } step
+            && RegexSubstitution.Get(step.Rewrite)!.Apply(path, "", "", steps).Status != SubstitutionStatus.NoMatch);
+        return rewrite is null ? location : location with { Kind = LocationKind.Snippet };
     }
 
     private AuthResolution CreateMissingPathError(MergedHost host) => CreateMissingServerError(

@@ -55,7 +55,7 @@ internal sealed class CanaryLinks
         var settings = canary.Ingress.Settings.Canary!;
         var conditional = canary.Ingress.Parsed.CanaryConditions.Select(condition => rule with
         {
-            Matches = [rule.Matches[0] with { Headers = [condition.Match] }],
+            Matches = [.. rule.Matches.Select(match => match with { Headers = [condition.Match] })],
             Backends = [main.CreateBackend(condition.SelectsCanary ? canary.Backend : main.FindBackend(path))],
         });
         WeightedBackend[] weighted =
@@ -74,6 +74,8 @@ internal sealed class CanaryLinks
         var own = canary.Settings;
         if (!main.Protection.Covers(Protection.Create([own.Policy])))
             return "separate source ranges";
+        if (own.Snippets.FirstOrDefault(snippet => snippet.DeniesPaths && !HasSnippet(main, snippet)) is { } denial)
+            return $"annotation {denial.Annotation}";
 
         // The Secrets and servers of a canary are never resolved, so its references must be the same.
         if (own.BasicAuth is { } users && users.Secret != main.Settings.BasicAuth?.Secret)
@@ -89,6 +91,9 @@ internal sealed class CanaryLinks
             .ExceptBy(main.TrafficPolicies.ForObject.Select(binding => binding.Policy), binding => binding.Policy)
             .Select(binding => $"TrafficPolicy {binding.Policy.Key}").FirstOrDefault();
     }
+
+    private static bool HasSnippet(IngressState ingress, NginxSnippet snippet) =>
+        ingress.Settings.Snippets.Any(other => other.Text == snippet.Text);
 
     /// <summary>Returns a value that is equal for a canary's path and its main path.</summary>
     private (bool IsExact, string Path) GetIdentity(IngressState ingress, PathSpec path)

@@ -42,8 +42,21 @@ internal static class HiddenPaths
                 problems.Add(CreateUncheckedWarning(host, location.Ingress));
         }
 
-        return problems;
+        return [.. problems, .. FindHiddenSnippets(host, steps)];
     }
+
+    /// <summary>Finds the prefixes of snippets that lose to a path, as they do in nginx.</summary>
+    private static IEnumerable<IngressProblem> FindHiddenSnippets(MergedHost host, MatchMeter steps) =>
+        from location in host.Locations
+        where location is { Snippet.IsScoped: false, IsExpression: false }
+        let winner = host.FindLocation(location.LiteralStart, steps)
+        where winner?.Kind == LocationKind.Backend
+        select new IngressProblem(
+            location.Ingress,
+            location.Snippet!.Rule.IsDenial ? RoutingReason.ProtectedPathHidden : RoutingReason.SettingIgnored,
+            $"As in ingress-nginx, the {winner.Description} of Ingress {winner.Ingress.Key} takes precedence over "
+                + $"location {UserText.Quote(location.LiteralStart)} of the server-snippet on {host.Description}.",
+            "Make the location a regular expression, or remove the path.");
 
     /// <summary>Without expressions, only the same path with another type can hide a path.</summary>
     private static IEnumerable<Location> GetCandidates(MergedHost host)
@@ -51,7 +64,7 @@ internal static class HiddenPaths
         if (host.All.Count == 1)
             return [];
         var paths = host.Locations.Where(location => location is { Kind: LocationKind.Backend, IsExact: false });
-        return host.Locations.Exists(location => location.IsExpression)
+        return host.Locations.Exists(location => location is { IsExpression: true, Snippet: null })
             ? paths
             : paths.GroupBy(location => location.Path.Stem).SelectMany(group => group.Skip(1));
     }
@@ -65,7 +78,7 @@ internal static class HiddenPaths
         var receivesRequests = false;
         foreach (var sample in samples.Distinct().Where(sample => location.Matches(sample, steps)))
         {
-            if (host.FindLocation(sample, steps) is not { } winner || winner.Ingress == location.Ingress)
+            if (host.FindLocation(sample, steps) is not { Snippet: null } winner || winner.Ingress == location.Ingress)
             {
                 receivesRequests = true;
                 continue;
@@ -86,7 +99,7 @@ internal static class HiddenPaths
     /// </summary>
     private static IEnumerable<string> GetOverlapSamples(MergedHost host, Location location, MatchMeter steps) =>
         from other in host.Locations.TakeWhile(other => !ReferenceEquals(other, location) && steps.TrySpend(1))
-        where other.IsExpression && other.LiteralStart.Length < location.LiteralStart.Length
+        where other is { IsExpression: true, Snippet: null } && other.LiteralStart.Length < location.LiteralStart.Length
             && location.LiteralStart.StartsWith(other.LiteralStart, StringComparison.OrdinalIgnoreCase)
         from sample in GetSamples(other, steps)
         select location.LiteralStart.TrimEnd('/') + sample[sample.LastIndexOf('/')..];

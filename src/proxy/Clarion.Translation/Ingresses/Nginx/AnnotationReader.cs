@@ -83,11 +83,13 @@ internal sealed class AnnotationReader(ObjectKey ingress, IReadOnlyDictionary<st
 
     /// <summary>Reads a comma-separated list. Invalid entries are left out, and the first one is reported.</summary>
     /// <returns>The valid entries, which can be none, or null if the annotation is missing.</returns>
-    public List<string>? ReadList(string name, Func<string, bool> isValid, string fix, int maxLength = MaxListLength)
+    public List<string>? ReadList(
+        string name, Func<string, bool> isValid, string fix, int maxLength = MaxListLength,
+        Func<string, IEnumerable<string>>? split = null)
     {
         if (Take(name) is not { } value)
             return null;
-        var entries = AnnotationSyntax.Split(value).Distinct().ToList();
+        var entries = (split ?? AnnotationSyntax.Split)(value).Distinct().ToList();
         if (entries.Count > maxLength)
         {
             ReportInvalid(name, string.Create(CultureInfo.InvariantCulture, $"Use at most {maxLength} entries."));
@@ -160,7 +162,8 @@ internal sealed class AnnotationReader(ObjectKey ingress, IReadOnlyDictionary<st
                 ? $"{problem.Annotation}@{GetDigest(problem.Value)}"
                 : problem.Annotation;
             var shortEntry = entry.Replace(NginxAnnotations.Prefix, "", StringComparison.Ordinal);
-            var hint = $"To serve the Ingress without it, add {shortEntry} to {Annotations.AcknowledgeUnsupported}.";
+            var hint =
+                $"Only if the site is safe without it, add {shortEntry} to {Annotations.AcknowledgeUnsupported}.";
             problem = acknowledgedNames.Contains(entry)
                 ? problem with { IsAcknowledged = true }
                 : problem with { Diagnostic = problem.Diagnostic with { Fix = $"{problem.Diagnostic.Fix} {hint}" } };

@@ -14,8 +14,8 @@ internal static class AuthAnnotations
     /// </summary>
     private const string RelativeReturnUrl = "$escaped_request_uri";
 
-    /// <summary>The parameter in Authelia's documented sign-in URL. The proxy expands it.</summary>
-    private const string MethodParameter = "rm=$request_method";
+    /// <summary>The variables in a sign-in URL whose values cannot change its host or add a parameter.</summary>
+    private static readonly string[] SignInVariables = ["scheme", "host", "http_host", "request_method"];
 
     private static readonly string[] Methods = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS", "TRACE"];
 
@@ -126,16 +126,16 @@ internal static class AuthAnnotations
         var parameters = parts.Skip(1)
             .SelectMany(query => query.Split('&', StringSplitOptions.RemoveEmptyEntries))
             .Select(parameter => parameter == $"{returnParameter}=$request_uri" ? relativeReturn : parameter)
-            .ToLookup(parameter => AnnotationSyntax.HasVariable(parameter)
-                && parameter != relativeReturn && parameter != MethodParameter);
-        if (AnnotationSyntax.HasVariable(parts[0]))
+            .ToLookup(parameter => !AuthUrlVariables.UsesOnly(parameter, [.. SignInVariables, "escaped_request_uri"]));
+        var fixedHost = AnnotationSyntax.ParseUrl(parts[0])?.Host ?? "";
+        if (AnnotationSyntax.HasVariable(fixedHost) || !AuthUrlVariables.UsesOnly(parts[0], SignInVariables))
         {
-            reader.ReportUnsupported(Name, "the only supported nginx variable is $host as the host", fix);
+            reader.ReportUnsupported(Name, "its host or its path has an unsupported nginx variable", fix);
             return null;
         }
 
         if (parameters[true].Any(parameter => !parameter.StartsWith($"{returnParameter}=", StringComparison.Ordinal)))
-            reader.ReportUnsupported(Name, "query parameters with nginx variables are left out", fix);
+            reader.ReportUnsupported(Name, "query parameters with unsupported nginx variables are left out", fix);
         return parameters.Contains(false) ? $"{parts[0]}?{string.Join('&', parameters[false])}" : parts[0];
     }
 

@@ -21,12 +21,14 @@ internal static class LimitAnnotations
         var allow = ReadRanges(reader, reader.Choose("allowlist-source-range", "whitelist-source-range"));
         var deny = ReadRanges(reader, "denylist-source-range");
         var bodySize = ReadBodySize(reader);
-        var policy = settings.Policy with
+        var ranges = allow is null && deny is null ? null : new SourceRangeRule(allow, deny);
+        var policy = settings.Policy with { SourceRanges = ranges, MaxBodyBytes = bodySize > 0 ? bodySize : null };
+        return settings with
         {
-            SourceRanges = allow is null && deny is null ? null : new SourceRangeRule(allow, deny),
-            MaxBodyBytes = bodySize > 0 ? bodySize : null,
+            Policy = AddLimits(reader, policy),
+            AnnotatedRanges = ranges,
+            SetsBodySize = bodySize is not null,
         };
-        return settings with { Policy = AddLimits(reader, policy), SetsBodySize = bodySize is not null };
     }
 
     private static ProxyPolicy AddLimits(AnnotationReader reader, ProxyPolicy policy)
@@ -64,7 +66,8 @@ internal static class LimitAnnotations
             MaxRanges)
         ?.ConvertAll(entry => ParseRange(entry)!.Value);
 
-    private static Prefix? ParseRange(string text)
+    /// <summary>Parses a CIDR or an IP address. Returns null for other text.</summary>
+    public static Prefix? ParseRange(string text)
     {
         if (Prefix.TryParse(text, out var range))
             return range;

@@ -12,12 +12,12 @@ public static class NginxAnnotationCatalog
         Support("force-ssl-redirect", "Redirects HTTP to HTTPS even without a TLS section."),
         Support("app-root", "Redirects requests for / to a path with 302."),
         Support("from-to-www-redirect", "Redirects the host with or without www. to the host of the rule."),
-        Support("temporal-redirect", "Redirects all requests to a URL, which can end with $request_uri."),
+        Support("temporal-redirect", "Redirects all requests to a URL, which can contain $uri or $request_uri."),
         Support(
             "temporal-redirect-code", "Sets the status: 301, 302 (the default), 303, 307 or 308.",
             requires: "temporal-redirect"),
         Support(
-            "permanent-redirect", "Redirects all requests to a URL, which can end with $request_uri.",
+            "permanent-redirect", "Redirects all requests to a URL, which can contain $uri or $request_uri.",
             requires: "an Ingress without temporal-redirect"),
         Support(
             "permanent-redirect-code", "Sets the status: 301 (the default), 302, 303, 307 or 308.",
@@ -123,10 +123,10 @@ public static class NginxAnnotationCatalog
             "auth-tls-pass-certificate-to-upstream", "Sends the client certificate in the header ssl-client-cert.",
             requires: "client certificate validation"),
         Support(
-            "configuration-snippet", "Applies a fixed list of directives for headers, timeouts and the body size.",
+            "configuration-snippet", "Applies directives for access, redirects, headers, timeouts and the body size.",
             restrictsAccess: true),
         Support(
-            "server-snippet", "Applies the same directives as configuration-snippet, to the paths of this Ingress.",
+            "server-snippet", "Applies the same directives, and rewrites. The oldest one applies to its whole host.",
             restrictsAccess: true),
         Support(
             "auth-snippet", "Sets headers of authorization requests.", requires: "auth-url", restrictsAccess: true),

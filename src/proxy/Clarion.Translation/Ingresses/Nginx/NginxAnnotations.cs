@@ -18,7 +18,9 @@ public static class NginxAnnotations
     /// <summary>Reads the annotations of an Ingress. No input causes an exception.</summary>
     /// <param name="ingress">The Ingress, whose namespace is the default for references.</param>
     /// <param name="annotations">All annotations of the Ingress, or null if it has none.</param>
-    public static NginxSettings Read(ObjectKey ingress, IReadOnlyDictionary<string, string>? annotations)
+    /// <param name="isNginxClass">Whether ingress-nginx served the Ingress, and ignored other annotations.</param>
+    public static NginxSettings Read(
+        ObjectKey ingress, IReadOnlyDictionary<string, string>? annotations, bool isNginxClass = false)
     {
         if (annotations is null || annotations.Count == 0)
             return NginxSettings.Empty;
@@ -28,7 +30,7 @@ public static class NginxAnnotations
         settings = LimitAnnotations.Read(reader, settings);
         settings = AuthAnnotations.Read(reader, settings);
         settings = SnippetAnnotations.Read(reader, settings);
-        UnreadAnnotations.Report(reader);
+        UnreadAnnotations.Report(reader, isNginxClass);
         var problems = reader.Problems
             .OrderByDescending(problem => problem.FailsClosed)
             .ThenBy(problem => problem.Annotation, StringComparer.Ordinal)

@@ -72,11 +72,36 @@ public sealed record NginxSettings
     /// <summary>The filter that removes headers from the responses of backends (<c>proxy_hide_header</c>).</summary>
     public HttpHeaderFilter? HiddenHeaders { get; init; }
 
-    public NginxServerSnippet? ServerSnippet { get; init; }
-}
+    /// <summary>The source ranges of the annotations. <see cref="Policy"/> also has those of the snippets.</summary>
+    public SourceRangeRule? AnnotatedRanges { get; init; }
 
-/// <summary>A <c>server-snippet</c> that changes headers or is unsupported. nginx applies it to its host.</summary>
-public sealed record NginxServerSnippet(string Text, bool CouldRestrictAccess);
+    internal NginxSnippet? ServerSnippet { get; init; }
+
+    internal NginxSnippet? ConfigurationSnippet { get; init; }
+
+    internal IEnumerable<NginxSnippet> Snippets => new[] { ServerSnippet, ConfigurationSnippet }.OfType<NginxSnippet>();
+
+    /// <summary>The source ranges that ingress-nginx writes into each location of the Ingress, or null.</summary>
+    internal SourceRangeRule? LocationRanges =>
+        SnippetRanges.Intersect(AnnotatedRanges, Inherit(ConfigurationSnippet?.Ranges));
+
+    /// <summary>Returns a snippet's effective ranges. As in nginx, an annotation replaces the allow list.</summary>
+    internal SourceRangeRule? Inherit(SourceRangeRule? ranges) =>
+        AnnotatedRanges?.Allow is null || ranges is null ? ranges : ranges with { Allow = null };
+
+    /// <summary>
+    /// Returns whether the paths inherit a directive of a server, which they do unless they have one of the same name.
+    /// ingress-nginx uses proxy_set_header in every location, and add_header for the cookie of an authorization server.
+    /// </summary>
+    internal bool Inherits(string directive) => directive switch
+    {
+        "proxy_set_header" => false,
+        "add_header" when ExternalAuth is not null => false,
+        "add_header" or "proxy_hide_header" =>
+            ConfigurationSnippet?.Directives.Exists(own => own.Words.FirstOrDefault() == directive) != true,
+        _ => true,
+    };
+}
 
 /// <summary>The redirects that depend on the hosts of the Ingress.</summary>
 /// <param name="SslRedirect">The value of <c>ssl-redirect</c>, or null if it is not set.</param>

@@ -37,7 +37,8 @@ internal static class RoutingAnnotations
             "server-alias",
             alias => AnnotationSyntax.IsHostname(alias is ['*', '.', .. var domain] ? domain : alias),
             "Use a comma-separated list of hostnames. Regular expressions are not supported.",
-            MaxAliases);
+            MaxAliases,
+            SplitAliases);
         return settings with
         {
             Redirects = new NginxRedirects(
@@ -49,7 +50,7 @@ internal static class RoutingAnnotations
             // An unusable target counts too, because a protected path would otherwise stop matching its requests.
             UsesRegex = declaresRegex || reader.HasValue("rewrite-target"),
             DeclaresRegex = declaresRegex,
-            ServerAliases = [.. (aliases ?? []).Select(alias => alias.ToLowerInvariant()).Distinct()],
+            ServerAliases = aliases ?? [],
             IsPassthrough = reader.ReadBoolean("ssl-passthrough") == true,
             Canary = ReadCanary(reader),
             Cors = ReadCors(reader),
@@ -61,6 +62,10 @@ internal static class RoutingAnnotations
             },
         };
     }
+
+    /// <summary>Splits <c>server-alias</c> at commas and, as nginx does, at white space.</summary>
+    public static IEnumerable<string> SplitAliases(string list) => list.ToLowerInvariant()
+        .Split([',', ' ', '\t', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries).Distinct();
 
     private static bool IsFixedPath(string text) =>
         AnnotationSyntax.IsPath(text) && !AnnotationSyntax.HasVariable(text);
@@ -90,31 +95,18 @@ internal static class RoutingAnnotations
 
     private static RegexRedirectRule? ReadRedirect(AnnotationReader reader, string name, int defaultCode)
     {
-        const string RequestUri = "$request_uri";
-        const string Fix = $"Use an HTTP or HTTPS URL, which can end with {RequestUri}.";
-        static string GetFixedPart(string url) =>
-            url.EndsWith(RequestUri, StringComparison.Ordinal) ? url[..^RequestUri.Length] : url;
-        var location = reader.ReadText(name, value => AnnotationSyntax.ParseUrl(GetFixedPart(value)) is not null, Fix);
-        if (location is null)
+        const string Fix = "Use an HTTP or HTTPS URL. It can contain $scheme, $host, $uri and a final $request_uri.";
+        if (reader.ReadText(name, RedirectTemplates.IsAbsolute, Fix) is not { } url)
             return null;
-        var fixedPart = GetFixedPart(location);
-        if (AnnotationSyntax.HasVariable(fixedPart))
+        if (RedirectTemplates.CreateForReturn(url, defaultCode) is not { } redirect)
         {
-            reader.ReportUnsupported(name, "it contains an nginx variable", Fix);
+            reader.ReportUnsupported(name, "it contains an unsupported character or nginx variable", Fix);
             return null;
         }
 
-        var code = reader.ReadChoice($"{name}-code", "301", "302", "303", "307", "308") is { } text
-            ? int.Parse(text, CultureInfo.InvariantCulture)
-            : defaultCode;
-        // The final question mark drops the request's query.
-        if (fixedPart == location)
-            return new RegexRedirectRule("^", $"{location}?", code);
-
-        // Outside the path, the template's variable would be percent-encoded, unlike in nginx.
-        return fixedPart.AsSpan().ContainsAny('?', '#')
-            ? new RegexRedirectRule("(?s)^(.*)$", $"{fixedPart}$1", code)
-            : new RegexRedirectRule("^", location, code);
+        return reader.ReadChoice($"{name}-code", "301", "302", "303", "307", "308") is { } code
+            ? redirect with { StatusCode = int.Parse(code, CultureInfo.InvariantCulture) }
+            : redirect;
     }
 
     private static NginxCanary? ReadCanary(AnnotationReader reader)

@@ -3,23 +3,13 @@ using Clarion.Routing.Snapshots;
 
 namespace Clarion.Translation.Ingresses.Nginx;
 
-/// <summary>Translates a fixed list of directives in snippets. Every other directive fails closed.</summary>
+/// <summary>Applies the snippets of an Ingress to its settings. An unknown directive fails closed.</summary>
 internal sealed class SnippetAnnotations
 {
-    public const string Server = "server-snippet";
-    private const string Location = "configuration-snippet";
     private const string Auth = "auth-snippet";
 
     /// <summary>The number of directives that one message quotes.</summary>
     private const int MaxQuoted = 3;
-
-    /// <summary>The directives for buffers and connections, which the proxy manages itself.</summary>
-    private static readonly string[] TuningDirectives =
-    [
-        "client_body_buffer_size", "client_header_buffer_size", "large_client_header_buffers", "proxy_buffer_size",
-        "proxy_buffering", "proxy_buffers", "proxy_busy_buffers_size", "proxy_max_temp_file_size", "proxy_http_version",
-        "client_header_timeout", "keepalive_timeout", "send_timeout",
-    ];
 
     private readonly AnnotationReader reader;
     private readonly SnippetHeaders headers;
@@ -34,19 +24,31 @@ internal sealed class SnippetAnnotations
 
     /// <param name="settings">The settings from all other annotations.</param>
     public static NginxSettings Read(AnnotationReader reader, NginxSettings settings) =>
-        reader.Has(Server) || reader.Has(Location) || reader.Has(Auth)
+        reader.Has(NginxSnippet.Server) || reader.Has(NginxSnippet.Configuration) || reader.Has(Auth)
             ? new SnippetAnnotations(reader, settings).ReadAll()
             : settings;
 
-    private static bool IsNotNeeded(string[] words, string snippet) => words switch
+    /// <returns>The changed policy, or null if the directive is not a valid timeout.</returns>
+    public static ProxyPolicy? SetTimeout(ProxyPolicy policy, string[] words)
     {
-        ["proxy_set_header", "Host" or "host", "$host" or "$http_host"] => snippet != Auth,
-        ["proxy_set_header", var name, var value] => SnippetHeaderRules.IsRedundant(name, value),
-        ["proxy_cache_bypass", "$http_upgrade"] => true,
-        [_, _] or [_, _, _] => TuningDirectives.Contains(words[0])
-            && words.Skip(1).All(value => value is "on" or "off" or [>= '0' and <= '9', ..]),
-        _ => false,
-    };
+        if (words is not [var name, var value] || ParseTime(value) is not { } time)
+            return null;
+        var upstream = policy.Upstream ?? new UpstreamRule();
+        return name.Replace("grpc_", "proxy_", StringComparison.Ordinal) switch
+        {
+            "client_body_timeout" => policy with { BodyTimeout = time },
+            "send_timeout" => policy with { SendTimeout = time },
+            "proxy_connect_timeout" => policy with { Upstream = upstream with { ConnectTimeout = time } },
+            "proxy_read_timeout" => policy with { Upstream = upstream with { ReadTimeout = time } },
+            "proxy_send_timeout" => policy with { Upstream = upstream with { SendTimeout = time } },
+            _ => null,
+        };
+    }
+
+    private static bool IsNotNeeded(string[] words, string snippet) =>
+        words is ["proxy_set_header", "Host" or "host", "$host" or "$http_host"]
+            ? snippet != Auth
+            : HarmlessDirectives.IsNotNeeded(words);
 
     /// <summary>Parses a positive number with an optional unit. Returns null for other text.</summary>
     private static TimeSpan? ParseTime(string text)
@@ -79,39 +81,29 @@ internal sealed class SnippetAnnotations
 
     private NginxSettings ReadAll()
     {
-        var location = Parse(Location);
-
-        // A location inherits these directives only if it has none of the same name. ingress-nginx uses
-        // proxy_set_header in every location, and add_header for the cookie of an authorization server.
-        var shadowed = location.Select(directive => directive.Words.FirstOrDefault())
-            .Where(name => name is "add_header" or "proxy_hide_header").Append("proxy_set_header").ToHashSet();
-        if (settings.ExternalAuth is not null)
-            shadowed.Add("add_header");
-        var hasUnsupported = Apply(Server, Parse(Server), shadowed);
-        if (hasUnsupported || headers.Count > 0)
-        {
-            var snippet = new NginxServerSnippet(reader.Take(Server)!, hasUnsupported || headers.ChangesInput);
-            settings = settings with { ServerSnippet = snippet };
-        }
-
-        Apply(Location, location, []);
+        var server = Parse(NginxSnippet.Server);
+        var location = Parse(NginxSnippet.Configuration);
+        settings = settings with { ServerSnippet = server, ConfigurationSnippet = location };
+        Apply(NginxSnippet.Server, server?.Directives ?? []);
+        Apply(NginxSnippet.Configuration, location?.Directives ?? []);
         if (reader.Has("auth-url"))
-            Apply(Auth, Parse(Auth), []);
-        return headers.AddTo(settings);
+            Apply(Auth, SnippetParser.Parse(reader.Take(Auth) ?? ""));
+        var ranges = SnippetRanges.Intersect(settings.Inherit(server?.Ranges), settings.LocationRanges);
+        return headers.AddTo(settings with { Policy = settings.Policy with { SourceRanges = ranges } });
     }
 
-    private List<SnippetDirective> Parse(string snippet) => SnippetParser.Parse(reader.Take(snippet) ?? "");
+    private NginxSnippet? Parse(string name) =>
+        reader.Take(name) is { Length: > 0 } text ? new NginxSnippet(name, text) : null;
 
-    /// <param name="shadowed">The names of the directives that have no effect in this snippet.</param>
-    /// <returns>Whether the snippet has unsupported directives, even if they are acknowledged.</returns>
-    private bool Apply(string snippet, List<SnippetDirective> directives, HashSet<string?> shadowed)
+    private void Apply(string snippet, List<SnippetDirective> directives)
     {
         var overridden = new List<SnippetDirective>();
+        var ignored = new List<SnippetDirective>();
         var unsupported = new List<SnippetDirective>();
         foreach (var directive in directives.Where(directive => !IsNotNeeded(directive.Words, snippet)))
         {
             var words = directive.Words;
-            if (shadowed.Contains(words.FirstOrDefault()))
+            if (snippet == NginxSnippet.Server && words is [var name, ..] && !settings.Inherits(name))
             {
                 // The directive must still be valid, because a missing semicolon can hide another one.
                 var isValid = new SnippetHeaders(settings).TryAdd(words);
@@ -123,29 +115,34 @@ internal sealed class SnippetAnnotations
             }
             else if (!TryApply(snippet, words))
             {
-                unsupported.Add(directive);
+                (HarmlessDirectives.CanIgnore(words) ? ignored : unsupported).Add(directive);
             }
         }
 
-        var annotation = NginxAnnotations.Prefix + snippet;
-        if (overridden.Count > 0)
-        {
-            reader.Add(new AnnotationProblem(
-                AnnotationProblemKind.NoEffect, annotation, reader.Take(snippet)!,
-                $"Annotation {annotation} has directives that the settings of each path override: {Quote(overridden)}.",
-                $"Remove them, or move those for headers to {Location}."));
-        }
+        Report(
+            snippet, AnnotationProblemKind.NoEffect, overridden, "directives that the settings of each path override",
+            $"Remove them, or move those for headers to {NginxSnippet.Configuration}.");
+        Report(
+            snippet, AnnotationProblemKind.NoEffect, ignored, "directives that Clarion ignores",
+            "Remove them, or use the corresponding setting of a TrafficPolicy.");
+        Report(
+            snippet, AnnotationProblemKind.Unsupported, unsupported, "unsupported configuration",
+            "To keep a restriction, use a location with only deny or return, or serve the path from a separate Ingress "
+                + "with allowlist-source-range or auth-url.");
+    }
 
-        if (unsupported.Count == 0)
-            return false;
-        reader.Add(new AnnotationProblem(
-            AnnotationProblemKind.Unsupported, annotation, string.Join('\n', unsupported.Select(entry => entry.Text)),
-            $"Annotation {annotation} has unsupported configuration: {Quote(unsupported)}.",
-            "Replace it with an annotation or a TrafficPolicy.")
+    private void Report(
+        string snippet, AnnotationProblemKind kind, List<SnippetDirective> directives, string finding, string fix)
+    {
+        if (directives.Count == 0)
+            return;
+        var annotation = NginxAnnotations.Prefix + snippet;
+        var value = string.Join('\n', directives.Select(directive => directive.Text));
+        var detail = $"Annotation {annotation} has {finding}: {Quote(directives)}.";
+        reader.Add(new AnnotationProblem(kind, annotation, value, detail, fix)
         {
-            CouldRestrictAccess = true,
+            CouldRestrictAccess = kind == AnnotationProblemKind.Unsupported,
         });
-        return true;
     }
 
     private bool IsSetByAnnotation(string[] words) => words switch
@@ -170,26 +167,11 @@ internal sealed class SnippetAnnotations
                 var limited = settings.Policy with { MaxBodyBytes = bytes > 0 ? bytes : null };
                 settings = settings with { Policy = limited, SetsBodySize = true };
                 return true;
-            case [var name, var value] when ParseTime(value) is { } time && SetTimeout(name, time) is { } policy:
+            case [_, _] when SetTimeout(settings.Policy, words) is { } policy:
                 settings = settings with { Policy = policy };
                 return true;
             default:
                 return headers.TryAdd(words);
         }
-    }
-
-    /// <returns>The changed policy, or null if the directive is not a timeout.</returns>
-    private ProxyPolicy? SetTimeout(string directive, TimeSpan time)
-    {
-        var policy = settings.Policy;
-        var upstream = policy.Upstream ?? new UpstreamRule();
-        return directive switch
-        {
-            "client_body_timeout" => policy with { BodyTimeout = time },
-            "proxy_connect_timeout" => policy with { Upstream = upstream with { ConnectTimeout = time } },
-            "proxy_read_timeout" => policy with { Upstream = upstream with { ReadTimeout = time } },
-            "proxy_send_timeout" => policy with { Upstream = upstream with { SendTimeout = time } },
-            _ => null,
-        };
     }
 }

@@ -16,6 +16,9 @@ internal sealed class SnippetHeaders(NginxSettings settings)
     /// <summary>The limit on the variables in those headers.</summary>
     public const int MaxVariables = 32;
 
+    /// <summary>The limit on the length of all hidden headers' names, which each rule of a host repeats.</summary>
+    private const int MaxHiddenLength = 512;
+
     private readonly List<HttpHeader> input = [];
     private readonly List<HttpHeader> toAuthServer = [];
     private readonly List<HttpHeader> toBackend = [];
@@ -36,7 +39,14 @@ internal sealed class SnippetHeaders(NginxSettings settings)
         ["proxy_set_header", var name, var value] => TryAddToRequest(toBackend, [new HttpHeader(name, value)]),
         ["more_set_input_headers", _, ..] => TryAddToRequest(input, [.. words.Skip(1).Select(ParseLine)]),
         ["more_clear_input_headers", _, ..] => TryAdd(input, [.. words.Skip(1).Select(CreateRemoval)]),
-        ["proxy_hide_header", var name] => TryAdd(hidden, [CreateRemoval(name)]),
+        ["proxy_hide_header", var name] =>
+            hidden.Sum(header => header.Name.Length) < MaxHiddenLength && TryAdd(hidden, [CreateRemoval(name)]),
+        _ => TryAddToResponse(words),
+    };
+
+    /// <summary>Adds a directive that also applies without a backend. Returns false for any other one.</summary>
+    public bool TryAddToResponse(string[] words) => words switch
+    {
         ["more_set_headers", _, ..] => TryAdd(output, [.. words.Skip(1).Select(ParseLine)]),
         ["more_clear_headers", _, ..] => TryAdd(output, [.. words.Skip(1).Select(CreateRemoval)]),
         // nginx replaces these two headers instead of adding a line.

@@ -5,7 +5,8 @@ namespace Clarion.Translation.Ingresses.Nginx;
 /// <summary>A top-level statement of a snippet.</summary>
 /// <param name="Text">The statement as it was written.</param>
 /// <param name="Words">The name and the arguments. Empty for a block and for text that cannot be parsed.</param>
-internal sealed record SnippetDirective(string Text, string[] Words);
+/// <param name="Block">The words before the braces of a block and the text between them, or null.</param>
+internal sealed record SnippetDirective(string Text, string[] Words, (string[] Header, string Body)? Block = null);
 
 /// <summary>Splits a snippet into directives by nginx's rules for quotes, escapes and comments.</summary>
 internal sealed class SnippetParser
@@ -27,9 +28,9 @@ internal sealed class SnippetParser
         while (parser.MoveToToken())
         {
             var start = parser.position;
-            if (parser.ReadDirective() is not { } words)
+            if (parser.ReadDirective() is not { } directive)
                 return [.. directives, new SnippetDirective(text[start..], [])];
-            directives.Add(new SnippetDirective(text[start..parser.position], words));
+            directives.Add(directive);
         }
 
         return directives;
@@ -54,9 +55,11 @@ internal sealed class SnippetParser
         return false;
     }
 
-    /// <returns>The value of <see cref="SnippetDirective.Words"/>, or null after a syntax error.</returns>
-    private string[]? ReadDirective()
+    /// <returns>The directive, or null after a syntax error.</returns>
+    private SnippetDirective? ReadDirective()
     {
+        var start = position;
+        var bodyStart = 0;
         var words = new List<string>();
         var depth = 0;
         while (MoveToToken() && ++tokenCount <= MaxTokens)
@@ -65,21 +68,27 @@ internal sealed class SnippetParser
             {
                 if (ReadWord() is not { } word)
                     return null;
-                words.Add(word);
+                if (depth == 0)
+                    words.Add(word);
                 continue;
             }
 
             switch (text[position++])
             {
                 case ';' when depth == 0:
-                    return [.. words];
+                    return new SnippetDirective(text[start..position], [.. words]);
+                case '{' when depth == 0:
+                    bodyStart = position;
+                    depth++;
+                    break;
                 case '{':
                     depth++;
                     break;
                 case '}' when depth == 0:
                     return null;
                 case '}' when depth == 1:
-                    return [];
+                    var body = text[bodyStart..(position - 1)];
+                    return new SnippetDirective(text[start..position], [], ([.. words], body));
                 case '}':
                     depth--;
                     break;

@@ -22,15 +22,27 @@ internal static class UnreadAnnotations
     /// <summary>The terms that indicate an access control only as whole words of a name.</summary>
     private static readonly string[] AccessWords = ["login", "signin", "sso", "block", "cidr", "cidrs", "ips"];
 
-    /// <summary>The parts of names that indicate an access control.</summary>
+    /// <summary>The parts of names that indicate a login or an allow list.</summary>
     private static readonly string[] AccessKeywords =
     [
-        "auth", "jwt", "oidc", "middlewares", "policies", "tls.options", "client-ca",
+        "auth", "jwt", "oidc", "policies", "client-ca", "acl", "satisfy", "allowed_",
         "allowlist", "allow-list", "whitelist", "denylist", "deny-list", "blacklist", "blocklist", "source-range",
-        "waf", "modsec", "owasp", "app-protect", "acl", "satisfy",
     ];
 
-    public static void Report(AnnotationReader reader)
+    /// <summary>The parts of names that indicate a web application firewall.</summary>
+    private static readonly string[] FirewallKeywords = ["waf", "modsec", "owasp", "app-protect"];
+
+    /// <summary>The parts of the names of other proxies' annotations that refer to objects with any content.</summary>
+    private static readonly string[] ReferenceKeywords = ["middlewares", "plugin", "tls.options", "cr-backend"];
+
+    /// <summary>The parts of the names with which other proxies limit where and how a site is reachable.</summary>
+    private static readonly string[] ExposureKeywords =
+        ["internal", "methods", "listen-ports", "mergeable", "filter", "predicate", "conditions", "security-groups"];
+
+    /// <summary>Traefik's conventional public entry points. Any other one may be reachable only internally.</summary>
+    private static readonly string[] PublicEntryPoints = ["web", "websecure", "http", "https"];
+
+    public static void Report(AnnotationReader reader, bool isNginxClass)
     {
         var unknownCount = 0;
         foreach (var (annotation, rawValue) in reader.Unread.ToList())
@@ -42,7 +54,9 @@ internal static class UnreadAnnotations
             {
                 problem = DescribeForeign(annotation, name, value, product) with
                 {
-                    CouldRestrictAccess = !OtherProxyAnnotations.IsHarmless(annotation, reader.All),
+                    CouldRestrictAccess = !string.IsNullOrWhiteSpace(value) && (isNginxClass
+                        ? ResemblesLoginOrAllowList(name, value)
+                        : IsAccessControlOfOtherProxy(annotation, name, reader.All)),
                 };
             }
             else if (annotation.StartsWith(Annotations.ClarionPrefix, StringComparison.Ordinal)
@@ -116,9 +130,33 @@ internal static class UnreadAnnotations
             $"Annotation {annotation} belongs to {product} and is not supported.", fix);
     }
 
-    /// <summary>Returns whether the name of an annotation suggests an access control.</summary>
-    public static bool HasAccessKeyword(string name) =>
-        HasKeyword(name, AccessKeywords) || HasKeyword(name, FreeFormKeywords);
+    /// <summary>Judges an annotation that ingress-nginx ignores, and a reference by the names that it lists.</summary>
+    private static bool ResemblesLoginOrAllowList(string name, string value) =>
+        HasLoginOrListName(HasKeyword(name, ReferenceKeywords) ? value : name)
+        || (HasKeyword(name, FreeFormKeywords) && HasAccessDirective(value));
+
+    /// <summary>Judges an annotation that the previous proxy of the Ingress may have enforced.</summary>
+    private static bool IsAccessControlOfOtherProxy(
+        string annotation, string name, IReadOnlyDictionary<string, string> all)
+    {
+        const string Pomerium = "ingress.pomerium.io/";
+        const string PublicAccess = "allow_public_unauthenticated_access";
+
+        // Pomerium denies all requests for a route that has no policy.
+        if (annotation.StartsWith(Pomerium, StringComparison.Ordinal)
+            && all.GetValueOrDefault(Pomerium + PublicAccess) != "true")
+            return true;
+        var value = all[annotation];
+        return name switch
+        {
+            PublicAccess => false,
+            "router.entrypoints" or "frontend-entry-points" or "protocols" =>
+                AnnotationSyntax.Split(value).Except(PublicEntryPoints).Any(),
+            "scheme" => value != "internet-facing",
+            _ => HasLoginOrListName(name) || HasKeyword(name, [.. FirewallKeywords, .. FreeFormKeywords])
+                || HasKeyword(name, [.. ReferenceKeywords, .. ExposureKeywords]),
+        };
+    }
 
     public static string? FindSuggestion(string name) => name.Length <= MaxNameLength
         ? SpellingSuggestions.FindClosestMatch(name, NginxAnnotationCatalog.All.Select(info => info.Name))
@@ -128,13 +166,19 @@ internal static class UnreadAnnotations
     /// <param name="suggestion">The known annotation with a similar name, or null.</param>
     public static bool ResemblesAccessControl(string name, string value, string? suggestion)
     {
-        if (HasKeyword(name, AccessKeywords) || name.Split('-', '_', '.', '/').Any(word => AccessWords.Contains(word)))
+        if (HasLoginOrListName(name) || HasKeyword(name, FirewallKeywords))
             return true;
         if (!HasKeyword(suggestion ?? name, FreeFormKeywords))
             return suggestion is not null && NginxAnnotationCatalog.Find(suggestion)!.CouldRestrictAccess;
-        return value.Split([';', '{', '}', '\n'], StringSplitOptions.TrimEntries).Any(
-            statement => AccessDirectives.Any(start => statement.StartsWith(start, StringComparison.Ordinal)));
+        return HasAccessDirective(value);
     }
+
+    private static bool HasLoginOrListName(string text) =>
+        HasKeyword(text, AccessKeywords) || text.Split('-', '_', '.', '/', '@', ',').Any(AccessWords.Contains);
+
+    private static bool HasAccessDirective(string value) =>
+        value.Split([';', '{', '}', '\n'], StringSplitOptions.TrimEntries).Any(
+            statement => AccessDirectives.Any(start => statement.StartsWith(start, StringComparison.Ordinal)));
 
     private static bool HasKeyword(string name, string[] keywords) =>
         keywords.Any(keyword => name.Contains(keyword, StringComparison.OrdinalIgnoreCase));

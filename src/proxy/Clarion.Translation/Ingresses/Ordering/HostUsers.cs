@@ -54,7 +54,7 @@ internal sealed class HostUsers(Func<HostKey, IEnumerable<HostUse>> getUses)
             return true;
         var namedHosts = ingress.Hosts.Where(spec => spec.HasRule)
             .Select(spec => findHost(new HostKey(ingress.Class.Name, spec.Host))!);
-        return !ingress.HasRejectedRule
-            && namedHosts.All(host => host.ClientValidator is null && host.FindStricterIngress(ingress) is null);
+        return !ingress.HasRejectedRule && namedHosts.All(
+            host => (host.ClientValidator ?? host.PathDenier ?? host.FindStricterIngress(ingress)) is null);
     }
 }

@@ -15,8 +15,14 @@ internal sealed record Location(LocationKind Kind, IngressState Ingress, PathSpe
     /// <summary>Whether the location comes from <c>spec.defaultBackend</c>.</summary>
     public bool IsDefaultBackend => Path == Ingress.DefaultBackend;
 
+    /// <summary>The source of a location of the kind <see cref="LocationKind.Snippet"/>, or null.</summary>
+    public HostSnippetRule? Snippet { get; init; }
+
+    /// <summary>The precedence of a snippet's location, or null if its length decides.</summary>
+    public int? Precedence { get; init; }
+
     /// <summary>The length with which the location competes for precedence, in characters.</summary>
-    public int Length => Match.Type switch
+    public int Length => Precedence ?? Match.Type switch
     {
         MatchTypes.RegexPrefix => Path.Pattern.Length,
         "PathPrefix" => Path.Stem.Length,
@@ -50,6 +56,9 @@ internal enum LocationKind
 
     /// <summary>The request for <c>/</c> is redirected to the annotation <c>app-root</c>.</summary>
     AppRoot,
+
+    /// <summary>A location of a snippet responds.</summary>
+    Snippet,
 }
 
 /// <summary>A location, and the earlier location that receives its requests.</summary>

@@ -33,6 +33,7 @@ internal static class LocationOrder
             [.. GetAppRoot(host), .. winners, .. GetSlashRedirects(winners), .. GetCanaryGuards(host, declared)];
         if (FindEmptyRoot(host, locations) is { } root)
             locations.Add(root);
+        locations.InsertRange(0, host.Snippets.GetLocations(winners, host.UsesRegex));
 
         // 4. Try exact paths first, and then longer paths. The sort is stable.
         var ordered = locations.OrderByDescending(location => location.IsExact)

@@ -1,3 +1,4 @@
+using Clarion.Routing.Snapshots;
 using Clarion.Translation.Ingresses.Admission;
 using Clarion.Translation.Ingresses.Nginx;
 using Clarion.Translation.Ingresses.Parsing;
@@ -19,7 +20,9 @@ internal static class LocationProblems
             select new IngressProblem(ingress, problem);
         var conflicts = host.Conflicts.Where(conflict => !IsSpareDefaultBackend(host, conflict))
             .Select(conflict => Describe(host, conflict));
-        return [.. pathProblems, .. conflicts, .. FindUnusedAppRoots(host), .. CheckServerSnippet(host)];
+        var ranges = host.WithRules.Where(ingress => ingress.IsUsable && !ingress.IsSolver(host.Name))
+            .Select(ingress => CheckSnippetRanges(host, ingress)).OfType<IngressProblem>();
+        return [.. pathProblems, .. conflicts, .. FindUnusedAppRoots(host), .. ranges];
     }
 
     public static IngressProblem Describe(MergedHost host, LocationConflict conflict)
@@ -91,23 +94,35 @@ internal static class LocationProblems
             "Correct or simplify the expression, using RE2 syntax.");
     }
 
-    /// <summary>No Ingress can change the headers of another one, although a snippet does in ingress-nginx.</summary>
-    private static IEnumerable<IngressProblem> CheckServerSnippet(MergedHost host)
+    /// <summary>Reports the source ranges of an Ingress that conflict with those of a snippet.</summary>
+    private static IngressProblem? CheckSnippetRanges(MergedHost host, IngressState ingress)
     {
-        var owner = host.WithRules.Find(ingress => ingress.Settings.ServerSnippet is not null);
-        if (owner?.Settings.ServerSnippet is not { } snippet)
-            yield break;
-        var others = host.WithRules.FindAll(
-            ingress => ingress.Settings.ServerSnippet?.Text != snippet.Text && !ingress.IsSolver(host.Name));
-        if (others.Count == 0)
-            yield break;
-        var more = others.Count > 1 ? $" and {others.Count - 1} more" : "";
-        yield return new IngressProblem(
-            owner,
-            snippet.CouldRestrictAccess ? RoutingReason.ProtectedPathHidden : RoutingReason.SettingIgnored,
-            $"Unlike in ingress-nginx, annotation {NginxAnnotations.Prefix}{SnippetAnnotations.Server} does not apply "
-                + $"to the paths of Ingress {others[0].Key}{more} on {host.Description}.",
-            "Set the same snippet on all Ingresses of the host.");
+        var settings = ingress.Settings;
+        var snippets = settings.Snippets.Append(host.Snippets.Server).OfType<NginxSnippet>()
+            .Where(snippet => snippet.Ranges is not null).ToList();
+        if (snippets.Count == 0 || settings.LocationRanges is not { } own)
+            return null;
+
+        // In nginx, the ranges of a location replace those of its server.
+        if (!Create([own]).Covers(Create(snippets.Select(snippet => settings.Inherit(snippet.Ranges)))))
+        {
+            var error = RoutingReason.SettingIgnored.ToDiagnostic(
+                "Unlike in ingress-nginx, the source ranges of the Ingress admit no client that a server-snippet "
+                    + $"denies on {host.Description}.",
+                "List all clients of the Ingress in the annotation allowlist-source-range.");
+            return new IngressProblem(ingress, error with { Effect = DiagnosticEffect.Degraded });
+        }
+
+        var replaced = snippets.Find(snippet => !Create([own]).Covers(Create([snippet.Ranges])));
+        return replaced is null ? null : new IngressProblem(
+            ingress,
+            RoutingReason.SettingIgnored,
+            $"As in ingress-nginx, the allow list of the Ingress admits clients that a {replaced.Name} denies on "
+                + $"{host.Description}.",
+            "Remove the annotation if the snippet should decide.");
+
+        static Protection Create(IEnumerable<SourceRangeRule?> ranges) =>
+            Protection.Create(ranges.Select(rule => new ProxyPolicy { SourceRanges = rule }));
     }
 
     private static IEnumerable<IngressProblem> FindUnusedAppRoots(MergedHost host) =>

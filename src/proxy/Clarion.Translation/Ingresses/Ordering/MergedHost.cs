@@ -17,6 +17,7 @@ internal sealed class MergedHost
         Canaries = All.FindAll(ingress => ingress.IsCanary && ingress.GetSpec(name).HasRule);
         ClientValidator = WithRules.Find(ingress => ingress.ValidatesClients);
         UsesRegex = RegexHosts.UsesRegex(name, WithRules);
+        Snippets = new HostSnippets(WithRules);
         (Locations, Conflicts) = LocationOrder.Create(this);
     }
 
@@ -51,6 +52,11 @@ internal sealed class MergedHost
     /// <summary>Whether an Ingress turns on regular expressions for the host.</summary>
     public bool UsesRegex { get; }
 
+    public HostSnippets Snippets { get; }
+
+    /// <summary>An Ingress whose snippet keeps clients from some paths, or null.</summary>
+    public IngressState? PathDenier => WithRules.Find(ingress => ingress.DeniesPaths);
+
     /// <summary>The locations. A request goes to the first one that matches.</summary>
     public List<Location> Locations { get; }
 
@@ -64,7 +70,8 @@ internal sealed class MergedHost
 
     /// <summary>Returns the location for a canonical path, or null if there is none or the meter runs out.</summary>
     public Location? FindLocation(string path, MatchMeter meter) =>
-        Locations.TakeWhile(_ => !meter.IsExhausted).FirstOrDefault(location => location.Matches(path, meter));
+        Locations.TakeWhile(_ => !meter.IsExhausted)
+            .FirstOrDefault(location => location.Snippet is not { IsScoped: true } && location.Matches(path, meter));
 
     /// <summary>Returns an Ingress that rejects some of the clients that another one admits, or null.</summary>
     public IngressState? FindStricterIngress(IngressState ingress) =>
@@ -79,5 +86,5 @@ internal sealed class MergedHost
         conflict.Winner.Kind == LocationKind.Backend && !Covers(conflict.Winner.Ingress, conflict.Loser.Ingress);
 
     private bool Covers(IngressState ingress, IngressState other) =>
-        ingress.Protection.And(ClientProtection).Covers(other.Protection);
+        Snippets.GetProtection(ingress).And(ClientProtection).Covers(other.Protection);
 }

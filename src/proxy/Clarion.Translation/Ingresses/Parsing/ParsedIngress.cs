@@ -8,14 +8,15 @@ using Clarion.Translation.Validation;
 namespace Clarion.Translation.Ingresses.Parsing;
 
 /// <summary>Holds everything that depends only on the annotations of an Ingress.</summary>
-internal sealed class ParsedIngress(Ingress ingress)
+internal sealed class ParsedIngress(Ingress ingress, bool isNginxClass)
 {
     /// <summary>The number of capture groups that a rewrite can use.</summary>
     private const int MaxGroups = 9;
 
     public Ingress Ingress => ingress;
 
-    public NginxSettings Settings { get; } = NginxAnnotations.Read(ingress.Metadata.Key, ingress.Metadata.Annotations);
+    public NginxSettings Settings { get; } =
+        NginxAnnotations.Read(ingress.Metadata.Key, ingress.Metadata.Annotations, isNginxClass);
 
     /// <summary>The supported annotations that the Ingress has, sorted by name.</summary>
     public IReadOnlyList<(AnnotationInfo Info, string Key, string Value)> SupportedAnnotations => field ??=
@@ -33,7 +34,7 @@ internal sealed class ParsedIngress(Ingress ingress)
         field ??= Settings.Canary is { } canary ? [.. GetConditions(canary)] : [];
 
     /// <summary>Returns the effect of <c>rewrite-target</c> on a path, or null if the path is not rewritten.</summary>
-    public PathRewrite? FindRewrite(PathSpec path, bool isNginxClass)
+    public PathRewrite? FindRewrite(PathSpec path)
     {
         // A fixed redirect precedes the rewrite.
         if (Settings is not { Rewrite: { } rewrite, Policy.RegexRedirect: null } || path.Expression.Error is not null)

@@ -1,0 +1,51 @@
+namespace Clarion.Translation.Ingresses.Nginx;
+
+/// <summary>Lists the directives that cannot affect access, which Clarion accepts and does not translate.</summary>
+internal static class HarmlessDirectives
+{
+    /// <summary>The size in KiB up to which the proxy accepts request headers by default.</summary>
+    private const int HeaderKibibytes = 64;
+
+    /// <summary>The starts of the names of the directives whose effect a client or a backend could miss.</summary>
+    private static readonly string[] Ignored =
+    [
+        "absolute_redirect", "access_log", "brotli", "charset", "chunked_transfer_encoding", "client_header_timeout",
+        "default_type", "error_log", "error_page", "etag", "expires", "fastcgi_buffer", "grpc_socket_keepalive", "gzip",
+        "http2_", "ignore_invalid_headers", "keepalive_", "large_client_header_buffers", "limit_rate", "lingering_",
+        "open_file_cache", "opentelemetry", "opentracing", "port_in_redirect", "proxy_cache", "proxy_cookie_",
+        "proxy_force_ranges", "proxy_http_version", "proxy_ignore_", "proxy_intercept_errors", "proxy_next_upstream",
+        "proxy_no_cache", "proxy_pass_header", "proxy_socket_keepalive", "proxy_ssl_server_name", "proxy_ssl_session_",
+        "reset_timedout_connection", "resolver", "rewrite_log", "server_tokens", "ssl_buffer_size", "ssl_session_",
+        "ssl_stapling", "underscores_in_headers",
+    ];
+
+    /// <summary>The directives for buffers, sockets and files, which the proxy manages itself or lacks.</summary>
+    private static readonly string[] Internal =
+    [
+        "client_body_buffer_size", "client_header_buffer_size", "grpc_buffer_size", "log_not_found",
+        "proxy_buffer_size", "proxy_buffering", "proxy_buffers", "proxy_busy_buffers_size",
+        "proxy_headers_hash_bucket_size", "proxy_headers_hash_max_size", "proxy_max_temp_file_size",
+        "proxy_temp_file_write_size", "sendfile", "tcp_nodelay", "tcp_nopush",
+    ];
+
+    /// <summary>Returns whether the proxy achieves the purpose of a directive without it.</summary>
+    public static bool IsNotNeeded(string[] words) => words switch
+    {
+        ["proxy_set_header", var name, var value] => SnippetHeaderRules.IsRedundant(name, value),
+        ["proxy_cache_bypass", "$http_upgrade"] or ["proxy_http_version", "1.1"] => true,
+        ["server_tokens" or "proxy_redirect" or "proxy_cache", "off"] => true,
+        ["large_client_header_buffers", _, [_, ..] size] => LimitAnnotations.ParseSize(size) <= HeaderKibibytes << 10,
+        [_, _] or [_, _, _] => Internal.Contains(words[0])
+            && words.Skip(1).All(value => value is "on" or "off" or [>= '0' and <= '9', ..]),
+        _ => false,
+    };
+
+    /// <summary>Returns whether a directive can be ignored with a warning.</summary>
+    public static bool CanIgnore(string[] words)
+    {
+        // A missing semicolon turns a restriction into arguments, and the page for 401 or 403 can be a sign-in page.
+        var mayRestrict = words.Any(word => word is "allow" or "deny" or "return" or "internal" or "401" or "403");
+        return words is [var name, _, ..] && !mayRestrict
+            && Array.Exists(Ignored, start => name.StartsWith(start, StringComparison.Ordinal));
+    }
+}

@@ -1,0 +1,95 @@
+using Clarion.Api.Gateways;
+using Clarion.Routing.Patterns;
+using Clarion.Routing.Snapshots;
+using Clarion.Translation.Validation;
+
+namespace Clarion.Translation.Ingresses.Nginx;
+
+/// <summary>A parsed <c>server-snippet</c> or <c>configuration-snippet</c>.</summary>
+internal sealed class NginxSnippet
+{
+    public const string Server = "server-snippet";
+    public const string Configuration = "configuration-snippet";
+
+    /// <summary>The limit on the locations and rewrites of one snippet, which each of its hosts repeats.</summary>
+    public const int MaxRules = 64;
+
+    /// <param name="name"><see cref="Server"/> or <see cref="Configuration"/>.</param>
+    public NginxSnippet(string name, string text)
+    {
+        Name = name;
+        Text = text.Trim();
+        var ranges = new SnippetRanges();
+        foreach (var directive in SnippetParser.Parse(Text))
+        {
+            if (ranges.TryAdd(directive.Words))
+                continue;
+            if (Rules.Count < MaxRules && SnippetRules.Read(directive, IsServer) is { } rule)
+                Rules.Add(rule);
+            else
+                Directives.Add(directive);
+        }
+
+        // A request that does not pass the rewrites, such as that for an authorization server, is denied too.
+        if (Rules.Exists(rule => rule is { Kind: SnippetRuleKind.Return, IsDenial: true }))
+            ranges.TryAdd(["deny", "all"]);
+        Ranges = ranges.Result;
+    }
+
+    public string Name { get; }
+
+    public string Annotation => NginxAnnotations.Prefix + Name;
+
+    public string Text { get; }
+
+    public bool IsServer => Name == Server;
+
+    /// <summary>The result of <c>allow</c> and <c>deny</c> outside of locations, or null if there are none.</summary>
+    public SourceRangeRule? Ranges { get; }
+
+    /// <summary>The supported locations, rewrites and returns, in the order in which they were written.</summary>
+    public List<SnippetRule> Rules { get; } = [];
+
+    /// <summary>All other directives, including the unsupported ones.</summary>
+    public List<SnippetDirective> Directives { get; } = [];
+
+    public bool DeniesPaths => Rules.Exists(rule => rule.IsDenial);
+
+    /// <summary>The part of <see cref="Directives"/> that also applies outside the paths of the Ingress.</summary>
+    public SharedDirectives Shared => field ??= new SharedDirectives(this);
+}
+
+/// <summary>A part of a snippet that responds to some requests or rewrites them. It never has a backend.</summary>
+/// <param name="Match">The paths of a location. It is the prefix <c>/</c> for the other kinds.</param>
+/// <param name="Policy">The response. It is empty for a rewrite that does not redirect.</param>
+internal sealed record SnippetRule(string Text, SnippetRuleKind Kind, HttpPathMatch Match, ProxyPolicy Policy)
+{
+    /// <summary>The step for a rule that is not a location, without its response.</summary>
+    public RewriteStep? Step { get; init; }
+
+    /// <summary>Whether the location has <c>access_log off</c>.</summary>
+    public bool IsUnlogged { get; init; }
+
+    /// <summary>Whether the location has its own <c>add_header</c>, and so inherits none.</summary>
+    public bool AddsHeaders { get; init; }
+
+    /// <summary>Whether the rule keeps clients from the backend with an error status.</summary>
+    public bool IsDenial { get; init; }
+
+    /// <summary>The approximate memory that the expressions need in a proxy.</summary>
+    public long ExpressionBytes => (ParsedExpression.Parse(Policy)?.Bytes ?? 0)
+        + (Step is null ? 0 : ParsedExpression.Parse(Step.Rewrite).Bytes)
+        + (Match.Type == MatchTypes.RegexPrefix ? ParsedExpression.Parse(Match.Value!).Bytes : 0);
+}
+
+/// <summary>The directives from which a <see cref="SnippetRule"/> can come.</summary>
+internal enum SnippetRuleKind
+{
+    Location,
+
+    /// <summary>A location with the modifier <c>^~</c>, which takes precedence over expressions.</summary>
+    PriorityLocation,
+
+    Rewrite,
+    Return,
+}

@@ -1,0 +1,162 @@
+using System.Globalization;
+using Clarion.Api.Gateways;
+using Clarion.Api.Networking;
+using Clarion.Routing.Matching;
+using Clarion.Routing.Paths;
+using Clarion.Routing.Patterns;
+using Clarion.Routing.Snapshots;
+using Clarion.Translation.Policies.Reading;
+
+namespace Clarion.Translation.Ingresses.Nginx;
+
+/// <summary>Reads the directives <c>location</c>, <c>rewrite</c> and <c>return</c>.</summary>
+internal static class SnippetRules
+{
+    private const string DefaultType = "text/html";
+
+    private static readonly HttpPathMatch AllPaths = new("PathPrefix", "/");
+
+    /// <param name="isServer">Whether a rewrite can change the path before the location is selected.</param>
+    /// <returns>The rule, or null if the directive is another one or is unsupported.</returns>
+    public static SnippetRule? Read(SnippetDirective directive, bool isServer)
+    {
+        if (directive.Block is (["location", .. var arguments], var body))
+            return ReadLocation(directive.Text, arguments, SnippetParser.Parse(body));
+        var words = directive.Words;
+        if (ReadResponse(words, "^", DefaultType) is { } response)
+        {
+            var kind = words[0] == "return" ? SnippetRuleKind.Return : SnippetRuleKind.Rewrite;
+            return new SnippetRule(directive.Text, kind, AllPaths, response)
+            {
+                Step = new RewriteStep(new RegexRewriteRule(response.RegexRedirect?.Pattern ?? "^", "/")),
+                IsDenial = response.DirectResponse?.StatusCode >= 400,
+            };
+        }
+
+        if (!isServer || words is not ["rewrite", var pattern, var target, .. ([] or ["last" or "break"]) and var flag])
+            return null;
+        var step = new RewriteStep(new RegexRewriteRule(pattern, target), IsLast: flag.Length > 0);
+        return RegexSubstitution.Create(step.Rewrite).Error is null
+            ? new SnippetRule(directive.Text, SnippetRuleKind.Rewrite, AllPaths, new ProxyPolicy()) { Step = step }
+            : null;
+    }
+
+    private static SnippetRule? ReadLocation(string text, string[] arguments, List<SnippetDirective> body)
+    {
+        var (modifier, path) = SplitModifier(arguments);
+        if (CreateMatch(modifier, path) is not { } match)
+            return null;
+        var pattern = modifier switch
+        {
+            "~" => path,
+            "~*" => $"(?i){path}",
+            _ => "^",
+        };
+        var contentType = FindContentType(path, body);
+        var ranges = new SnippetRanges();
+        var headers = new SnippetHeaders(NginxSettings.Empty);
+        ProxyPolicy? response = null;
+        foreach (var words in body.Select(directive => directive.Words))
+        {
+            if (response is null && ReadResponse(words, pattern, contentType) is { } first)
+                response = first;
+            else if (!IsLocationSetting(words) && !ranges.TryAdd(words) && !headers.TryAddToResponse(words))
+                return null;
+        }
+
+        // Without proxy_pass, nginx looks for a file, and ingress-nginx has none.
+        var isInternal = body.Exists(directive => directive.Words is ["internal"]);
+        var returns = !isInternal && body.Exists(directive => directive.Words is ["return", ..]);
+        var policy = headers.AddTo(NginxSettings.Empty).Policy with
+        {
+            SourceRanges = response is null ? ranges.Result : null,
+            RegexRedirect = isInternal ? null : response?.RegexRedirect,
+            DirectResponse = returns ? response!.DirectResponse : new DirectResponseRule(404),
+        };
+        var kind = modifier == "^~" ? SnippetRuleKind.PriorityLocation : SnippetRuleKind.Location;
+        return new SnippetRule(text, kind, match, policy)
+        {
+            IsUnlogged = body.Exists(directive => directive.Words is ["access_log", "off"]),
+            AddsHeaders = body.Exists(directive => directive.Words is ["add_header", ..]),
+            IsDenial = isInternal || response?.DirectResponse?.StatusCode >= 400
+                || ranges.Result is { Allow: not null } or { Deny: not null },
+        };
+    }
+
+    /// <summary>Separates the modifier of a location from its path. nginx needs no space between them.</summary>
+    private static (string Modifier, string Path) SplitModifier(string[] arguments) => arguments switch
+    {
+        [var modifier, var path] => (modifier, path),
+        [['~', '*', .. var path]] => ("~*", path),
+        [[('~' or '=') and var modifier, .. var path]] => ($"{modifier}", path),
+        [var path] => ("", path),
+        _ => ("", ""),
+    };
+
+    private static HttpPathMatch? CreateMatch(string modifier, string path)
+    {
+        if (modifier is "" or "=" or "^~" && path.StartsWith('/'))
+        {
+            var type = modifier == "=" ? "Exact" : MatchTypes.StringPrefix;
+            return new HttpPathMatch(type, PathEncoding.Canonicalize(path));
+        }
+
+        if (modifier is not ("~" or "~*") || path.Length == 0 || StringMatcher.ValidatePattern(path) is not null)
+            return null;
+        var pattern = RegexPrefixes.FromSearchPattern(PathPatterns.Canonicalize(path), ignoresCase: modifier == "~*");
+        return RegexPrefixes.Validate(pattern) is null ? new HttpPathMatch(MatchTypes.RegexPrefix, pattern) : null;
+    }
+
+    /// <summary>Returns whether a directive is read separately, or has no effect without a backend.</summary>
+    private static bool IsLocationSetting(string[] words) =>
+        words is ["internal"] or ["access_log" or "log_not_found", "off"] || GetContentType(words) is not null;
+
+    private static string? GetContentType(string[] words) => words switch
+    {
+        ["default_type", var type] when IsFixedText(type) => type,
+        ["add_header", var name, var type, .. [] or ["always"]]
+            when name.Equals("Content-Type", StringComparison.OrdinalIgnoreCase) && IsFixedText(type) => type,
+        _ => null,
+    };
+
+    private static bool IsFixedText(string text) =>
+        ValueReader.IsPrintableAscii(text) && !AnnotationSyntax.HasVariable(text);
+
+    private static string FindContentType(string path, List<SnippetDirective> body) =>
+        body.Select(directive => GetContentType(directive.Words)).LastOrDefault(type => type is not null)
+        ?? Path.GetExtension(path) switch
+        {
+            ".txt" => "text/plain",
+            ".json" => "application/json",
+            ".xml" => "text/xml",
+            _ => DefaultType,
+        };
+
+    /// <summary>Reads a <c>return</c>, or a <c>rewrite</c> that redirects.</summary>
+    /// <param name="pattern">The expression whose groups a <c>return</c> can use.</param>
+    private static ProxyPolicy? ReadResponse(string[] words, string pattern, string contentType)
+    {
+        var redirect = words switch
+        {
+            ["rewrite", var search, var url, "permanent"] => RedirectTemplates.CreateForRewrite(search, url, 301),
+            ["rewrite", var search, var url, "redirect"] => RedirectTemplates.CreateForRewrite(search, url, 302),
+            ["rewrite", var search, var url, .. [] or ["last" or "break"]] when RedirectTemplates.IsAbsolute(url) =>
+                RedirectTemplates.CreateForRewrite(search, url, 302),
+            ["return", var url] when RedirectTemplates.IsAbsolute(url) =>
+                RedirectTemplates.CreateForReturn(url, 302, pattern),
+            ["return", ("301" or "302" or "303" or "307" or "308") and var code, var url] =>
+                RedirectTemplates.CreateForReturn(url, int.Parse(code, CultureInfo.InvariantCulture), pattern),
+            _ => null,
+        };
+        if (redirect is not null)
+            return new ProxyPolicy { RegexRedirect = redirect };
+        if (words is not ["return", ['2' or '4' or '5', _, _] and var status, .. { Length: <= 1 } text]
+            || !status.All(char.IsAsciiDigit) || text.Any(AnnotationSyntax.HasVariable))
+            return null;
+
+        // The status 444 makes nginx close the connection, which can carry other requests.
+        var statusCode = status == "444" ? 403 : int.Parse(status, CultureInfo.InvariantCulture);
+        var content = text is [var body] ? new ResponseContent(body, contentType) : null;
+        return new ProxyPolicy { DirectResponse = new DirectResponseRule(statusCode, content) };
+    }
+}
