@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.WebSockets;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Waiting;
 
@@ -96,6 +97,45 @@ public sealed class DeadlineTests : ManualTimeProxyTest
         }
 
         await events.Writer.CompleteAsync();
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData(6_000)]
+    public async Task Paused_download_is_reset_after_the_send_timeout(int? timeoutSeconds)
+    {
+        await using var backend = await TestBackend.StartAsync(async context =>
+        {
+            while (!context.RequestAborted.IsCancellationRequested)
+                await context.Response.Body.WriteAsync(new byte[64 * 1024], context.RequestAborted);
+        });
+        var timeout = TimeSpan.FromSeconds(timeoutSeconds ?? 60);
+        var policy = new ProxyPolicy { SendTimeout = timeoutSeconds is null ? null : timeout };
+        var endpoints = new Dictionary<string, IReadOnlyList<string>> { ["pod"] = [backend.Endpoint] };
+        await Proxy.ApplySnapshotAsync(
+            new RoutingSnapshot([CreatePort(CreateRule() with { Policies = ["p"] })], endpoints)
+            {
+                Policies = new Dictionary<string, ProxyPolicy> { ["p"] = policy },
+            });
+        await using var download = await Client.GetStreamAsync(Url, Cancellation);
+        await WaitForRequestAsync(exchange => exchange.Transfer.IsBlocked);
+        var exchange = (Exchange)Proxy.Capacity.Connections.All.SelectMany(client => client.GetRequests()).Single();
+
+        Time.Advance(timeout - TimeSpan.FromSeconds(1));
+        Assert.False(exchange.IsAborted);
+
+        // The socket buffers can take more data at first, which restarts the timeout.
+        await Eventually.WaitUntilAsync(
+            "the request is reset",
+            TimeSpan.FromMinutes(1),
+            _ =>
+            {
+                if (exchange.Transfer.IsBlocked)
+                    Time.Advance(timeout);
+                return Task.FromResult(exchange.IsAborted);
+            },
+            Cancellation);
+        Assert.Equal(LocalReplyReason.SendTimeout, exchange.Reason);
     }
 
     [Fact]

@@ -18,7 +18,8 @@ public sealed class AccessAnnotationTests : AnnotationTest
     [InlineData("whitelist-source-range=192.0.2.0/24", "403")]
     [InlineData("denylist-source-range=127.0.0.1", "403")]
     [InlineData("allowlist-source-range=127.0.0/8", "500")]
-    [InlineData("configuration-snippet=deny all;", "500")]
+    [InlineData("configuration-snippet=deny all;", "403")]
+    [InlineData("configuration-snippet=auth_request /a;", "500")]
     public async Task Source_ranges_apply_and_unusable_access_controls_fail_closed(string annotation, string expected)
     {
         PutSite(annotation);

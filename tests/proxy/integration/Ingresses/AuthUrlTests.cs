@@ -124,7 +124,7 @@ public sealed class AuthUrlTests : AnnotationTest
     [InlineData("Prefix / api", "auth-type=basic", "auth-secret=users")]
     [InlineData("Prefix / api", "auth-url=https://$host/oauth2/auth")]
     [InlineData("Prefix / api", "permanent-redirect=https://new.example")]
-    [InlineData("Prefix / api", "server-snippet=deny all;")]
+    [InlineData("Prefix / api", "configuration-snippet=deny all;")]
     [InlineData("Prefix / missing")]
     public async Task Ingress_fails_closed_when_the_Ingress_of_its_login_server_is_deleted(
         string remainingPath, params string[] annotations)

@@ -17,9 +17,7 @@ public sealed class ForeignAnnotationTests : AnnotationTest
     [InlineData("plugins.konghq.com", "login")]
     [InlineData("k8s.apisix.apache.org/allowlist-source-range", "192.0.2.0/24")]
     [InlineData("haproxy.org/cr-backend", "a/rules")]
-    [InlineData("haproxy-ingress.github.io/future-setting", "x")]
     [InlineData("ingress.appscode.com/auth-type", "basic")]
-    [InlineData("projectcontour.io/tls-minimum-protocol-version", "1.3")]
     [InlineData("nginx.org/listen-ports", "8443")]
     [InlineData("nginx.org/mergeable-ingress-type", "minion")]
     [InlineData("custom.nginx.org/allowed-ips", "192.0.2.1")]
@@ -47,6 +45,25 @@ public sealed class ForeignAnnotationTests : AnnotationTest
         Cluster.PutIngress("a/site", Rules, $"{name}: '{value}'");
 
         await AssertOutcomesAsync("http://shop/ -> a/web");
+        AssertProblem("a/site", name);
+    }
+
+    [Theory]
+    [InlineData("nginx.org/proxy-set-headers", "Cache-Control: no-store", "a/web")]
+    [InlineData("nginx.org/server-snippets", "gzip on;", "a/web")]
+    [InlineData("traefik.ingress.kubernetes.io/router.entrypoints", "internal", "a/web")]
+    [InlineData("traefik.ingress.kubernetes.io/router.middlewares", "a-redirect@kubernetescrd", "a/web")]
+    [InlineData("traefik.ingress.kubernetes.io/router.middlewares", "a-authelia@kubernetescrd", "500")]
+    [InlineData("nginx.org/server-snippets", "deny all;", "500")]
+    [InlineData("nginx.org/basic-auth-secret", "users", "500")]
+    [InlineData("ingress.kubernetes.io/whitelist-source-range", "192.0.2.0/24", "500")]
+    public async Task Class_nginx_fails_closed_only_for_a_login_or_an_allow_list(
+        string name, string value, string outcome)
+    {
+        Cluster.ConfigureClass("nginx-compatible=true");
+        Cluster.PutIngress("a/site", Rules, $"{name}: '{value}'");
+
+        await AssertOutcomesAsync($"http://shop/ -> {outcome}");
         AssertProblem("a/site", name);
     }
 

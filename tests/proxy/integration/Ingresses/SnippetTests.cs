@@ -110,26 +110,24 @@ public sealed class SnippetTests : AnnotationTest
         Assert.Equal(status, await GetOutcomeAsync(Url + new string('a', 4_000), LogIn));
     }
 
-    [Theory]
-    [InlineData("more_set_headers X-A:b;", "SettingIgnored")]
-    [InlineData("more_clear_input_headers X-User;", "ProtectedPathHidden")]
-    [InlineData("deny all;", "ProtectedPathHidden")]
-    public async Task Server_snippet_names_the_Ingress_to_which_it_does_not_apply(string snippet, string reason)
+    [Fact]
+    public async Task Other_Ingress_inherits_input_headers_unless_it_has_an_authorization_server()
     {
-        PutSite($"server-snippet={snippet}");
+        const string Snippet = "server-snippet=more_clear_input_headers X-User;";
+        PutSite(Snippet);
         Put("b/other", "Prefix /other web");
+        Assert.DoesNotContain("X-User: ann", await GetLinesAsync($"{Url}other", Header("X-User", "ann")));
 
-        using var response = await SendAsync($"{Url}other");
+        Put("b/other", "Prefix /other web", AuthUrl);
+        Assert.Equal("500", await GetOutcomeAsync($"{Url}other", LogIn));
+        AssertProblem("b/other", "Set the same server-snippet");
 
-        Assert.Equal("b/web", GetHeader(response, "X-Service"));
-        Assert.Equal("", GetHeader(response, "X-A"));
-        Assert.Matches($"{reason}: .*server-snippet.*b/other", string.Join('\n', Cluster.GetProblems("a/site")));
-        Put("b/other", "Prefix /other web", $"server-snippet={snippet}");
-        Assert.DoesNotMatch("b/other", string.Join('\n', Cluster.GetProblems("a/site")));
+        Put("b/other", "Prefix /other web", AuthUrl, Snippet);
+        Assert.Equal("b/web", await GetOutcomeAsync($"{Url}other", LogIn));
     }
 
     [Fact]
-    public void Acknowledgment_of_a_server_snippet_keeps_the_warning_about_other_Ingresses()
+    public async Task Acknowledgment_of_a_server_snippet_opens_its_whole_host()
     {
         Cluster.PutIngress(
             "a/site", $"rules: [{IngressCluster.Rule("shop.example", "Prefix / web")}]",
@@ -138,7 +136,7 @@ public sealed class SnippetTests : AnnotationTest
         Put("b/other", "Prefix /other web");
 
         AssertProblem("a/site", "SettingAcknowledged");
-        AssertProblem("a/site", "ProtectedPathHidden");
+        await AssertOutcomesAsync($"{Url} -> a/web", $"{Url}other -> b/web");
     }
 
     [Theory]

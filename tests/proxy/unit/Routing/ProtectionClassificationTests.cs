@@ -64,7 +64,7 @@ public sealed class ProtectionClassificationTests
     public void Every_ProxyPolicy_property_is_classified() => AssertClassified(
         "DeniesAll SourceRanges BasicAuth Jwt ExternalAuth DirectResponse",
         "RateLimits ConnectionLimit MaxBodyBytes BodyTimeout BlockedUserAgents SuccessHeaders HasHeaderVariables "
-        + "RedirectsToHttps RegexRedirect RegexRewrite RequestHeaders "
+        + "SendTimeout RedirectsToHttps RegexRedirect RegexRewrite RequestHeaders "
             + "ResponseHeaders Upstream ErrorPages Compression Overridable Overrides PreservedHeaders",
         typeof(ProxyPolicy).GetProperties(BindingFlags.Public | BindingFlags.Instance)
             .ToLookup(Protects, entry => entry.Name));

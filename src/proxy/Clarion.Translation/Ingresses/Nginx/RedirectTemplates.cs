@@ -19,7 +19,8 @@ internal static class RedirectTemplates
         url = url.Replace("$uri$is_args$args", RequestUri, StringComparison.Ordinal);
 
         // Outside the path, the template's variable would be percent-encoded, unlike in nginx.
-        if (url.EndsWith(RequestUri, StringComparison.Ordinal) && url.AsSpan().ContainsAny('?', '#'))
+        var keepsTarget = url.EndsWith(RequestUri, StringComparison.Ordinal);
+        if (keepsTarget && url.AsSpan().ContainsAny('?', '#'))
             return CreateForRewrite(WholePath, $"{url[..^RequestUri.Length]}$1", statusCode);
         var hasGroups = url.Split('$').Skip(1).Any(rest => rest is [>= '1' and <= '9', ..]);
         if (!hasGroups)
@@ -29,7 +30,7 @@ internal static class RedirectTemplates
         }
 
         // The final question mark drops the request's query.
-        return CreateForRewrite(pattern, $"{url}?", statusCode);
+        return CreateForRewrite(pattern, keepsTarget ? url : $"{url}?", statusCode);
     }
 
     /// <summary>Converts a <c>rewrite</c> that redirects. As in nginx, a path becomes an absolute URL.</summary>

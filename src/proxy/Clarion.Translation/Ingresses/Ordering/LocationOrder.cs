@@ -29,11 +29,11 @@ internal static class LocationOrder
             group => group.Skip(1), (group, loser) => new LocationConflict(loser, group.First()));
 
         // 3. Add the locations that respond without a backend.
+        List<Location> served = [.. host.Snippets.GetLocations(winners, host.UsesRegex), .. winners];
         List<Location> locations =
-            [.. GetAppRoot(host), .. winners, .. GetSlashRedirects(winners), .. GetCanaryGuards(host, declared)];
+            [.. GetAppRoot(host), .. served, .. GetSlashRedirects(served), .. GetCanaryGuards(host, declared)];
         if (FindEmptyRoot(host, locations) is { } root)
             locations.Add(root);
-        locations.InsertRange(0, host.Snippets.GetLocations(winners, host.UsesRegex));
 
         // 4. Try exact paths first, and then longer paths. The sort is stable.
         var ordered = locations.OrderByDescending(location => location.IsExact)
@@ -118,7 +118,8 @@ internal static class LocationOrder
     /// <summary>Redirects <c>/path</c> to <c>/path/</c> if only the latter exists, as nginx does.</summary>
     private static IEnumerable<Location> GetSlashRedirects(List<Location> locations)
     {
-        var existing = locations.Select(location => location.Path.Path).ToHashSet(StringComparer.Ordinal);
+        var existing = locations.Where(location => location.Snippet is null || !location.IsExpression)
+            .Select(location => location.Path.Path).ToHashSet(StringComparer.Ordinal);
         return locations.Where(location => location is { IsExpression: false, Path.RedirectsToSlash: true })
             .Where(location => !existing.Contains(location.Path.Stem)).DistinctBy(location => location.Path.Stem)
             .Select(location => location with

@@ -344,7 +344,7 @@ public sealed class IngressCommandTests
           name: {{name}}
           namespace: shop
           annotations:
-            nginx.ingress.kubernetes.io/server-snippet: deny all;
+            nginx.ingress.kubernetes.io/server-snippet: auth_request /a;
             {{Annotations.AcknowledgeUnsupported}}: server-snippet@9de68b3fc80af203
         spec: {ingressClassName: clarion, rules: [{{IngressCluster.Rule($"{name}.example", "Prefix / web")}}]}
         """;

@@ -10,11 +10,11 @@ public sealed class ValidateIngressTests
     private const string IngressTarget = "targetRefs: [{group: networking.k8s.io, kind: Ingress, name: a}]";
 
     [Theory]
-    [InlineData("clarion", "server-snippet: deny all;", "error")]
+    [InlineData("clarion", "server-snippet: auth_request /a;", "error")]
     [InlineData("clarion", "whitelist-source-range: 10.0.0/8", "error")]
     [InlineData("clarion", "mirror-target: https://a.example", "warning")]
-    [InlineData("nginx", "server-snippet: deny all;", "warning")]
-    [InlineData("null", "server-snippet: deny all;", "warning")]
+    [InlineData("nginx", "server-snippet: auth_request /a;", "warning")]
+    [InlineData("null", "server-snippet: auth_request /a;", "warning")]
     public async Task Annotation_is_an_error_if_Clarion_is_known_to_reject_it(
         string className, string annotation, string severity)
     {
@@ -30,7 +30,7 @@ public sealed class ValidateIngressTests
     public async Task Ingress_of_another_controller_is_not_checked(string className, string classFields)
     {
         var run = await ValidateAsync(
-            CreateIngress(className, $"{Prefix}server-snippet: deny all;"),
+            CreateIngress(className, $"{Prefix}server-snippet: auth_request /a;"),
             classFields.Length > 0 ? $"{{apiVersion: networking.k8s.io/v1, {classFields}}}" : "");
         Assert.Contains($"Ingress: default/a of class \"{className}\"", run.Output);
         Assert.Contains("0 errors, 0 warnings", run.Output);

@@ -21,6 +21,9 @@ internal sealed record GeneratedIngress(string Id, string? Host, int CreatedAt, 
     public string? RewriteTarget { get; init; }
 
     public string? Redirect { get; init; }
+
+    /// <summary>The directives of <c>server-snippet</c>.</summary>
+    public string[] Snippet { get; init; } = [];
 }
 
 /// <summary>Generates the Ingresses of a host from few paths, so that they often overlap.</summary>
@@ -38,16 +41,40 @@ internal sealed class IngressGenerator(int seed)
         "/api(/|$)(.*)", "/api/v[0-9]+", "/api$", "/other|/v1",
     ];
 
+    private static readonly string[] SnippetLocations =
+    [
+        "= /api", "=/other", "= /a/", "/api", "/ap", "/api/v", "/x/", "^~ /api/v", "^~ /a", "^~ /x", "~ ^/api",
+        "~ ^/API", "~* ^/API/", "~ v1$", "~*keys", @"~ ^/other|\.", "~ ^/(a|x)/",
+    ];
+
+    private static readonly string[] LocationBodies =
+    [
+        "deny all;", "deny all;", "allow 127.0.0.1; deny all;", "internal;", "deny all; return 410;",
+        "return 200 \"a snippet\";", "return 301 /moved;", "return 302 http://new.example$uri;",
+        "rewrite ^/api(.*) /new$1 permanent;",
+    ];
+
+    private static readonly string[] ServerDirectives =
+    [
+        "rewrite ^/a$ /api/v1;", "rewrite ^/other /api last;", "rewrite ^/api/v1 /other?from=v1 break;",
+        "rewrite ^/x(/.*)$ $1;", "rewrite ^/api/users /a?;", "rewrite ^/apix /new permanent;",
+        "rewrite keys http://new.example/;", "allow 127.0.0.1; deny 127.0.0.0/8;",
+        "deny 10.0.0.0/8; allow all; deny all;", "allow 127.0.0.2; deny 127.0.0.0/8;",
+    ];
+
     private readonly Random random = new(seed);
 
     /// <summary>Creates Ingresses whose configuration nginx accepts.</summary>
-    public List<GeneratedIngress> Create(string host)
+    public List<GeneratedIngress> Create(string host, bool hasSnippet = false)
     {
         while (true)
         {
             var paths = random.GetItems(Paths, random.Next(2, 7));
             var ingresses = Ids.Take(random.Next(Ids.Length) + 1).Select(id => Create(id, host, paths)).ToList();
-            if (!new NginxServerModel(host, ingresses).HasDuplicateLocations)
+            var owner = random.Next(ingresses.Count);
+            if (hasSnippet)
+                ingresses[owner] = ingresses[owner] with { Snippet = CreateSnippet() };
+            if (new NginxServerModel(host, ingresses) is { HasDuplicateLocations: false, HasPartialPriority: false })
                 return ingresses;
         }
     }
@@ -68,6 +95,13 @@ internal sealed class IngressGenerator(int seed)
             Redirect = hasRule && IsChosen(8) ? $"http://{id}.example/" : null,
         };
     }
+
+    private string[] CreateSnippet() =>
+    [
+        .. random.GetItems(ServerDirectives, random.Next(4)),
+        .. random.GetItems(SnippetLocations, random.Next(1, 4))
+            .Select(match => $"location {match} {{ {LocationBodies[random.Next(LocationBodies.Length)]} }}"),
+    ];
 
     private bool IsChosen(int percent) => random.Next(100) < percent;
 }

@@ -37,8 +37,10 @@ public sealed class LocationFuzzTests : AnnotationTest
         ["/%61pi/users"] = "/api/users",
     };
 
-    [Fact]
-    public async Task Class_nginx_responds_like_nginx_on_hosts_of_several_namespaces()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Class_nginx_responds_like_nginx_on_hosts_of_several_namespaces(bool hasSnippets)
     {
         Cluster.PutNamedSecret("b/users", ("auth", $"ann:{PasswordHash}"));
         Cluster.ConfigureClass("serve-nginx-class=true");
@@ -47,7 +49,7 @@ public sealed class LocationFuzzTests : AnnotationTest
         try
         {
             foreach (var seed in FuzzSeeds.Enumerate(nameof(LocationFuzzTests), count: 10))
-                await RunAsync(seed, folder.FullName);
+                await RunAsync(seed, folder.FullName, hasSnippets);
         }
         finally
         {
@@ -91,7 +93,7 @@ public sealed class LocationFuzzTests : AnnotationTest
     private static async Task<bool> MayRefuseAsync(
         string target, Outcome nginx, NginxServerModel model, Func<string, Task<Outcome>> getAsync)
     {
-        var matched = MatchedPaths.GetValueOrDefault(target, target).Split('?')[0];
+        var matched = model.Rewrite(MatchedPaths.GetValueOrDefault(target, target).Split('?')[0]);
         var path = matched.Split(';')[0];
         if (target.Contains(';', StringComparison.Ordinal) && (await getAsync(path)).Status == 404)
             return true;
@@ -106,7 +108,7 @@ public sealed class LocationFuzzTests : AnnotationTest
             if (outcome.Status == 301 && outcome.Detail.EndsWith($"{reading}/", StringComparison.Ordinal))
                 outcome = await getAsync($"{reading}/x");
             var hasLogin = outcome.Status == 401 || model.HasEarlierLogin(matched, reading);
-            if (nginx.Status == 200 && hasLogin)
+            if ((nginx.Status == 200 && hasLogin) || model.HasSnippetLocation(reading))
                 return true;
         }
 
@@ -169,10 +171,10 @@ public sealed class LocationFuzzTests : AnnotationTest
         return new Command("nginx", "-p", folder, "-c", $"{folder}/nginx.conf").Start();
     }
 
-    private async Task RunAsync(int seed, string folder)
+    private async Task RunAsync(int seed, string folder, bool hasSnippets)
     {
         var generator = new IngressGenerator(seed);
-        var sites = Hosts.Select(host => (Host: host, Ingresses: generator.Create(host))).ToList();
+        var sites = Hosts.Select(host => (Host: host, Ingresses: generator.Create(host, hasSnippets))).ToList();
         var port = FreePorts.Take(1)[0];
         var servers = sites.ConvertAll(site => new NginxServerModel(site.Host, site.Ingresses).Render(port));
         await using var process = StartNginx(folder, servers);
@@ -196,6 +198,10 @@ public sealed class LocationFuzzTests : AnnotationTest
                 var nginx = await GetAsync(client, port, host, target);
                 var proxy = await GetAsync(client, proxyPort, host, target);
                 if (nginx == proxy || DiffersOnlyInSpelling(target, ingresses, nginx, proxy))
+                    continue;
+
+                // A path without a backend does not inherit source ranges.
+                if (hasSnippets && (nginx.Status, proxy.Status) is (403, 404))
                     continue;
                 if (proxy.Status == 400
                     && await MayRefuseAsync(target, nginx, model, url => GetAsync(client, port, host, url)))
@@ -234,6 +240,8 @@ public sealed class LocationFuzzTests : AnnotationTest
             annotations.Add($"rewrite-target={target}");
         if (ingress.Redirect is { } url)
             annotations.Add($"permanent-redirect={url}");
+        if (ingress.Snippet.Length > 0)
+            annotations.Add($"server-snippet={string.Join(' ', ingress.Snippet)}");
         List<string> spec = [$"ingressClassName: {ingress.ClassName}"];
         if (ingress.HasDefaultBackend)
             spec.Add($"defaultBackend: {Backend(ingress.Id)}");

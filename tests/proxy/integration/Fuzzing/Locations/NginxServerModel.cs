@@ -10,12 +10,14 @@ internal sealed class NginxServerModel
 {
     private readonly string host;
     private readonly List<Location> locations;
+    private readonly string[] snippet;
 
     public NginxServerModel(string host, List<GeneratedIngress> ingresses)
     {
         this.host = host;
         var oldestFirst = ingresses.OrderBy(item => item.CreatedAt)
             .ThenByDescending(item => item.Service, StringComparer.Ordinal);
+        snippet = oldestFirst.FirstOrDefault(item => item.Snippet.Length > 0)?.Snippet ?? [];
         var declared = Collect([.. oldestFirst]);
 
         // getBackendServers sorts the paths before updateServerLocations appends slashes.
@@ -28,8 +30,23 @@ internal sealed class NginxServerModel
     }
 
     /// <summary>Whether nginx would reject the block.</summary>
-    public bool HasDuplicateLocations =>
-        !UsesRegex && locations.CountBy(item => (item.Path, item.IsExact)).Any(entry => entry.Value > 1);
+    public bool HasDuplicateLocations => (UsesRegex ? [] : locations).Select(item => (item.Path, item.IsExact))
+        .Concat(SnippetLocations.Where(item => item.Modifier is not ['~', ..])
+            .Select(item => (item.Path, item.Modifier == "=")))
+        .CountBy(item => item).Any(entry => entry.Value > 1);
+
+    /// <summary>Whether a longer prefix turns off a <c>^~</c> for only some of its paths, unlike in Clarion.</summary>
+    public bool HasPartialPriority => SnippetLocations.Any(prefix => prefix.Modifier == "^~"
+        && SnippetLocations.Where(item => item.Modifier == "").Select(item => item.Path)
+            .Concat(locations.Where(item => !UsesRegex && !item.IsExact).Select(item => item.Path))
+            .Any(path => path.StartsWith(prefix.Path, StringComparison.Ordinal))
+        && (UsesRegex || SnippetLocations.Any(item => item.Modifier is ['~', ..])));
+
+    private IEnumerable<(string Modifier, string Path)> SnippetLocations =>
+        from directive in snippet
+        let match = Regex.Match(directive, @"^location (=|\^~|~\*|~|) ?(\S+)")
+        where match.Success
+        select (match.Groups[1].Value, match.Groups[2].Value);
 
     private bool UsesRegex => locations.Exists(item => item.NeedsRegex);
 
@@ -46,7 +63,7 @@ internal sealed class NginxServerModel
             server {
             listen 127.0.0.1:{{port}} {{(host.Length == 0 ? "default_server" : "")}};
             server_name "{{name}}";
-            {{string.Join('\n', locations.Select(Render))}}
+            {{string.Join('\n', snippet.Concat(locations.Select(Render)))}}
             }
             """;
     }
@@ -62,6 +79,27 @@ internal sealed class NginxServerModel
         return byPrecedence.TakeWhile(item => !Matches(item, path))
             .Any(item => item.Ingress is { HasLogin: true } && Matches(item, reading));
     }
+
+    /// <summary>Returns the path after the rewrites of the snippet.</summary>
+    public string Rewrite(string path)
+    {
+        foreach (var words in snippet.Select(directive => directive.TrimEnd(';').Split(' ')))
+        {
+            if (words is not ["rewrite", var pattern, var target, .. var flag] || !Regex.IsMatch(path, pattern))
+                continue;
+            path = Regex.Match(path, pattern).Result(target).Split('?')[0];
+            if (flag.Length > 0)
+                break;
+        }
+
+        return path;
+    }
+
+    /// <summary>Returns whether a location of the snippet matches a path if the case is ignored.</summary>
+    public bool HasSnippetLocation(string path) => SnippetLocations.Any(item => Regex.IsMatch(
+        path,
+        item.Modifier is ['~', ..] ? item.Path : $"^{item.Path}{(item.Modifier == "=" ? "$" : "")}",
+        RegexOptions.IgnoreCase));
 
     /// <summary>Splits a plain prefix into a location with a slash and, unless it exists, an exact location.</summary>
     private static List<Location> Expand(Location location, List<Location> declared)

@@ -41,6 +41,8 @@ internal static class Vocabulary
         "<proxy_set_header X-@ $request_uri;>", "proxy_set_header X-# <$host>;", "<add_header X-# a always;>",
         "more_set_headers< 'X-@: $scheme'>;", "<proxy_hide_header X-@;>", "more_set_input_headers 'X-#: <a>';",
         "proxy_read_timeout 1@s; client_max_body_size 0;", "proxy_buffering off<;>", "<proxy_buffering 1${>;",
+        "<location ~ ^/@(a|b)*x { deny all; }>", "<rewrite ^/(.*)@ /$1$1;>", "location ^~ /# { return 200 <a>; }",
+        "<allow 2001:db8:@::1;> deny ::/0;", "<rewrite (a|b)*@ https://h#.example/$1;>",
     ];
 
     private static readonly string[] Numbers = ["0", "1", "2", "80", "1@", "301", "404", "50@"];

@@ -164,7 +164,7 @@ public sealed class NginxProblemTests
     public void Many_problems_do_not_hide_one_that_fails_closed()
     {
         var unknown = Enumerable.Range(0, 2 * NginxAnnotations.MaxProblems).Select(i => $"a{i}=x");
-        var settings = Read($"{string.Join(" | ", unknown)} | server-snippet=deny all;");
+        var settings = Read($"{string.Join(" | ", unknown)} | server-snippet=auth_request /a;");
         Assert.Equal(NginxAnnotations.MaxProblems, settings.Problems.Count);
         Assert.True(settings.FailsClosed);
     }

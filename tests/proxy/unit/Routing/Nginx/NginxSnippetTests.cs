@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.RegularExpressions;
 using Clarion.Api.Vocabulary;
 using Clarion.Translation.Ingresses.Nginx;
@@ -10,7 +11,19 @@ public sealed class NginxSnippetTests
     private const string Login = "auth-url=http://login.shop.svc/ | auth-response-headers=X-Name";
 
     [Theory]
-    [InlineData("deny all;")]
+    [InlineData("deny $remote_addr;")]
+    [InlineData("satisfy any;")]
+    [InlineData("location /a { deny all; proxy_pass http://a; }")]
+    [InlineData("location /a { location /a/b { deny all; } }")]
+    [InlineData("location ~ ^/(?!a) { deny all; }")]
+    [InlineData("location ~ a)(b { deny all; }")]
+    [InlineData("location @a { return 403; }")]
+    [InlineData("return 200 $http_cookie;")]
+    [InlineData("return 301 https://$http_referer/;")]
+    [InlineData("rewrite ^/a /b break;")]
+    [InlineData("error_page 401 = https://login.example/;")]
+    [InlineData("gzip on deny all;")]
+    [InlineData("sub_filter a b;")]
     [InlineData("if ($a = \"}\") { add_header A b; }")]
     [InlineData("} location /a { add_header A b;")]
     [InlineData("add_header A b")]
@@ -47,12 +60,53 @@ public sealed class NginxSnippetTests
     [InlineData("proxy_http_version 1.1; proxy_set_header Upgrade $http_upgrade;")]
     [InlineData("proxy_set_header Connection \"Upgrade\"; proxy_set_header Host $host;")]
     [InlineData("proxy_buffers 4 256k; # deny all;")]
+    [InlineData("server_tokens off; large_client_header_buffers 4 32k;")]
     [InlineData("proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for;")]
     [InlineData("proxy_set_header X-Real-IP '';")]
     public void Directive_that_is_not_needed_has_no_effect(string text)
     {
         var policy = ReadValid($"configuration-snippet={text}").Policy;
         Assert.Equal(NginxSettings.Empty.Policy, policy);
+    }
+
+    [Theory]
+    [InlineData("chunked_transfer_encoding off;")]
+    [InlineData("keepalive_timeout 5s;")]
+    [InlineData("large_client_header_buffers 4 1m;")]
+    [InlineData("proxy_http_version 1.0;")]
+    public void Harmless_directive_without_effect_is_reported(string text)
+    {
+        var settings = Read($"server-snippet={text}");
+
+        Assert.False(settings.FailsClosed);
+        Assert.Contains(text, Assert.Single(settings.Problems).Diagnostic.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Source_ranges_admit_the_clients_whose_first_matching_directive_allows_them()
+    {
+        var random = new Random(1);
+        for (var round = 0; round < 300; round++)
+        {
+            var lists = new[] { CreateList(), CreateList() };
+            var ranges = Read($"server-snippet={Format(lists[0])} | configuration-snippet={Format(lists[1])}")
+                .Policy.SourceRanges!;
+            foreach (var host in Enumerable.Range(0, 17))
+            {
+                var expected = lists.All(list => list
+                    .Where(entry => entry.Bits > 4 || host >> entry.Bits == entry.Host >> entry.Bits)
+                    .Select(entry => entry.Allows).FirstOrDefault(true));
+                Assert.Equal(expected, ranges.Allows(IPAddress.Parse($"10.0.0.{host}")));
+            }
+        }
+
+        List<(bool Allows, int Host, int Bits)> CreateList() =>
+            [.. Enumerable.Range(0, 5).Select(_ => (random.Next(2) == 0, random.Next(16), random.Next(6)))];
+
+        static string Format(List<(bool Allows, int Host, int Bits)> list) => string.Concat(
+            from entry in list
+            let range = entry.Bits > 4 ? "all" : $"10.0.0.{entry.Host}/{32 - entry.Bits}"
+            select $"{(entry.Allows ? "allow" : "deny")} {range};");
     }
 
     [Fact]
@@ -86,11 +140,11 @@ public sealed class NginxSnippetTests
     [InlineData("nginx.org/server-snippets")]
     public void Acknowledgment_covers_only_the_directives_as_written(string name)
     {
-        var acknowledgment = Acknowledge($"{name}=gzip off;");
+        var acknowledgment = Acknowledge($"{name}=ssi on;");
 
-        Assert.False(Read($"{name}=gzip off; | {acknowledgment}").FailsClosed);
-        Assert.True(Read($"{name}=gzip off; deny all; | {acknowledgment}").FailsClosed);
-        Assert.True(Read($"{name}=gzip off; | {Annotations.AcknowledgeUnsupported}={name}").FailsClosed);
+        Assert.False(Read($"{name}=ssi on; | {acknowledgment}").FailsClosed);
+        Assert.True(Read($"{name}=ssi on; auth_basic a; | {acknowledgment}").FailsClosed);
+        Assert.True(Read($"{name}=ssi on; | {Annotations.AcknowledgeUnsupported}={name}").FailsClosed);
     }
 
     [Fact]
@@ -110,6 +164,7 @@ public sealed class NginxSnippetTests
     [InlineData("add_header A b;", SnippetHeaders.MaxHeaders)]
     [InlineData("add_header A $host;", SnippetHeaders.MaxVariables)]
     [InlineData("proxy_buffering on;", SnippetParser.MaxTokens / 3)]
+    [InlineData("location ~ a { deny all; }", NginxSnippet.MaxRules)]
     public void Snippet_fails_closed_beyond_a_limit(string directive, int limit)
     {
         var snippet = $"configuration-snippet={string.Concat(Enumerable.Repeat(directive, limit))}";
