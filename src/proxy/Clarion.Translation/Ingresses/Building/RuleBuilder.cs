@@ -22,6 +22,7 @@ internal sealed class RuleBuilder(MergedHost host, Dictionary<IngressState, stri
     public List<HttpRule> Build(CanaryLinks? canaries) =>
     [
         .. from location in host.Locations
+           where !location.IsUnreachable
            let main = Build(location)
            from rule in canaries?.Split(main, location) ?? [main]
            select rule,

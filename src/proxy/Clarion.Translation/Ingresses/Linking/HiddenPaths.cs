@@ -49,14 +49,13 @@ internal static class HiddenPaths
     private static IEnumerable<IngressProblem> FindHiddenSnippets(MergedHost host, MatchMeter steps) =>
         from location in host.Locations
         where location is { Snippet.IsScoped: false, IsExpression: false }
-        let winner = host.FindLocation(location.LiteralStart, steps)
-        where winner?.Kind == LocationKind.Backend
+        where location.IsUnreachable || host.FindLocation(location.LiteralStart, steps)?.Kind == LocationKind.Backend
         select new IngressProblem(
             location.Ingress,
             location.Snippet!.Rule.IsDenial ? RoutingReason.ProtectedPathHidden : RoutingReason.SettingIgnored,
-            $"As in ingress-nginx, the {winner.Description} of Ingress {winner.Ingress.Key} takes precedence over "
-                + $"location {UserText.Quote(location.LiteralStart)} of the server-snippet on {host.Description}.",
-            "Make the location a regular expression, or remove the path.");
+            $"As in ingress-nginx, the paths of the Ingresses on {host.Description} take precedence over location "
+                + $"{UserText.Quote(location.LiteralStart)} of the server-snippet.",
+            "Make the location a regular expression, or remove the path that equals it.");
 
     /// <summary>Without expressions, only the same path with another type can hide a path.</summary>
     private static IEnumerable<Location> GetCandidates(MergedHost host)

@@ -77,7 +77,7 @@ internal sealed class HostSnippets
             yield return new Location(LocationKind.Snippet, entry.Ingress, path, match)
             {
                 Snippet = entry,
-                Precedence = GetPrecedence(entry, index),
+                Precedence = match.Type == "Exact" ? null : GetPrecedence(entry, index),
             };
         }
 

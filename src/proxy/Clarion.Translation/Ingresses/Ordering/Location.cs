@@ -21,6 +21,9 @@ internal sealed record Location(LocationKind Kind, IngressState Ingress, PathSpe
     /// <summary>The precedence of a snippet's location, or null if its length decides.</summary>
     public int? Precedence { get; init; }
 
+    /// <summary>Whether the location is a snippet's prefix on a host whose root is an expression.</summary>
+    public bool IsUnreachable => Precedence < 0;
+
     /// <summary>The length with which the location competes for precedence, in characters.</summary>
     public int Length => Precedence ?? Match.Type switch
     {

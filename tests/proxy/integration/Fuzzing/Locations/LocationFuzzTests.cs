@@ -123,10 +123,11 @@ public sealed class LocationFuzzTests : AnnotationTest
         if (!nginx.Detail.EndsWith($" {target}", StringComparison.Ordinal))
             return proxy == nginx.Replace(" //", " /").Replace(".example//", ".example/");
 
-        // The client's spelling could avoid a login, and its dot segments could leave the routed paths. A rule with
-        // a rewrite gets the matched path even if the rewrite changes nothing.
+        // The client's spelling could avoid a protection, and its dot segments could leave the routed paths. A rule
+        // with a rewrite gets the matched path even if the rewrite changes nothing.
         var mayBeUnsafe = target.Contains("..", StringComparison.Ordinal) || ingresses.Exists(ingress =>
-            ingress.HasLogin || (ingress.RewriteTarget is not null && nginx.Detail == $"{ingress.Service} {target}"));
+            ingress.HasLogin || ingress.Snippet.Length > 0
+            || (ingress.RewriteTarget is not null && nginx.Detail == $"{ingress.Service} {target}"));
         return mayBeUnsafe && MatchedPaths.TryGetValue(target, out var path) && proxy == nginx.Replace(target, path);
     }
 

@@ -262,7 +262,7 @@
 
 - name: unsupported access controls
   ingresses:
-    - {host: snippet.example, annotations: {configuration-snippet: deny all;}}
+    - {host: snippet.example, annotations: {configuration-snippet: auth_request /a;}}
     - {host: firewall.example, annotations: {enable-modsecurity: true}}
   requests:
     - send: GET http://snippet.example/
