@@ -250,7 +250,7 @@ ingress:
   className: clarion
   # Make the class the cluster's default, which serves the Ingresses that name no class.
   defaultClass: false
-  # The TLS Secret for hosts without a certificate, as `NAMESPACE/NAME`. Without it, their TLS handshakes fail.
+  # The TLS Secret (`NAMESPACE/NAME`) for hosts that have none, or `self-signed`. Without it, their handshakes fail.
   defaultCertificate: ""
   # The TrafficPolicy for all hosts of the class, as `NAMESPACE/NAME`. While it is missing, all requests are rejected.
   defaultPolicy: ""

@@ -21,6 +21,9 @@ public sealed record MigrationInput(
     /// <summary>Whether the objects come from a cluster, so that a missing object is known not to exist.</summary>
     public bool IsCluster { get; init; }
 
+    /// <summary>Whether another load balancer keeps providing the IPs, so that only the proxy is migrated.</summary>
+    public bool IsProxyOnly { get; init; }
+
     /// <summary>The IDs of the entries that the user has reviewed.</summary>
     public IReadOnlySet<string> Reviewed { get; init; } = ImmutableHashSet<string>.Empty;
 

@@ -8,14 +8,13 @@ namespace Clarion.Migration;
 /// <summary>Runs all sources on the input, and removes any output that would be rejected or cause harm.</summary>
 public static class Migrator
 {
-    /// <summary>The sources. Those that provide pools come before those that depend on the pools.</summary>
+    /// <summary>The sources that provide pools. They run before those that depend on the pools.</summary>
+    private static readonly IMigrationSource[] LoadBalancerSources =
+        [new MetalLbSource(), new LegacyMetalLbSource(), new CiliumSource(), new KubeVipSource(), new FrrSource()];
+
     private static readonly IMigrationSource[] Sources =
     [
-        new MetalLbSource(),
-        new LegacyMetalLbSource(),
-        new CiliumSource(),
-        new KubeVipSource(),
-        new FrrSource(),
+        .. LoadBalancerSources,
         new PodPolicySource(),
         new ServiceSource(),
         new IngressSource(),
@@ -27,21 +26,25 @@ public static class Migrator
         new ServiceNameSource(),
     ];
 
-    /// <summary>The resources to read from a cluster. The report is incomplete without any one of them.</summary>
+    /// <summary>The resources of all sources.</summary>
     public static IEnumerable<SourceResource> Resources => Sources.SelectMany(source => source.Resources).Distinct();
+
+    /// <summary>Returns the resources to read from a cluster. The report is incomplete without one of them.</summary>
+    public static IEnumerable<SourceResource> GetResources(MigrationInput input) =>
+        GetSources(input).SelectMany(source => source.Resources).Distinct();
 
     /// <summary>Returns whether the input has a workload of another product's proxy.</summary>
     public static bool HasProxy(MigrationInput input) => Workload.FindProxies(new MigrationContext(input)).Count > 0;
 
     /// <summary>Returns the single objects that the input references. Those can reference further objects.</summary>
     public static IEnumerable<SourceResource> GetReferences(MigrationInput input) =>
-        Sources.SelectMany(source => source.GetReferences(new MigrationContext(input)));
+        GetSources(input).SelectMany(source => source.GetReferences(new MigrationContext(input)));
 
     public static MigrationReport Run(MigrationInput input)
     {
         var context = new MigrationContext(input);
         var reports = context.Reports;
-        foreach (var source in Sources)
+        foreach (var source in GetSources(input))
         {
             var sourceReports = source.Analyze(context).Except(reports).ToList();
             RemoveNameConflicts(context, sourceReports);
@@ -49,9 +52,21 @@ public static class Migrator
             context.AddReports(sourceReports);
         }
 
+        if (input.IsProxyOnly && reports.Find(report => report.HelmValues.Count > 0) is { } proxy)
+        {
+            proxy.HelmValues["controller.enabled"] = false;
+            proxy.HelmValues["speaker.enabled"] = false;
+        }
+
         var checkedObjects = reports.Select(report => report.Input).ToHashSet();
         return new MigrationReport(reports, [.. input.Objects.Where(item => !checkedObjects.Contains(item))]);
     }
+
+    internal static bool ConfiguresLoadBalancer(InputObject item) => LoadBalancerSources
+        .SelectMany(source => source.Resources).Any(known => known.Group == item.Group && known.Kind == item.Kind);
+
+    private static IEnumerable<IMigrationSource> GetSources(MigrationInput input) =>
+        input.IsProxyOnly ? Sources.Except(LoadBalancerSources) : Sources;
 
     /// <summary>Ensures that applying the output overwrites neither an input object nor other output.</summary>
     private static void RemoveNameConflicts(MigrationContext context, List<ObjectReport> reports)

@@ -16,7 +16,7 @@ public sealed class ObjectReport(InputObject input)
     /// <summary>The objects that replace the input object, in the order to apply them.</summary>
     public List<MigratedObject> Output { get; } = [];
 
-    /// <summary>The Helm values that the object must enable, by path, such as <c>ingress.enabled</c>.</summary>
+    /// <summary>The Helm values that the object needs, by path, such as <c>ingress.enabled</c>.</summary>
     public Dictionary<string, bool> HelmValues { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The settings that have no effect after the output is applied.</summary>

@@ -70,12 +70,25 @@ internal sealed class ProxyAuthority
     }
 
     /// <summary>Returns the entries that the authority's Secret must have.</summary>
-    public Dictionary<string, string> GetAuthorityData() => new()
+    /// <param name="secret">
+    /// The authority's Secret. Its <c>tls.crt</c> is the self-signed default certificate of the IngressClasses, which
+    /// is unrelated to the CAs. It is kept unless it is due for renewal.
+    /// </param>
+    /// <param name="onUnreadable">Called with the cause if the stored certificate cannot be read.</param>
+    public Dictionary<string, string> GetAuthorityData(Secret? secret, Action<string> onUnreadable)
     {
-        [ProxyTrust.CaFile] = Encode(cas.Select(ca => ca.ExportCertificatePem())),
-        [CaKeysEntry] = Encode(cas.Select(ExportKey)),
-        [SigningKeyEntry] = Convert.ToBase64String(SigningKey),
-    };
+        using var stored = TryReadCertificate(
+            ReadText(secret, ProxyTrust.CertificateFile), ReadText(secret, ProxyTrust.KeyFile), onUnreadable);
+        using var selfSigned = stored is not null && now.AddYears(1) < stored.NotAfter ? stored : CreateSelfSigned();
+        return new Dictionary<string, string>
+        {
+            [ProxyTrust.CaFile] = Encode(cas.Select(ca => ca.ExportCertificatePem())),
+            [CaKeysEntry] = Encode(cas.Select(ExportKey)),
+            [SigningKeyEntry] = Convert.ToBase64String(SigningKey),
+            [ProxyTrust.CertificateFile] = Encode([selfSigned.ExportCertificatePem()]),
+            [ProxyTrust.KeyFile] = Encode([ExportKey(selfSigned)]),
+        };
+    }
 
     /// <summary>Returns the entries that the proxies' Secret must have. They contain no key of a CA.</summary>
     /// <param name="secret">The proxies' Secret. Its certificate is kept unless it is due for renewal.</param>
@@ -106,6 +119,17 @@ internal sealed class ProxyAuthority
     /// <summary>Derives the token, so that all replicas agree on it. It reveals nothing about the key.</summary>
     public string GetViewerToken() => Convert.ToHexStringLower(
         HKDF.DeriveKey(HashAlgorithmName.SHA256, SigningKey, SigningKeyBytes, info: "viewer token"u8.ToArray()));
+
+    /// <summary>Creates a certificate for the same name as the placeholder certificate of ingress-nginx.</summary>
+    private X509Certificate2 CreateSelfSigned()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=Clarion self-signed certificate", key, HashAlgorithmName.SHA256);
+        var names = new SubjectAlternativeNameBuilder();
+        names.AddDnsName("ingress.local");
+        request.CertificateExtensions.Add(names.Build());
+        return request.CreateSelfSigned(now.AddDays(-1), now.AddYears(10));
+    }
 
     private static bool IsUsableCa(X509Certificate2 ca, DateTimeOffset now) =>
         ca.NotBefore <= now && now < ca.NotAfter

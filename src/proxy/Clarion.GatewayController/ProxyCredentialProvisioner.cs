@@ -7,6 +7,7 @@ using Clarion.Api.Views;
 using Clarion.Distribution;
 using Clarion.Distribution.Server;
 using Clarion.Kubernetes.Client;
+using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.GatewayController;
@@ -20,7 +21,7 @@ namespace Clarion.GatewayController;
 internal sealed class ProxyCredentialProvisioner(
     KubernetesClient client, string gatewayNamespace, TimeProvider time, ILogger logger)
 {
-    public const string AuthoritySecretName = "clarion-gateway-authority";
+    public const string AuthoritySecretName = IngressNames.SelfSignedSecret;
 
     public const string ProxySecretName = "clarion-gateway-proxy";
 
@@ -82,7 +83,8 @@ internal sealed class ProxyCredentialProvisioner(
 
         var authority = ProxyAuthority.Renew(
             authoritySecret, signingKey, time.GetUtcNow(), cause => LogUnreadable(AuthoritySecretName, cause));
-        error = await WriteAsync(AuthoritySecretName, authoritySecret, authority.GetAuthorityData(), cancellationToken);
+        var data = authority.GetAuthorityData(authoritySecret, cause => LogUnreadable(AuthoritySecretName, cause));
+        error = await WriteAsync(AuthoritySecretName, authoritySecret, data, cancellationToken);
         if (error is not null)
             return error;
 

@@ -15,6 +15,19 @@ public sealed class IngressChartTests
     }
 
     [Fact]
+    public void Proxy_can_be_installed_without_the_load_balancer()
+    {
+        var lines = Render(
+            "--set=ingress.enabled=true,controller.enabled=false,speaker.enabled=false",
+            "--set=ingress.defaultCertificate=self-signed");
+
+        Assert.Contains("component: gateway-proxy", lines);
+        Assert.Contains("ingress.clarion-lb.dev/default-certificate: \"self-signed\"", lines);
+        Assert.DoesNotContain("kind: DaemonSet", lines);
+        Assert.DoesNotContain("kind: ValidatingWebhookConfiguration", lines);
+    }
+
+    [Fact]
     public void GatewayClass_is_rendered_without_access_to_a_cluster() =>
         Assert.Contains("kind: GatewayClass", Render("--set=ingress.enabled=true,gateway.enabled=true"));
 

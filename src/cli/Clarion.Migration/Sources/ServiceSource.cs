@@ -30,7 +30,8 @@ internal sealed class ServiceSource : IMigrationSource
         foreach (var service in context.Find(Resources[0]))
         {
             var report = new ObjectReport(service);
-            if (service.Spec.GetString("type") == "LoadBalancer")
+            var checksAddresses = !context.Input.IsProxyOnly;
+            if (checksAddresses && service.Spec.GetString("type") == "LoadBalancer")
             {
                 CheckClass(report);
                 CheckAnnotations(report, service.Annotations, "metadata.annotations");
@@ -38,7 +39,7 @@ internal sealed class ServiceSource : IMigrationSource
                 if (!context.Input.IsCluster && ReadWithAssignedIPs(service) is { } assigned)
                     report.NewServices.Add(assigned);
             }
-            else if (service.Spec["type"] is null && ReadRequests(report).Count > 0)
+            else if (checksAddresses && service.Spec["type"] is null && ReadRequests(report).Count > 0)
             {
                 report.MarkUnchecked("The Service requests an IP, but has no type.",
                     "Render the file if it is a patch.");

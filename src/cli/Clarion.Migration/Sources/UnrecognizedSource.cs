@@ -37,6 +37,7 @@ internal sealed class UnrecognizedSource : IMigrationSource
         // On a cluster, the proxy's workload shows which ConfigMaps it reads.
         if (item.Kind == "ConfigMap" && !context.Input.IsCluster && ProxyNames.Find(item) is not null)
             return ProxyNames.Find(item) == ProxyNames.IngressNginx;
-        return HarmlessResources.Contains(item.Group, item.Kind);
+        return HarmlessResources.Contains(item.Group, item.Kind)
+            || (context.Input.IsProxyOnly && Migrator.ConfiguresLoadBalancer(item));
     }
 }

@@ -73,10 +73,9 @@ public sealed record ServiceSpec
 /// <summary>core/v1 Service <c>spec.ports[]</c>.</summary>
 /// <param name="Protocol">TCP, UDP or SCTP. Null means TCP.</param>
 /// <param name="Port">The port number, from 1 to 65535.</param>
-/// <param name="TargetPort">The port of the endpoints, or null if it is a name or is not set.</param>
+/// <param name="TargetPort">The port of the endpoints, or null if it is not set.</param>
 public sealed record ServicePort(
-    string? Name = null, string? Protocol = null, int Port = 0, string? AppProtocol = null,
-    [property: JsonConverter(typeof(PortNumberConverter))] int? TargetPort = null);
+    string? Name = null, string? Protocol = null, int Port = 0, string? AppProtocol = null, TargetPort? TargetPort = null);
 
 /// <summary>core/v1 Service <c>status</c>.</summary>
 public sealed record ServiceStatus

@@ -27,8 +27,17 @@ public static class IngressClassAnnotations
     /// <summary>If <c>false</c>, the status of those Ingresses is left to ingress-nginx.</summary>
     public const string WriteNginxStatus = Prefix + "write-nginx-status";
 
-    /// <summary>The NAMESPACE/NAME of the TLS Secret for hosts that have no certificate.</summary>
+    /// <summary>The comma-separated IPs or hostnames that replace the class's IPs in the Ingresses' status.</summary>
+    public const string StatusAddress = Prefix + "status-address";
+
+    /// <summary>The NAMESPACE/NAME of the TLS Secret for hosts that have none, or <see cref="SelfSigned"/>.</summary>
     public const string DefaultCertificate = Prefix + "default-certificate";
+
+    /// <summary>The value that selects the certificate that the gateway controller generates.</summary>
+    public const string SelfSigned = "self-signed";
+
+    /// <summary>If <c>false</c>, <c>spec.tls</c> causes no redirect unless <c>ssl-redirect</c> is true.</summary>
+    public const string SslRedirect = Prefix + "ssl-redirect";
 
     /// <summary>If <c>true</c>, Ingresses redirect to HTTPS unless their <c>force-ssl-redirect</c> is false.</summary>
     public const string ForceSslRedirect = Prefix + "force-ssl-redirect";

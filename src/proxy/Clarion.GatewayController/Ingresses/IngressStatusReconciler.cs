@@ -70,10 +70,9 @@ internal sealed class IngressStatusReconciler(KubernetesClient client, Informer<
 
         // Without an IP, Clarion has nothing better to offer than the address of the previous controller.
         if (desired.Served.GetValueOrDefault(key) is { WritesStatus: true, IsRejected: false } result
-            && desired.Classes[result.ClassName].Addresses is { Count: > 0 } addresses)
+            && desired.Classes[result.ClassName].StatusEntries.ToList() is { Count: > 0 } entries)
         {
             published[key] = [.. desired.Classes[result.ClassName].OwnAddresses.Union(ownIPs)];
-            var entries = addresses.Select(ip => new LoadBalancerIngress(ip)).ToList();
             return entries.SequenceEqual(existing) ? null : entries;
         }
 

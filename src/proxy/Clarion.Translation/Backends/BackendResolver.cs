@@ -90,7 +90,7 @@ internal sealed class BackendResolver(
     private BackendResolution ResolveExternalName(
         string name, ObjectKey key, BackendService service, ServicePort port, bool isEnabled, string field)
     {
-        var number = port.TargetPort is > 0 ? port.TargetPort.Value : port.Port;
+        var number = port.TargetPort?.Number is > 0 and var target ? target : port.Port;
         var endpoint = new ExternalEndpoint(ExternalNames.Normalize(service.Service.Spec.ExternalName ?? ""), number);
         var subject = $"Service {key} has spec.externalName";
         if (ExternalNames.Validate(endpoint, isEnabled, ControlPlane, subject, field) is { } error)

@@ -1,6 +1,7 @@
 using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
+using Clarion.Api.Networking;
 using Clarion.Translation.Exposure;
 using Clarion.Translation.Inputs;
 
@@ -73,6 +74,21 @@ internal sealed record BackendService(
 
     public ServicePort? FindTcpPort(string name) =>
         Ports.FirstOrDefault(port => port.Name == name && port.Protocol is null or "TCP");
+
+    /// <summary>
+    /// Returns the first TCP port whose number, name or <c>targetPort</c> matches, as <c>serviceEndpoints</c> in
+    /// ingress-nginx does. That function ignores the <c>targetPort</c> of an ExternalName Service.
+    /// </summary>
+    public ServicePort? FindNginxPort(IngressServicePort reference)
+    {
+        if (Service.Spec.Type == "ExternalName")
+            return null;
+        var ports = Ports.Where(port => port.Protocol is null or "TCP");
+        return reference.Name is { Length: > 0 } name
+            ? ports.FirstOrDefault(port => port.Name == name || port.TargetPort?.Name == name)
+            : ports.FirstOrDefault(
+                port => reference.Number is { } number && (port.Port == number || port.TargetPort?.Number == number));
+    }
 
     /// <summary>
     /// Finds the policies for a port. A policy for the port takes precedence over a policy for the whole Service, and

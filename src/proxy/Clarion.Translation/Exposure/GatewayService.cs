@@ -136,7 +136,8 @@ public static class GatewayService
             Ports =
             [
                 .. ports.Select(port =>
-                    new ServicePort(port.Name, port.Protocol, port.Number, port.AppProtocol, TargetPort: port.Number)),
+                    new ServicePort(
+                        port.Name, port.Protocol, port.Number, port.AppProtocol, new TargetPort(port.Number))),
             ],
         };
         if (!requested.NeedsLoadBalancer)

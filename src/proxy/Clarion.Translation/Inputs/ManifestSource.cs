@@ -55,7 +55,8 @@ public sealed class ManifestSource(Func<string, ObjectKey, bool> isAbsent) : IOb
         where T : class, IObject
     {
         var found = GetObjects(kind).GetValueOrDefault(key);
-        if (found is null && Assume(kind.Kind, key))
+        var isGenerated = kind.Kind == Kinds.Secret.Kind && key.Name == IngressNames.SelfSignedSecret;
+        if (found is null && (isGenerated || Assume(kind.Kind, key)))
             found = CreateAssumed(kind.Kind);
         if (found is not Namespace ns)
             return (T?)found;

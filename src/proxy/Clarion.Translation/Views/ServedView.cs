@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using Clarion.Api.Gateways;
 using Clarion.Routing.Patterns;
+using Clarion.Routing.Snapshots;
 using Clarion.Translation.Inputs;
 
 namespace Clarion.Translation.Views;
@@ -183,6 +185,10 @@ public sealed record ServedBackend(int ReadyEndpoints, string? ExternalHost);
 public sealed record CertificateSummary(
     string? Secret, bool IsDefault, IReadOnlyList<string> Names, DateTimeOffset NotAfter)
 {
+    /// <summary>Whether the gateway controller has generated the certificate, so that no client verifies it.</summary>
+    [JsonIgnore]
+    public bool IsSelfSigned => IsDefault && Secret?.Split('/')[^1] == IngressNames.SelfSignedSecret;
+
     /// <summary>Returns whether the certificate covers a host, or at least one of the names of a wildcard.</summary>
     public bool Covers(string host) => host == ServedRule.AnyHost
         || Names.Contains(HostKey.GetWildcard(host))

@@ -80,6 +80,28 @@ public sealed class IngressControllerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Controller_writes_a_fixed_status_and_generates_the_self_signed_certificate()
+    {
+        await RunKubectlAsync("apply -f -", ClassManifest);
+        await RunKubectlAsync("annotate ingressclass clarion ingress.clarion-lb.dev/default-certificate=self-signed "
+            + "ingress.clarion-lb.dev/status-address=edge.example,192.0.2.7");
+        await RunKubectlAsync("create ingress shop --class clarion --rule 'shop.example/*=web:80'");
+
+        await WithControllerAsync(async controller =>
+        {
+            await WaitForOutputAsync("edge.example 192.0.2.7", "get ingress shop -o 'jsonpath={..hostname} {..ip}'");
+            var token = await RunKubectlAsync("get secret clarion-gateway-viewer -o jsonpath={.data.token}");
+            using var body = new MemoryStream();
+            var context = new DefaultHttpContext { Response = { Body = body } };
+            context.Request.Headers["Clarion-Token"] = Encoding.ASCII.GetString(Convert.FromBase64String(token));
+            await controller.ServedViewHandler(context);
+
+            var view = JsonSerializer.Deserialize(body.ToArray(), ServedJson.Default.ServedView)!;
+            Assert.True(Assert.Single(view.Certificates.Values).IsSelfSigned);
+        });
+    }
+
+    [Fact]
     public async Task View_requires_the_viewer_token_and_contains_no_Secret_data()
     {
         const string PasswordHash = "{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=";

@@ -226,7 +226,7 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
         var key = new ObjectKey(existing.Spec.Parameters?.Namespace ?? "", existing.Spec.Parameters?.Name ?? "");
         var current = context.Find(ClassPolicy.Resource)
             .FirstOrDefault(item => item.Namespace == key.Namespace && item.Name == key.Name);
-        if (current is not null && MigrationContext.HasSpec(current, Policy.Spec))
+        if (current is not null && Contains(current.Spec, Policy.Spec))
         {
             report.IsAlreadyConverted = true;
         }
@@ -245,6 +245,11 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
         }
     }
 
+    /// <summary>Returns whether a value has all expected fields. At any depth, it may have more.</summary>
+    private static bool Contains(JsonNode? actual, JsonNode? expected) => expected is JsonObject fields
+        ? actual is JsonObject parent && fields.All(entry => Contains(parent[entry.Key], entry.Value))
+        : actual?.ToJsonString() == expected?.ToJsonString() || JsonNode.DeepEquals(actual, expected);
+
     private string Describe(IngressClass existing) =>
         $"IngressClass {existing.Metadata.Name} already serves the class {oldNames[0]}";
 
@@ -260,6 +265,8 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
         Compare(IngressClassAnnotations.ExistingServices, LossImpact.FixedIP);
         Compare(IngressClassAnnotations.DefaultCertificate, LossImpact.Invalid);
         Compare(IngressClassAnnotations.ForceSslRedirect, LossImpact.Setting);
+        Compare(IngressClassAnnotations.SslRedirect, LossImpact.Setting);
+        Compare(IngressClassAnnotations.StatusAddress, LossImpact.StopsWorking);
 
         void Compare(string annotation, LossImpact impact)
         {

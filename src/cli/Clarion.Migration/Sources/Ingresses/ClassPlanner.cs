@@ -204,7 +204,21 @@ internal sealed class ClassPlanner
         var ownIngresses = plan.Ingresses.Select(ingress => ingress.Report.Input).ToHashSet();
         var objects = context.Input.Objects.Where(item => item.Kind != "Ingress" || ownIngresses.Contains(item));
         var ownContext = new MigrationContext(context.Input with { Objects = [.. objects] });
-        var converter = new NginxConfigConverter(ownContext, simulation, installation, plan.Reports[^1]);
+
+        // The operator may have deleted defaults from an existing class, so only the configured settings count there.
+        var writesDefaults = installation.IsConfigComplete && plan.Existing is null;
+        if (writesDefaults)
+        {
+            plan.Annotations[IngressClassAnnotations.DefaultCertificate] = IngressClassAnnotations.SelfSigned;
+        }
+        else if (plan.Existing?.Spec.Parameters is null)
+        {
+            report.Notes.Add("The output omits ingress-nginx's defaults for HSTS, the body limit, the timeouts and "
+                + "the certificate. Only a new class for a completely read configuration gets them.");
+        }
+
+        var converter =
+            new NginxConfigConverter(ownContext, simulation, installation, plan.Reports[^1], writesDefaults);
         converter.ConvertRedirect(plan);
         plan.Policy = converter.Convert(plan.Name);
         if (installation.Services is { } services)

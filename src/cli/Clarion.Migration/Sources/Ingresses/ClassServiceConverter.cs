@@ -57,6 +57,12 @@ internal sealed class ClassServiceConverter(MigrationContext context, ClassPlan 
             plan.Annotations[IngressClassAnnotations.ServiceAnnotations] =
                 new JsonObject { [ControllerService.PoolAnnotation] = pool }.ToJsonString();
         }
+        else if (context.Input.IsProxyOnly)
+        {
+            report.Notes.Add($"Your load balancer must give Service {context.GatewayNamespace}/ingress-{plan.Name} a "
+                + "temporary IP. If its pools select Services, admit that one. For internal sites, request an IP with "
+                + $"the load balancer's annotation in {IngressClassAnnotations.ServiceAnnotations}.");
+        }
         else
         {
             report.Notes.Add("The pool of the old IP is unknown, so the class gets its temporary IP from any pool. "
@@ -87,6 +93,12 @@ internal sealed class ClassServiceConverter(MigrationContext context, ClassPlan 
     {
         var writesStatus = arguments.Find("update-status") is null || arguments.IsTrue("update-status");
         var address = arguments.Find("publish-status-address");
+        if (writesStatus && address?.Contains('$', StringComparison.Ordinal) == false)
+        {
+            plan.Annotations[IngressClassAnnotations.StatusAddress] = address;
+            return;
+        }
+
         if (arguments.Find("publish-service") is null && plan.KeptServices is [{ Type: not "LoadBalancer" }, ..])
             address ??= "the IPs of its nodes";
         if (!writesStatus || address is not null)
@@ -114,7 +126,7 @@ internal sealed class ClassServiceConverter(MigrationContext context, ClassPlan 
         report.Lose(service.Path,
             $"{client.Title} connects to Service {service.Key} over HTTPS, but Clarion has no certificate for "
                 + "server names that no Ingress lists in spec.tls.",
-            $"Name a TLS Secret, which can be self-signed, in {IngressClassAnnotations.DefaultCertificate}.",
+            $"Set {IngressClassAnnotations.DefaultCertificate} to {IngressClassAnnotations.SelfSigned} on the class.",
             LossImpact.StopsWorking);
     }
 

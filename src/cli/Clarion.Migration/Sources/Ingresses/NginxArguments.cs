@@ -11,13 +11,13 @@ internal sealed class NginxArguments
     [
         "configmap", "tcp-services-configmap", "udp-services-configmap", "controller-class", "ingress-class",
         "ingress-class-by-name", "watch-ingress-without-class", "default-ssl-certificate", "enable-ssl-passthrough",
-        "update-status",
+        "update-status", "publish-status-address",
     ];
 
     /// <summary>The arguments that clients cannot notice, or that only affect the status of Ingresses.</summary>
     private static readonly HashSet<string> Internal =
     [
-        "publish-service", "publish-status-address", "update-status-on-shutdown", "status-update-interval",
+        "publish-service", "update-status-on-shutdown", "status-update-interval",
         "report-node-internal-ip-address", "election-id", "election-ttl", "disable-leader-election", "sync-period",
         "sync-rate-limit", "disable-sync-events", "dynamic-configuration-retries", "profiling", "profiler-port",
         "profiler-address", "health-check-path", "health-check-timeout", "healthz-port", "healthz-host",

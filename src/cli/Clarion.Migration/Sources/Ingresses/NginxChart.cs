@@ -46,12 +46,17 @@ internal static class NginxChart
     {
         var values = node as JsonObject ?? [];
         var controller = values.GetObject("controller") ?? [];
+
+        // The caller has reported the sources of values that it could not read.
+        var isComplete = report.Lost.Count == 0 && controller.GetObject("extraArgs")?["configmap"] is null;
         ReportUnknownValues(report, values, path, KnownValues);
         ReportUnknownValues(report, controller, $"{path}controller.", KnownControllerValues);
         foreach (var name in (string[])["config", "extraArgs", "service"])
         {
-            if (controller[name] is not JsonObject && IsSet(controller[name]))
-                NginxPod.ReportCustomization(report, $"{path}controller.{name}", "A value that is not a mapping");
+            if (controller[name] is JsonObject || !IsSet(controller[name]))
+                continue;
+            NginxPod.ReportCustomization(report, $"{path}controller.{name}", "A value that is not a mapping");
+            isComplete = false;
         }
 
         ReadPod(controller).Report(report, $"{path}controller");
@@ -67,6 +72,7 @@ internal static class NginxChart
         return new NginxInstallation(report.Input, config, $"{path}controller.config", values)
         {
             Report = report,
+            IsConfigComplete = isComplete,
             ChartPod = podNamespace == PodNamespace ? null : CreatePod(values, podNamespace, release),
             Ports =
             [

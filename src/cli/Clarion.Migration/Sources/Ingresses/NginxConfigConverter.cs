@@ -9,14 +9,15 @@ namespace Clarion.Migration.Sources.Ingresses;
 
 /// <summary>Converts the settings of one ingress-nginx controller to the default TrafficPolicy of a class.</summary>
 internal sealed class NginxConfigConverter(
-    MigrationContext context, IngressSimulation simulation, NginxInstallation installation, ObjectReport report)
+    MigrationContext context, IngressSimulation simulation, NginxInstallation installation, ObjectReport report,
+    bool writesDefaults)
 {
     /// <summary>The number of Ingresses that a message names.</summary>
     private const int MaxExamples = 5;
 
     private const int MaxBodyTimeoutSeconds = 720 * 3600;
 
-    private readonly NginxConfigReader reader = new(installation, report);
+    private readonly NginxConfigReader reader = new(installation, report, writesDefaults);
     private readonly JsonObject spec = [];
 
     /// <param name="name">The name of the policy.</param>
@@ -46,7 +47,6 @@ internal sealed class NginxConfigConverter(
 
         NginxRequestSettings.CheckForwardedHeaders(reader);
         reader.ReportUnreadKeys();
-        ReportDefaults();
 
         // The owner of a Service chooses its type, so the type must not make the output grant a permission.
         var policy = new ClassPolicy(new ObjectKey(context.GatewayNamespace, name), spec);
@@ -61,11 +61,13 @@ internal sealed class NginxConfigConverter(
         return spec.Count > 0 ? policy : null;
     }
 
-    /// <summary>Converts <c>force-ssl-redirect</c>. Call this method before <see cref="Convert"/>.</summary>
+    /// <summary>Converts the redirects to HTTPS. Call this method before <see cref="Convert"/>.</summary>
     public void ConvertRedirect(ClassPlan plan)
     {
         if (reader.TakeBoolean("force-ssl-redirect") == true)
             plan.Annotations[IngressClassAnnotations.ForceSslRedirect] = "true";
+        if (reader.TakeBoolean("ssl-redirect") == false)
+            plan.Annotations[IngressClassAnnotations.SslRedirect] = "false";
     }
 
     /// <summary>Converts a key of an nginx map to a regular expression for the whole value.</summary>
@@ -310,7 +312,7 @@ internal sealed class NginxConfigConverter(
 
             // Backends may trust a request header that nginx overwrites, and a client could now set that header.
             reader.Lose(key, $"Header {name} is empty or has an nginx variable: \"{value}\".",
-                "Set or remove the header in headers of the TrafficPolicy.",
+                "Remove the header or give it a fixed value in headers of the TrafficPolicy.",
                 key == "proxy-set-headers" ? LossImpact.AccessControl : LossImpact.Setting);
         }
 
@@ -340,23 +342,5 @@ internal sealed class NginxConfigConverter(
             ["statusCodes"] = new JsonArray([.. numbers]),
             ["body"] = new JsonObject { ["backendRef"] = backend },
         });
-    }
-
-    private void ReportDefaults()
-    {
-        var defaults = new List<string>();
-        if (reader.Take("hsts") is null && spec.GetObject("headers")?["hsts"] is null)
-            defaults.Add("HSTS for one year (headers.hsts)");
-        if (reader.Take("proxy-body-size") is null)
-            defaults.Add("a body limit of 1 MiB (limits.bodySize with ingressOverrides.bodySize)");
-        if (reader.Take("proxy-read-timeout") is null)
-            defaults.Add("a read timeout of 60s (upstream.readTimeout)");
-        if (reader.Take("proxy-send-timeout") is null)
-            defaults.Add("a send timeout of 60s (upstream.sendTimeout)");
-        if (defaults.Count > 0)
-        {
-            report.Notes.Add("Clarion applies these defaults of ingress-nginx only if you add them to the "
-                + $"TrafficPolicy of the class: {string.Join(", ", defaults)}.");
-        }
     }
 }

@@ -88,7 +88,6 @@ internal static class NginxConfigKeys
         ["retry-non-idempotent"] = "false",
         ["service-upstream"] = "false",
         ["ssl-ecdh-curve"] = "auto",
-        ["ssl-redirect"] = "true",
         ["upstream-hash-by"] = null,
         ["upstream-hash-by-subset"] = "false",
         ["upstream-hash-by-subset-size"] = null,

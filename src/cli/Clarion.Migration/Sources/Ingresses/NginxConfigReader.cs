@@ -5,15 +5,25 @@ using Clarion.Api.Networking;
 namespace Clarion.Migration.Sources.Ingresses;
 
 /// <summary>Reads the keys of ingress-nginx's ConfigMap, and reports those that nothing has read.</summary>
-internal sealed class NginxConfigReader(NginxInstallation installation, ObjectReport report)
+/// <param name="usesDefaults">Whether a missing key has ingress-nginx's default if Clarion's differs.</param>
+internal sealed class NginxConfigReader(NginxInstallation installation, ObjectReport report, bool usesDefaults)
 {
+    private static readonly Dictionary<string, string> Defaults = new(StringComparer.Ordinal)
+    {
+        ["hsts-max-age"] = "31536000",
+        ["proxy-body-size"] = "1m",
+        ["proxy-connect-timeout"] = "5",
+        ["proxy-read-timeout"] = "60",
+        ["proxy-send-timeout"] = "60",
+    };
+
     private readonly HashSet<string> readKeys = [];
 
-    /// <summary>Returns the value of a key as text, or null if it is missing or empty.</summary>
+    /// <summary>Returns the value of a key as text. A missing or empty key results in its default or null.</summary>
     public string? Take(string key)
     {
         readKeys.Add(key);
-        return Format(installation.Config[key]) is { Length: > 0 } text ? text : null;
+        return Format(installation.Config[key]) is { Length: > 0 } text ? text : FindDefault(key);
     }
 
     /// <summary>Returns a value that Go's <c>strconv.ParseBool</c> accepts. Any other value is reported.</summary>
@@ -46,7 +56,7 @@ internal sealed class NginxConfigReader(NginxInstallation installation, ObjectRe
         if (int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
             return number;
         Lose(key, $"\"{text}\" is not a number, so ingress-nginx uses its default.", "Use a number without a unit.");
-        return null;
+        return FindDefault(key) is { } fallback ? int.Parse(fallback, CultureInfo.InvariantCulture) : null;
     }
 
     public void Lose(string key, string reason, string alternative, LossImpact impact = LossImpact.Setting) =>
@@ -65,6 +75,8 @@ internal sealed class NginxConfigReader(NginxInstallation installation, ObjectRe
                 Lose(key, ObjectReport.AppendValue(detail, text), fix, impact);
         }
     }
+
+    private string? FindDefault(string key) => usesDefaults ? Defaults.GetValueOrDefault(key) : null;
 
     /// <summary>Helm values can have numbers and Booleans, which the chart converts to strings.</summary>
     private static string Format(JsonNode? value) => value?.ToString().Trim() ?? "";

@@ -24,6 +24,14 @@ internal static class NginxConnectionKeys
                 + "clientIP.trustedProxies to your proxies.");
         }
 
+        if (usesForwardedHeaders || usesRealIP)
+        {
+            report.Notes.Add("Even from a trusted proxy, Clarion removes Forwarded, X-Original-URL, X-Original-URI, "
+                + "X-Original-Method, headers for client certificates, and other X-Forwarded-* headers such as "
+                + "X-Forwarded-User and X-Forwarded-Prefix. List the X-Forwarded-* and X-Original-* headers that "
+                + "backends need in headers.preserve of the TrafficPolicy. Any client can then send them.");
+        }
+
         var clientIP = new JsonObject
         {
             ["trustedProxies"] = MigrationContext.ToArray(cidrs),

@@ -16,6 +16,9 @@ internal sealed record NginxInstallation(InputObject Item, JsonObject Config, st
 
     public required NginxArguments Arguments { get; init; }
 
+    /// <summary>Whether the whole configuration was read, so that a missing setting has its default value.</summary>
+    public bool IsConfigComplete { get; init; }
+
     /// <summary>The classes that the chart creates.</summary>
     public IReadOnlyList<string> DeclaredClasses { get; init; } = [];
 

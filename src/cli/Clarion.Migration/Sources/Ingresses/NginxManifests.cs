@@ -114,6 +114,7 @@ internal sealed class NginxManifests
             ports.AddRange(NginxPort.ReadAll(data, $"--{name} data", protocol));
         }
 
+        var lossCount = report.Lost.Count;
         var configMap = FindConfigMap(report, arguments, "configmap");
         var config = configMap?.Json.GetObject("data") ?? [];
         foreach (var key in (string[])["add-headers", "proxy-set-headers"])
@@ -130,6 +131,7 @@ internal sealed class NginxManifests
         Installations.Add(new NginxInstallation(configMap ?? workload.Item, config, "data")
         {
             Report = report,
+            IsConfigComplete = report.Lost.Count == lossCount,
             Arguments = arguments,
             Ports = ports,
             Services = [.. services],

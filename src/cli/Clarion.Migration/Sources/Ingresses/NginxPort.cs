@@ -23,7 +23,16 @@ internal sealed record NginxPort(string Path, string Protocol, string Port, stri
             .FirstOrDefault(port => parts.Length > 1 && IsPort(port, parts[1]));
         if (parts.Contains("PROXY"))
         {
-            Report("It uses the PROXY protocol, so replace it with a TCPRoute on a Gateway.");
+            // The first option decodes the protocol and the second one encodes it. The output has no Service, because
+            // any client could forge its IP while the server still accepts the header.
+            string?[] peers =
+            [
+                parts is [_, _, "PROXY", ..] ? "the load balancer in front" : null,
+                parts is [_, _, _, "PROXY", ..] ? "the server" : null,
+            ];
+            Report("Clarion cannot send the PROXY protocol to a backend. Turn it off in "
+                + $"{string.Join(" and ", peers.OfType<string>())}, expose the server with a LoadBalancer Service that "
+                + "has externalTrafficPolicy: Local to keep the source IPs, and remove the entry.");
             return null;
         }
 
@@ -31,7 +40,7 @@ internal sealed record NginxPort(string Path, string Protocol, string Port, stri
             || !int.TryParse(Port, CultureInfo.InvariantCulture, out var number))
         {
             Report("Add that Service with its selector and port to the input, so that the output gets a replacement, "
-                + $"or create a {Protocol}Route on a Gateway.");
+                + $"or create a {Protocol}Route on a Gateway and remove the entry.");
             return null;
         }
 

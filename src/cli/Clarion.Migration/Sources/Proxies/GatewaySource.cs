@@ -121,7 +121,8 @@ internal sealed class GatewaySource : IMigrationSource
             .Select(entry => new FlatField($"metadata.annotations.{entry.Key}", $"{entry.Value}")).ToList();
         ProxyServiceSettings.Report(report, annotations);
         var copied = item.Spec.GetObject("infrastructure").GetObject("annotations") ?? [];
-        ServiceSource.CheckAnnotations(report, copied, "spec.infrastructure.annotations");
+        if (!context.Input.IsProxyOnly)
+            ServiceSource.CheckAnnotations(report, copied, "spec.infrastructure.annotations");
         var specValues = FlatField.FindAll(context, item).Select(setting => setting.Value);
         foreach (var request in annotations.Where(ProxyServiceSettings.IsRequestedIP)
             .ExceptBy(specValues, setting => setting.Value))

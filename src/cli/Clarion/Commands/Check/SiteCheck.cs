@@ -235,7 +235,7 @@ internal sealed class SiteCheck
             MayNeedClientCertificate = rule.Protocol == ServedProtocol.Tls || rule.RequestsClientCertificate,
 
             // A host without a TLS section gets the default certificate, which need not match it.
-            ExpectsValidCertificate = GetHostname(site) is { } hostname
+            ExpectsValidCertificate = GetHostname(site) is { } hostname && site.Certificate?.IsSelfSigned != true
                 && (argument?.Scheme == "https" || site.Certificate?.Covers(hostname) == true),
         };
 }

@@ -65,14 +65,14 @@ internal static class TargetPortNotes
     private static string? Describe(ServicePort port, List<EndpointSlice> slices, List<int> declared)
     {
         // Kubernetes omits a port from the EndpointSlices if no container has the name in its targetPort.
-        var isUnresolved = port.TargetPort is null && EndpointCounts.FromSlices(slices).Total > 0
+        var isUnresolved = port.TargetPort?.Number is null && EndpointCounts.FromSlices(slices).Total > 0
             && !slices.SelectMany(slice => slice.Ports ?? []).Any(item => (item.Name ?? "") == (port.Name ?? ""));
         if (isUnresolved)
             return $"No container port has the name in the targetPort of port {port.Port}.";
 
         // Pods without any declaration are common, and then the default target port needs no mention.
-        var isDefault = declared.Count == 0 && port.TargetPort == port.Port;
-        if (port.TargetPort is not { } target || declared.Contains(target) || isDefault)
+        var isDefault = declared.Count == 0 && port.TargetPort?.Number == port.Port;
+        if (port.TargetPort?.Number is not { } target || declared.Contains(target) || isDefault)
             return null;
         var others = declared.Count == 0 ? "" : $", only {string.Join(", ", declared)}";
         return $"The pods do not declare targetPort {target}{others}.";

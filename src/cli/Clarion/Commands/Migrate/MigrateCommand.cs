@@ -36,6 +36,11 @@ internal sealed class MigrateCommand : DocumentedCommand
         Description = "Print one line for each open entry, instead of the report.",
     };
 
+    private readonly Option<bool> isProxyOnly = new("--proxy-only")
+    {
+        Description = "Migrate only the proxy, and keep the load balancer that provides the IPs, such as Cilium.",
+    };
+
     private readonly Argument<string[]> paths = new("path")
     {
         Description = "Manifests, Helm values files, or directories that contain them. Use - for standard input. "
@@ -69,6 +74,7 @@ internal sealed class MigrateCommand : DocumentedCommand
         Add(outputDirectory);
         Add(reviewFile);
         Add(listsOpenEntries);
+        Add(isProxyOnly);
         cluster.AddTo(this);
         SetAction(RunAsync);
     }
@@ -91,8 +97,10 @@ internal sealed class MigrateCommand : DocumentedCommand
         if (await reader.ReadPathsAsync(names, GetFiles(parsed), invocation.Terminal, cancellationToken) is { } error)
             return invocation.Fail(error, ExitCode.UsageError);
         var ns = parsed.GetRequiredValue(cluster.Namespace);
-        var report = Migrator.Run(CreateInput(reader, ns, reviewed));
-        NewServiceCheck.RunOnFiles(report, reader.Objects, ns);
+        var input = CreateInput(reader, ns, parsed, reviewed);
+        var report = Migrator.Run(input);
+        if (!input.IsProxyOnly)
+            NewServiceCheck.RunOnFiles(report, reader.Objects, ns);
         return Print(new MigrationPlan(report, reader.Gaps, ns), parsed, reviewed);
     }
 
@@ -103,17 +111,20 @@ internal sealed class MigrateCommand : DocumentedCommand
             return invocation.Print(CommandOutcome.Failed(error), parsed.GetValue(output));
         var reader = new MigrationReader();
         var input = await reader.ReadClusterAsync(
-            session, CreateInput(reader, session.Namespace, reviewed), cancellationToken);
+            session, CreateInput(reader, session.Namespace, parsed, reviewed), cancellationToken);
         var report = Migrator.Run(await reader.ReadReferencesAsync(session, input, cancellationToken));
-        reader.Gaps.AddRange(await MigrationDryRun.RunAsync(session, input, report, cancellationToken));
+        if (!input.IsProxyOnly)
+            reader.Gaps.AddRange(await MigrationDryRun.RunAsync(session, input, report, cancellationToken));
         session.Progress.Dispose();
         return Print(new MigrationPlan(report, reader.Gaps, session.Namespace), parsed, reviewed);
     }
 
-    private static MigrationInput CreateInput(MigrationReader reader, string ns, HashSet<string> reviewed) =>
+    private MigrationInput CreateInput(
+        MigrationReader reader, string ns, ParseResult parsed, HashSet<string> reviewed) =>
         new(reader.Objects, ns, ParseYaml, objects => Validate(objects, ns), Translate)
         {
             Reviewed = reviewed,
+            IsProxyOnly = parsed.GetValue(isProxyOnly),
             Certificates = CertificateReader.Parser,
         };
 

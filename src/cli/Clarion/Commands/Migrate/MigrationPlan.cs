@@ -71,11 +71,11 @@ internal sealed class MigrationPlan(MigrationReport report, IReadOnlyList<InputG
     private static JsonObject CreateHelmValues(IEnumerable<ObjectReport> reports)
     {
         var values = new JsonObject();
-        foreach (var (path, _) in reports.SelectMany(item => item.HelmValues).Where(entry => entry.Value))
+        foreach (var (path, value) in reports.SelectMany(item => item.HelmValues))
         {
             var keys = path.Split('.');
             var section = keys[..^1].Aggregate(values, (parent, key) => parent.GetOrAddObject(key));
-            section[keys[^1]] = true;
+            section[keys[^1]] = value;
         }
 
         return values;

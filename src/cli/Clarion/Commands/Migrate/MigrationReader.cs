@@ -77,7 +77,7 @@ internal sealed class MigrationReader
         var groups = (await DiscoverAsync(session, "", "groups", cancellationToken)).ToList();
         var knownGroups = groups.FindAll(entry => Migrator.Resources.Any(known => known.Group == $"{entry["name"]}"));
         var served = await DiscoverResourcesAsync(session, knownGroups, cancellationToken);
-        await ReadResourcesAsync(session, Migrator.Resources.Select(AddVersions), cancellationToken);
+        await ReadResourcesAsync(session, Migrator.GetResources(input).Select(AddVersions), cancellationToken);
 
         var filter = new UnknownResourceFilter(input);
         var otherGroups = groups.Except(knownGroups).Where(entry => filter.IncludesGroup($"{entry["name"]}"));

@@ -33,6 +33,8 @@ internal sealed class MigrationSteps(MigrationPlan plan, MigrationFiles? files, 
         var output = files ?? new MigrationFiles(directory);
         if ((isOpen || files is null) && (plan.HasOutput || plan.HelmValues.Count > 0))
             yield return $"Write the plan: {rerun} --output-dir {Quote(directory)}";
+        if (plan.HelmValues.ContainsKey("speaker"))
+            yield return "Check that no Service gets its IP from Clarion, whose load balancer the values turn off.";
         if (plan.HelmValues.Count > 0)
             yield return CreateHelmStep(Quote(output.ValuesPath));
         if (plan.HasOutput)

@@ -191,7 +191,11 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
         var isRejected = findings.Exists(finding => finding.IsError && finding.Effect >= DiagnosticEffect.Rejected);
         var state = isRejected ? StepState.Down : StepState.Ok;
         string line;
-        if (certificate is not null)
+        if (certificate is { IsSelfSigned: true })
+        {
+            line = "self-signed default certificate";
+        }
+        else if (certificate is not null)
         {
             var source = $"{(certificate.IsDefault ? "default certificate in " : "")}Secret {certificate.Secret}";
             var names = certificate.Covers(site.Host) ? "" : $", only for {Cell.FormatList(certificate.Names)}";

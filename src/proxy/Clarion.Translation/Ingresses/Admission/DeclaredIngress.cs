@@ -28,6 +28,8 @@ internal class DeclaredIngress
         Settings = Parsed.Settings;
         if (ingressClass.ForcesSsl && Settings.Redirects.ForcesSsl is null)
             Settings = Settings with { Redirects = Settings.Redirects with { ForcesSsl = true } };
+        if (!ingressClass.RedirectsTlsHosts && Settings.Redirects.SslRedirect is null)
+            Settings = Settings with { Redirects = Settings.Redirects with { SslRedirect = false } };
 
         // A mistyped value must not publish a canary without the access controls of its main Ingress.
         IsCanary = Settings.Canary is not null || FindProblem("canary")?.Kind == AnnotationProblemKind.InvalidValue;

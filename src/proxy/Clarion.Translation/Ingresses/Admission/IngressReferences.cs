@@ -14,7 +14,7 @@ internal sealed class IngressReferences
     public IngressReferences(DeclaredIngress ingress, TrackedObjects objects, BackendResolver resolver)
     {
         var settings = ingress.Settings;
-        Backends = new ResolvedBackends(ingress.Ingress, resolver);
+        Backends = new ResolvedBackends(ingress.Ingress, ingress.IsNginxClass, resolver);
         ingress.Spec.Backends.ForEach(Backends.Add);
 
         // A canary uses the settings of its main Ingress.
@@ -85,6 +85,10 @@ internal sealed class IngressReferences
                 "spec.tls[].secretName", RoutingReason.InvalidCertificateRef, objects);
             if (certificate is not null)
                 usable = usable.Add(secret, certificate);
+
+            // The host works for the clients that the operator expects to accept a self-signed certificate.
+            if (error is not null && ingress.Class.HasSelfSignedCertificate)
+                error = error with { Severity = DiagnosticSeverity.Warning, Effect = DiagnosticEffect.Ignored };
 
             // A pending Secret is loaded within moments, so it is not worth an Event.
             var lookup = objects.FindCertificate(new CertificateSource(secret, AcceptsAnyType: true));

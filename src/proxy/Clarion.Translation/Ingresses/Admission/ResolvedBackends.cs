@@ -10,7 +10,7 @@ using Clarion.Translation.Reasons;
 namespace Clarion.Translation.Ingresses.Admission;
 
 /// <summary>Resolves the backends of one Ingress.</summary>
-internal sealed class ResolvedBackends(Ingress ingress, BackendResolver resolver)
+internal sealed class ResolvedBackends(Ingress ingress, bool isNginxClass, BackendResolver resolver)
 {
     private readonly Dictionary<BackendSpec, Backend> resolved = new(ReferenceEqualityComparer.Instance);
 
@@ -24,7 +24,7 @@ internal sealed class ResolvedBackends(Ingress ingress, BackendResolver resolver
     {
         var resource = spec.Source?.Resource;
         var (backend, error) = spec.Service is { } key
-            ? ResolveService(key, spec.Source!.Service!.Port, spec.Field)
+            ? ResolveService(key, SelectPort(key, spec.Source!.Service!.Port), spec.Field)
             : Fail(
                 RoutingReason.InvalidKind,
                 $"{spec.Field} references unsupported resource {resource?.Kind} {resource?.Name}.",
@@ -85,6 +85,11 @@ internal sealed class ResolvedBackends(Ingress ingress, BackendResolver resolver
                 "Correct the validation settings of the policy."),
         };
     }
+
+    private IngressServicePort? SelectPort(ObjectKey key, IngressServicePort? reference) =>
+        isNginxClass && reference is not null && resolver.FindService(key)?.FindNginxPort(reference) is { } port
+            ? new IngressServicePort(Number: port.Port)
+            : reference;
 
     private static BackendResolution Fail(RoutingReason reason, string detail, string remedy) =>
         new(null, reason.ToDiagnostic(detail, remedy));

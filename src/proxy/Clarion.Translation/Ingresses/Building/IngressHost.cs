@@ -42,9 +42,10 @@ internal sealed class IngressHost
 
         var builder = new RuleBuilder(host, AddHostPolicies(), Certificates.RequiresTls);
         var rules = builder.Build(links.Canaries);
+        var redirects = Certificates.RequiresTls && host.Oldest!.Settings.Redirects.RedirectsToHttps(hasTls: true);
         Part = AddClientValidation(new GatewayListener(host.Name, host.Name, rules, Certificates.Names)
         {
-            Policies = Certificates.RequiresTls ? [IngressNames.HttpsRedirectPolicy] : null,
+            Policies = redirects ? [IngressNames.HttpsRedirectPolicy] : null,
             Tls = ingressClass.Tls,
             Rewrites = builder.BuildRewrites(),
             UsesNginxPaths = host.Oldest is { IsNginxClass: true },

@@ -1,3 +1,5 @@
+using Clarion.Api.Core;
+
 namespace Clarion.Translation.Ingresses.Classes;
 
 /// <summary>The result for one of Clarion's IngressClasses.</summary>
@@ -11,4 +13,8 @@ public sealed record IngressClassResult(
 {
     /// <summary>The addresses that end with the class. Those of an existing Service outlast a rollback.</summary>
     public IReadOnlyList<string> OwnAddresses => Service.IsCutOver ? [] : Addresses;
+
+    /// <summary>The entries for the status of the Ingresses.</summary>
+    public IEnumerable<LoadBalancerIngress> StatusEntries =>
+        Service.FixedStatus ?? Addresses.Select(ip => new LoadBalancerIngress(ip));
 }

@@ -39,6 +39,7 @@ public sealed class IngressClassService
                 .Select(key => new ExistingService(key, findService(key), ingressClass.Metadata.Name)),
         ];
         AuthServices = [.. ReadServiceKeys(IngressClassAnnotations.AuthServices)];
+        FixedStatus = ReadFixedStatus();
         var name = $"ingress-{ingressClass.Metadata.Name}";
         StandIn = new Gateway
         {
@@ -89,6 +90,9 @@ public sealed class IngressClassService
 
     /// <inheritdoc cref="IngressClassAnnotations.AuthServices"/>
     internal HashSet<ObjectKey> AuthServices { get; }
+
+    /// <summary>The valid entries of <see cref="IngressClassAnnotations.StatusAddress"/>, or null without it.</summary>
+    internal IReadOnlyList<LoadBalancerIngress>? FixedStatus { get; }
 
     /// <summary>The errors of the annotations that name or configure Services.</summary>
     internal IReadOnlyList<Diagnostic> Errors => errors;
@@ -208,5 +212,24 @@ public sealed class IngressClassService
                 $"Use a JSON object with string values, and correct the error at {exception.Path}."));
             return null;
         }
+    }
+
+    private List<LoadBalancerIngress>? ReadFixedStatus()
+    {
+        const string Annotation = IngressClassAnnotations.StatusAddress;
+        if (FindAnnotation(Annotation) is not { Length: > 0 } text)
+            return null;
+        var entries = new List<LoadBalancerIngress>();
+        foreach (var entry in AnnotationSyntax.Split(text.ToLowerInvariant()).Distinct())
+        {
+            if (IpAddress.TryParse(entry, out var address))
+                entries.Add(new LoadBalancerIngress($"{address}"));
+            else if (AnnotationSyntax.IsDnsName(entry) && entry.Any(char.IsAsciiLetter))
+                entries.Add(new LoadBalancerIngress(Hostname: entry));
+            else
+                errors.Add(CreateAnnotationError(Annotation, $"Replace {UserText.Quote(entry)} with an IP or a name."));
+        }
+
+        return entries;
     }
 }

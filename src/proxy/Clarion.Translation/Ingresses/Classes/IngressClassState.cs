@@ -28,6 +28,7 @@ internal sealed class IngressClassState
             && service.FindAnnotation(IngressClassAnnotations.WriteNginxStatus) != "false";
         IsNginxCompatible = service.FindAnnotation(IngressClassAnnotations.NginxCompatible) == "true";
         ForcesSsl = service.FindAnnotation(IngressClassAnnotations.ForceSslRedirect) == "true";
+        RedirectsTlsHosts = service.FindAnnotation(IngressClassAnnotations.SslRedirect) != "false";
         const TargetFeatures Features = (TargetFeatures.All & ~TargetFeatures.Service) | TargetFeatures.IngressClass;
         Policies = binder.Bind("IngressClass", service.Class.Metadata.Key, Features, _ => null);
         Tls = new ListenerPolicies([.. Policies.ForObject], []).FindTlsSettings();
@@ -71,6 +72,12 @@ internal sealed class IngressClassState
 
     /// <summary>The default of the annotation <c>force-ssl-redirect</c>.</summary>
     public bool ForcesSsl { get; }
+
+    /// <summary>The default of the annotation <c>ssl-redirect</c>.</summary>
+    public bool RedirectsTlsHosts { get; }
+
+    /// <summary>Whether <see cref="DefaultCertificate"/> is the one that the gateway controller generates.</summary>
+    public bool HasSelfSignedCertificate => DefaultCertificate?.Secret.Name == IngressNames.SelfSignedSecret;
 
     /// <summary>The default certificate, or null. Its key in the snapshot is <see cref="Gateway"/>.</summary>
     public ListenerCertificate? DefaultCertificate { get; }
@@ -153,9 +160,12 @@ internal sealed class IngressClassState
             return fromPolicy;
         }
 
-        if (text.Split('/') is not [{ Length: > 0 } ns, { Length: > 0 } name])
+        var isSelfSigned = text == IngressClassAnnotations.SelfSigned;
+        if (isSelfSigned)
+            text = $"{objects.ComponentNamespace}/{IngressNames.SelfSignedSecret}";
+        if (text.Split('/') is not [var ns, { Length: > 0 } name] || (ns.Length == 0 && !isSelfSigned))
         {
-            errors.Add(service.CreateAnnotationError(Annotation, "Use the NAMESPACE/NAME of a TLS Secret."));
+            errors.Add(service.CreateAnnotationError(Annotation, "Use the NAMESPACE/NAME of a Secret, or self-signed."));
             return null;
         }
 
@@ -165,7 +175,9 @@ internal sealed class IngressClassState
             RoutingReason.InvalidCertificateRef, objects);
         if ((error ?? certificate?.ValidityProblem) is { } problem)
             errors.Add(problem.AtAnnotation(Annotation));
-        return certificate;
+
+        // No client verifies a self-signed certificate, so it is good enough for any host.
+        return isSelfSigned && certificate is not null ? certificate with { Names = null } : certificate;
     }
 
     private void ValidateAnnotations(Func<string, IngressClass?> findServingClass)
@@ -174,6 +186,7 @@ internal sealed class IngressClassState
         [
             IngressClassAnnotations.ServeNginxClass, IngressClassAnnotations.WriteNginxStatus,
             IngressClassAnnotations.NginxCompatible, IngressClassAnnotations.ForceSslRedirect,
+            IngressClassAnnotations.SslRedirect,
         ];
         errors.AddRange(switches.Where(name => service.FindAnnotation(name) is not (null or "true" or "false"))
             .Select(name => service.CreateAnnotationError(name, "Use \"true\" or \"false\".")));
@@ -183,7 +196,7 @@ internal sealed class IngressClassState
             .. switches, IngressClassAnnotations.DefaultCertificate, IngressClassAnnotations.LoadBalancerIPs,
             IngressClassAnnotations.ExternalTrafficPolicy, IngressClassAnnotations.ServiceAnnotations,
             IngressClassAnnotations.AuthServices, IngressClassAnnotations.ServeClasses,
-            IngressClassAnnotations.ExistingServices,
+            IngressClassAnnotations.ExistingServices, IngressClassAnnotations.StatusAddress,
         ];
         errors.AddRange((service.Class.Metadata.Annotations?.Keys ?? []).Except(known)
             .Where(name => name.StartsWith(IngressClassAnnotations.Prefix, StringComparison.Ordinal))
