@@ -107,6 +107,27 @@ public sealed class ObjectReport(InputObject input)
         Lost.Add(new LostSetting(diagnostic with { Subject = subject, Severity = severity }, impact, id));
     }
 
+    /// <summary>Turns the differences that explain an outage into entries that stop working.</summary>
+    /// <param name="isDown">Whether the site would not respond, so that an ordinary review cannot clear it.</param>
+    /// <returns>Whether there is such a difference.</returns>
+    internal bool Promote(Func<Diagnostic, bool> explains, bool isDown)
+    {
+        var causes = Lost.FindAll(
+            loss => loss.Impact is LossImpact.Setting or LossImpact.StopsWorking && explains(loss.Diagnostic));
+        foreach (var loss in causes)
+        {
+            Lost[Lost.IndexOf(loss)] = new LostSetting(
+                loss.Diagnostic with { Severity = DiagnosticSeverity.Error }, LossImpact.StopsWorking,
+                isDown ? ReviewIds.LeaveBehindPrefix + input.Title : loss.Id);
+        }
+
+        return causes.Count > 0;
+    }
+
+    /// <summary>Marks a loss as an effect of another object's loss, with which it is listed and reviewed.</summary>
+    internal void Fold(LostSetting effect, ObjectReport origin, LostSetting cause) =>
+        Lost[Lost.IndexOf(effect)] = effect with { Id = cause.Id, Cause = origin.Input };
+
     /// <summary>Adds the value in question to the detail of a loss, on one line.</summary>
     internal static string AppendValue(string detail, string value) =>
         $"{detail} The value is {UserText.Quote(value.Trim().ReplaceLineEndings(" "))}.";
@@ -130,7 +151,14 @@ public sealed record Cutover(
 
 /// <summary>A setting that has no effect in Clarion, with the category under which the report lists it.</summary>
 /// <param name="Id">The ID with which the user marks the loss as reviewed.</param>
-public sealed record LostSetting(Diagnostic Diagnostic, LossImpact Impact, string Id);
+public sealed record LostSetting(Diagnostic Diagnostic, LossImpact Impact, string Id)
+{
+    /// <summary>The other object whose loss with the same <see cref="Id"/> causes this one, or null.</summary>
+    public InputObject? Cause { get; init; }
+
+    /// <summary>Whether the site would not respond. Accepting that leaves the site behind.</summary>
+    public bool IsDown => Id.StartsWith(ReviewIds.LeaveBehindPrefix, StringComparison.Ordinal);
+}
 
 /// <summary>The consequence of losing a setting, from the least to the most severe.</summary>
 public enum LossImpact

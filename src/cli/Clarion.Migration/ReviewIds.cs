@@ -11,6 +11,9 @@ public static class ReviewIds
     /// <summary>The number of hexadecimal digits. A tenant must not be able to find two versions with one ID.</summary>
     public const int Length = 32;
 
+    /// <summary>The start of the ID of a site that would not respond. The title of its object follows.</summary>
+    public const string LeaveBehindPrefix = "leave-behind:";
+
     public static string Create(string content, Diagnostic diagnostic)
     {
         var bytes = Encoding.UTF8.GetBytes($"{diagnostic.Field}\n{diagnostic.Message}\n{content}");

@@ -53,7 +53,7 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
 
     private bool MayLoseGlobalAccessControl => Reports.Concat(PodPolicies).Any(report => report.MayLoseAccessControl);
 
-    private bool HasNginxBehavior => oldNames[0] == IngressClassSelector.NginxClassName
+    public bool HasNginxBehavior => oldNames[0] == IngressClassSelector.NginxClassName
         || FinalAnnotations.GetValueOrDefault(IngressClassAnnotations.NginxCompatible) == "true";
 
     private IReadOnlyDictionary<string, string> FinalAnnotations =>

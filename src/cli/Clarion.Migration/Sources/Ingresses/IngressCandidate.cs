@@ -27,8 +27,40 @@ internal sealed record IngressCandidate(ObjectReport Report, Ingress Ingress, Ng
     public IEnumerable<string> Hosts =>
         Ingress.Spec.Rules.Select(rule => rule.Host ?? "").Concat(Settings.ServerAliases);
 
+    public bool UsesFastCgi => GetAnnotation("backend-protocol").Equals("FCGI", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Returns the trimmed value of an annotation of ingress-nginx, or an empty string.</summary>
+    public string GetAnnotation(string name) =>
+        Ingress.Metadata.Annotations?.GetValueOrDefault(NginxAnnotations.Prefix + name)?.Trim() ?? "";
+
+    /// <summary>Returns the paths that the old proxy serves, including those on aliases that Clarion rejects.</summary>
+    public List<SitePath> GetPaths()
+    {
+        var hosts = Ingress.Spec.Rules.Select(rule => rule.Host ?? "").Distinct().Order(StringComparer.Ordinal);
+        var paths = Ingress.Spec.Rules
+            .SelectMany(rule => rule.Http?.Paths ?? [], (rule, path) => (rule.Host, path.Path))
+            .Select((use, index) => new SitePath(use.Host ?? "", use.Path is null or "" ? "/" : use.Path, index))
+            .ToList();
+        var roots = hosts.DefaultIfEmpty("").Select(host => new SitePath(host, "/", paths.Count, IsDeclared: false));
+        var named = hosts.Where(host => host.Length > 0);
+        var aliases =
+            from alias in GetAnnotation("server-alias").Split([',', ' ', '\t', '\n'], StringSplitOptions.TrimEntries)
+            where alias.Length > 0
+            from path in paths.Where(path => path.Host == named.FirstOrDefault())
+            select path with { Host = alias };
+        var counterparts = named.Where(host => Settings.Redirects.RedirectsWww && host[0] != '*').Select(host =>
+            new SitePath(host.StartsWith("www.", StringComparison.Ordinal) ? host[4..] : $"www.{host}", "/", -1));
+        var hasRoot = paths.Count == 0 || Ingress.Spec.DefaultBackend is not null;
+        return [.. paths, .. hasRoot ? roots : [], .. aliases, .. counterparts];
+    }
+
     /// <summary>Returns whether the Ingress has exactly this host, and a path that leads to the Service.</summary>
     public bool Serves(string? host, ObjectKey service) => Key.Namespace == service.Namespace && Hosts.Contains(host)
         && Ingress.Spec.Rules.SelectMany(rule => rule.Http?.Paths ?? [])
             .Any(path => path.Backend?.Service?.Name == service.Name);
 }
+
+/// <summary>A path on one host of an Ingress.</summary>
+/// <param name="Index">The index of the rule that is translated from the path.</param>
+/// <param name="IsDeclared">False for the root location, which the old proxy may give to another Ingress.</param>
+internal sealed record SitePath(string Host, string Path, int Index, bool IsDeclared = true);

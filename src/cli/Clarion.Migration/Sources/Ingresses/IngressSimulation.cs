@@ -105,6 +105,11 @@ internal sealed class IngressSimulation(MigrationContext context)
     /// <summary>Returns whether a Secret was read, or is known not to exist.</summary>
     public bool IsSecretChecked(ObjectKey key) => secrets.Contains(key) || IsAbsent(Kinds.Secret.Kind, key);
 
+    /// <summary>Returns whether a problem is a missing Service, which the old proxy cannot reach either.</summary>
+    public bool IsAbsentBackend(Diagnostic problem) => context.Input.IsCluster
+        && problem is { Related.Kind: "Service", Effect: DiagnosticEffect.Degraded }
+        && !services.Contains(new ObjectKey(problem.Related.Namespace, problem.Related.Name));
+
     /// <summary>Returns whether a Service needs a consent that the operator has not given.</summary>
     public bool IsForbiddenExternalName(ObjectKey key) =>
         !Trust.AllowsExternalNames && services[key].Any(service => service.Spec.Type == "ExternalName");

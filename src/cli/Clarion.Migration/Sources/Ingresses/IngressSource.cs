@@ -3,7 +3,6 @@ using Clarion.Api;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
-using Clarion.Routing.Snapshots;
 using Clarion.Schemas;
 using Clarion.Translation.Ingresses;
 using Clarion.Translation.Ingresses.Nginx;
@@ -60,14 +59,13 @@ internal sealed class IngressSource : IMigrationSource
                 var result = simulation.Translate([.. round], plan, plans);
                 if (plan.ListAuthServices(round, result.Ingresses, plans, simulation.HasMultiTenancy))
                     result = simulation.Translate([.. round], plan, plans);
-                Report(result, [.. round], plan);
+                Report(result, [.. round], plan, simulation);
             }
 
             foreach (var candidate in plan.Ingresses)
             {
                 CheckAnnotations(candidate, plan);
                 CheckSecrets(candidate, simulation, context.Input.IsCluster);
-                CheckCertificates(candidate, plan);
                 plan.Installation?.CheckSnippets(candidate.Report);
             }
 
@@ -80,7 +78,9 @@ internal sealed class IngressSource : IMigrationSource
             plan.Complete(context);
         }
 
-        NginxRequestSettings.CheckLoginServers([.. plans.SelectMany(plan => plan.Ingresses)]);
+        var sites = plans.SelectMany(plan => plan.Ingresses).ToList();
+        OutageReporter.FoldEffects(sites);
+        NginxRequestSettings.CheckLoginServers(sites);
         var controllers = plans.Where(plan => plan.Installation is not null).SelectMany(plan => plan.Reports);
         var otherClasses = plans.Where(plan => plan.Installation is null).SelectMany(plan => plan.Reports);
         var newServices = portServices.OfType<ObjectReport>();
@@ -127,51 +127,35 @@ internal sealed class IngressSource : IMigrationSource
         _ => false,
     };
 
-    private static void Report(TranslationResult result, List<IngressCandidate> candidates, ClassPlan plan)
+    private static void Report(
+        TranslationResult result, List<IngressCandidate> candidates, ClassPlan plan, IngressSimulation simulation)
     {
-        var denied = FindDeniedRoutes(result.Snapshot);
+        var probe = new SiteProbe(result, plan);
         var review = new NginxAnnotationReview(candidates.Select(entry => (entry.Ingress, entry.Settings)));
         foreach (var candidate in candidates)
         {
-            var served = result.Ingresses.Served[candidate.Key];
-            var route = IngressNames.GetName(candidate.Key);
-            ReportProblems(candidate, served, denied.Contains(route), plan);
+            ReportProblems(candidate, result.Ingresses.Served[candidate.Key], plan);
+            OutageReporter.Report(candidate, plan, probe, simulation);
             if (!plan.IsNginx)
                 continue;
             NginxPathDifferences.Report(candidate.Ingress, candidate.Settings, candidate.Report);
-            review.Report(candidate.Ingress, candidate.Settings, candidate.Report);
+            review.Report(candidate);
         }
     }
 
-    /// <summary>Returns the route names of the rules that fail closed.</summary>
-    private static HashSet<string> FindDeniedRoutes(RoutingSnapshot snapshot) =>
-    [
-        .. from port in snapshot.Ports
-           from listener in port.AllListeners
-           from rule in listener.Rules
-           where (rule.Policies ?? []).Any(name => snapshot.Policies.GetValueOrDefault(name)?.DeniesAll == true)
-           select rule.Route,
-    ];
-
-    private static void ReportProblems(
-        IngressCandidate candidate, IngressResult served, bool failsClosed, ClassPlan plan)
+    private static void ReportProblems(IngressCandidate candidate, IngressResult served, ClassPlan plan)
     {
-        const string Rejection = "Clarion would reject all requests.";
         var report = candidate.Report;
-        foreach (var problem in candidate.Settings.Problems)
+        var annotations = candidate.Ingress.Metadata.Annotations;
+        foreach (var problem in NginxAnnotations.Read(candidate.Key, annotations, plan.HasNginxBehavior).Problems)
         {
             var diagnostic = AddValue(problem);
             if (problem.FailsClosed)
             {
-                report.Lose(
-                    diagnostic with
-                    {
-                        Detail = $"{diagnostic.Message} {Rejection}",
-                        Effect = DiagnosticEffect.FailsClosed,
-                    },
-                    LossImpact.StopsWorking);
+                var detail = $"{diagnostic.Message} Clarion would reject all requests.";
+                report.Lose(diagnostic with { Detail = detail, Effect = DiagnosticEffect.FailsClosed });
             }
-            else if (plan.IsNginx && IsIgnoredByNginx(problem))
+            else if (plan.IsNginx && IsIgnoredByNginx(problem, plan))
             {
                 report.Notes.Add($"{problem.Diagnostic.Message} ingress-nginx ignores it too, so you can remove it.");
             }
@@ -193,23 +177,9 @@ internal sealed class IngressSource : IMigrationSource
                 _ when problem.Effect == DiagnosticEffect.NotChecked => LossImpact.NotChecked,
                 // Another namespace can serve the host without the protection.
                 nameof(RoutingReason.HostNotAssigned) when !served.Protection.IsOpen => LossImpact.AccessControl,
-                // The old controller also serves a duplicate path only once.
-                nameof(RoutingReason.PathNotServed) => LossImpact.Setting,
-                nameof(RoutingReason.InvalidCertificateRef) when !plan.HasDefaultCertificate => LossImpact.StopsWorking,
-                _ when problem.Effect is DiagnosticEffect.Rejected or DiagnosticEffect.FailsClosed =>
-                    LossImpact.StopsWorking,
-                // If no annotation explains why the Ingress fails closed, these problems do.
-                _ when NeedsPermission(problem) || (failsClosed && !candidate.Settings.FailsClosed) =>
-                    LossImpact.StopsWorking,
                 _ => LossImpact.Setting,
             };
             report.Lose(NeedsPermission(problem) ? DescribeDecision(problem, plan) : problem, impact);
-        }
-
-        if (failsClosed && !report.Lost.Exists(loss => loss.Impact == LossImpact.StopsWorking))
-        {
-            var problem = RoutingReason.Invalid.ToDiagnostic(Rejection, "Resolve the other problems of the Ingress.");
-            report.Lose(problem with { Effect = DiagnosticEffect.FailsClosed }, LossImpact.StopsWorking);
         }
     }
 
@@ -237,17 +207,18 @@ internal sealed class IngressSource : IMigrationSource
         return problem with { Fix = $"{problem.Fix}{place} The output leaves this decision to you." };
     }
 
-    private static bool IsIgnoredByNginx(AnnotationProblem problem)
+    private static bool IsIgnoredByNginx(AnnotationProblem problem, ClassPlan plan)
     {
         if (problem.Annotation.StartsWith(NginxAnnotations.Prefix, StringComparison.Ordinal))
         {
-            return problem.Kind == AnnotationProblemKind.NoEffect
-                || NginxAnnotationCatalog.Find(problem.Annotation[NginxAnnotations.Prefix.Length..]) is null;
+            var name = problem.Annotation[NginxAnnotations.Prefix.Length..];
+            return NginxAnnotationCatalog.Find(name) is null || (problem.Kind == AnnotationProblemKind.NoEffect
+                && name is not ("server-snippet" or "configuration-snippet"));
         }
 
         // The class nginx may belong to F5 NGINX, which does not ignore its own annotations.
         var product = IngressAnnotationPrefixes.FindUnsupportedProduct(problem.Annotation);
-        return product != IngressAnnotationPrefixes.F5Product;
+        return plan.Installation is not null || product != IngressAnnotationPrefixes.F5Product;
     }
 
     /// <summary>Returns whether an annotation only makes Traefik use HTTPS for hosts that all have TLS.</summary>
@@ -287,21 +258,5 @@ internal sealed class IngressSource : IMigrationSource
             candidate.Report.Lose("", Detail, "Grant the permission to list those Secrets.", LossImpact.NotChecked);
         else
             candidate.Report.Notes.Add($"{Detail} Run the command on the cluster to check them.");
-    }
-
-    private static void CheckCertificates(IngressCandidate candidate, ClassPlan plan)
-    {
-        const string Annotation = IngressClassAnnotations.DefaultCertificate;
-        var settings = candidate.Settings;
-        var forcesSsl = settings.Redirects.ForcesSsl
-            ?? plan.Annotations.ContainsKey(IngressClassAnnotations.ForceSslRedirect);
-        if (plan.HasDefaultCertificate || settings.IsPassthrough || !forcesSsl || candidate.Ingress.Spec.Tls.Count > 0)
-            return;
-
-        // An unknown controller may have a default certificate, and a trusted proxy may terminate TLS.
-        var isCertain = plan.Installation is not null && plan.Policy?.Spec["clientIP"] is null;
-        candidate.Report.Lose("spec.tls", "The Ingress redirects to HTTPS but has no certificate.",
-            $"Set {Annotation} on the class. If another proxy terminates TLS, list it in clientIP.trustedProxies.",
-            isCertain ? LossImpact.StopsWorking : LossImpact.Setting);
     }
 }

@@ -25,17 +25,17 @@ internal sealed class NginxAnnotationReview(IEnumerable<(Ingress Ingress, NginxS
             ? LossImpact.Tuning
             : LossImpact.Setting;
 
-    public void Report(Ingress ingress, NginxSettings settings, ObjectReport report)
+    public void Report(IngressCandidate site)
     {
-        string GetValue(string name) =>
-            ingress.Metadata.Annotations?.GetValueOrDefault(NginxAnnotations.Prefix + name)?.Trim() ?? "";
+        var (report, ingress, settings) = site;
         var neighbors = ingress.Spec.Rules.SelectMany(rule => byHost[rule.Host])
             .Where(other => !ReferenceEquals(other.Ingress, ingress)).Select(other => other.Settings);
         var reported = new HashSet<string>(StringComparer.Ordinal);
         foreach (var difference in NginxDifferences.Annotations)
         {
-            var name = difference.Names.Split(' ').FirstOrDefault(candidate => GetValue(candidate).Length > 0);
-            if (name is null || !difference.Affects(new AnnotationUse(GetValue(name), ingress, settings, neighbors)))
+            var name = difference.Names.Split(' ').FirstOrDefault(candidate => site.GetAnnotation(candidate).Length > 0);
+            if (name is null
+                || !difference.Affects(new AnnotationUse(site.GetAnnotation(name), ingress, settings, neighbors)))
                 continue;
             reported.Add(name);
             if (difference.IsMinor)
@@ -46,7 +46,7 @@ internal sealed class NginxAnnotationReview(IEnumerable<(Ingress Ingress, NginxS
 
         foreach (var info in NginxAnnotationCatalog.All.Where(info => info.Support == AnnotationSupport.NotNeeded))
         {
-            if (GetValue(info.Name).Length > 0 && !reported.Contains(info.Name))
+            if (site.GetAnnotation(info.Name).Length > 0 && !reported.Contains(info.Name))
                 report.Lose(GetField(info.Name), info.Description, "No action is needed.", LossImpact.Tuning);
         }
     }

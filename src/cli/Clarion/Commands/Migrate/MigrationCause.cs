@@ -9,6 +9,9 @@ internal sealed record MigrationCause(string Text, IReadOnlyList<InputObject> Ob
     /// <summary>The number of different values of one field above which the report shows only an example.</summary>
     private const int MaxVariants = 5;
 
+    /// <summary>The IDs of the losses, which their effects on other objects share.</summary>
+    public IReadOnlyList<string> Ids { get; init; } = [];
+
     /// <summary>Groups the losses that have one of the given impacts by their detail and their fix.</summary>
     public static IEnumerable<MigrationCause> GroupLosses(
         IEnumerable<ObjectReport> reports, params IReadOnlyList<LossImpact> impacts)
@@ -16,8 +19,8 @@ internal sealed record MigrationCause(string Text, IReadOnlyList<InputObject> Ob
         var losses =
             from report in reports
             from setting in report.Lost
-            where impacts.Contains(setting.Impact)
-            select new Loss(report.Input, setting.Diagnostic);
+            where impacts.Contains(setting.Impact) && setting.Cause is null
+            select new Loss(report.Input, setting.Diagnostic, setting.Id);
         var repeatedFields = losses.Where(loss => loss.Diagnostic.Field.Length > 0)
             .GroupBy(loss => (loss.Diagnostic.Code, loss.Diagnostic.Field, GetSubcause(loss.Diagnostic)))
             .Where(HasManyVariants).ToList();
@@ -53,8 +56,11 @@ internal sealed record MigrationCause(string Text, IReadOnlyList<InputObject> Ob
     {
         var fields = losses.Select(loss => loss.Diagnostic.Field).Where(name => name.Length > 0).Distinct();
         var text = Describe(losses[0].Diagnostic with { Field = string.Join(", ", fields) });
-        return new MigrationCause(text + suffix, [.. losses.Select(loss => loss.Input).Distinct()]);
+        return new MigrationCause(text + suffix, [.. losses.Select(loss => loss.Input).Distinct()])
+        {
+            Ids = [.. losses.Select(loss => loss.Id)],
+        };
     }
 
-    private sealed record Loss(InputObject Input, Diagnostic Diagnostic);
+    private sealed record Loss(InputObject Input, Diagnostic Diagnostic, string Id);
 }

@@ -35,6 +35,7 @@ internal static class MigrationDocument
             CreateFact("unsupported", plan.Count(MigrationOutcome.Unsupported)),
             CreateFact("notChecked", plan.Count(MigrationOutcome.NotChecked)),
             CreateFact("skipped", plan.Skipped.Count),
+            CreateFact("leftBehind", plan.LeftBehindCount),
             CreateFact("losingAccessControl", plan.Objects.Count(item => item.LosesAccessControl)),
         ]),
         new FactsSection("result",
@@ -72,5 +73,6 @@ internal static class MigrationDocument
         ["detail"] = setting.Diagnostic.Message,
         ["fix"] = setting.Diagnostic.Fix,
         ["effect"] = setting.Diagnostic.Effect.ToString(),
+        ["cause"] = setting.Cause?.Title,
     };
 }

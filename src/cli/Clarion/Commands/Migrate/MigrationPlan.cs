@@ -39,6 +39,9 @@ internal sealed class MigrationPlan(MigrationReport report, IReadOnlyList<InputG
 
     public int ReviewedCount => Objects.Sum(item => item.Reviewed.Count) + reviewedGaps.Count;
 
+    /// <summary>The number of sites that will not respond, and whose outage the user has accepted.</summary>
+    public int LeftBehindCount => Objects.Count(item => item.Reviewed.Exists(loss => loss.IsDown));
+
     /// <summary>The reviewed IDs whose entry was resolved or whose object has changed.</summary>
     public List<string> OutdatedReviews { get; } = [];
 

@@ -41,7 +41,14 @@ internal sealed class MigrationPrinter(MigrationPlan plan, MigrationFiles? files
     }
 
     private IEnumerable<string> DescribeLosses(params IReadOnlyList<LossImpact> impacts) =>
-        Describe(MigrationCause.GroupLosses(plan.Objects, impacts));
+        Describe(MigrationCause.GroupLosses(plan.Objects, impacts).Select(AddEffects));
+
+    private MigrationCause AddEffects(MigrationCause cause)
+    {
+        var sites = plan.Objects.Where(item => item.Lost.Exists(
+            loss => loss.Cause is not null && cause.Ids.Contains(loss.Id))).Select(item => item.Input.Title).ToList();
+        return sites.Count == 0 ? cause : cause with { Text = $"{cause.Text} This also stops {FormatNames(sites)}." };
+    }
 
     /// <summary>Lists the causes under the objects that they affect, starting with the largest group.</summary>
     private static IEnumerable<string> Describe(IEnumerable<MigrationCause> causes) => causes
@@ -110,6 +117,8 @@ internal sealed class MigrationPrinter(MigrationPlan plan, MigrationFiles? files
                 yield return $"{Cell.FormatCount(count, "object")} {consequence}.";
         }
 
+        if (plan.LeftBehindCount > 0)
+            yield return $"{Cell.FormatCount(plan.LeftBehindCount, "site")} will be left behind and not respond.";
         if (plan.ReviewedCount > 0)
             yield return $"Reviewed entries, which are not shown: {plan.ReviewedCount}.";
         if (plan.IsIncomplete)

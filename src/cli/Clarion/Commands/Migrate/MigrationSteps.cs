@@ -71,11 +71,13 @@ internal sealed class MigrationSteps(MigrationPlan plan, MigrationFiles? files, 
         yield return $"Compare both proxies{(cutover.HasLoadBalancerIP ? "" : " from a node")}: "
             + $"{program} migrate verify{Connection} --old {GetAddress(cutover.Services[0])} "
             + $"--new {GetAddress(cutover.OwnService)}";
+        var down = plan.Objects.Count(item => item.Lost.Concat(item.Reviewed).Any(loss => loss.IsDown));
+        var outage = down == 0 ? "" : $", which takes {Cell.FormatCount(down, "site")} offline";
         foreach (var service in cutover.Services)
         {
             var target = GetTarget("service", service);
             var wait = $"kubectl wait {GetTarget("endpointslice", service)}-v4";
-            yield return $"Cut over: kubectl label {target} {ExistingService.Label}={cutover.ClassName} "
+            yield return $"Cut over{outage}: kubectl label {target} {ExistingService.Label}={cutover.ClassName} "
                 + $"&& {wait} --for=create && {wait} --for='jsonpath={{.endpoints[0].conditions.ready}}=true' "
                 + $"&& kubectl patch {target} "
                 + $"-p 'spec: {{selector: {{{ExistingService.Label}: {cutover.ClassName}}}}}'";

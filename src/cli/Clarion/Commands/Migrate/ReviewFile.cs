@@ -20,7 +20,8 @@ internal static class ReviewFile
             if (line is "" or ['#', ..])
                 continue;
             var id = line.Split(' ', '\t')[0];
-            if (id.Length != ReviewIds.Length || !id.All(char.IsAsciiHexDigitLower))
+            var isDigest = id.Length == ReviewIds.Length && id.All(char.IsAsciiHexDigitLower);
+            if (!isDigest && !id.StartsWith(ReviewIds.LeaveBehindPrefix, StringComparison.Ordinal))
             {
                 return ([], $"{path}:{index + 1}: {UserText.Quote(id)} is not the ID of an entry. Copy a line from the "
                     + "output of --list-open, or start a comment with #.");
@@ -32,15 +33,15 @@ internal static class ReviewFile
         return (ids, null);
     }
 
-    /// <summary>Formats the entries that cause a nonzero exit code and that the user can mark as reviewed.</summary>
+    /// <summary>Formats the open entries. A site that is down is a comment, so copying accepts no outage.</summary>
     public static string FormatOpenEntries(MigrationPlan plan)
     {
         var losses =
             from report in plan.Objects
             from loss in report.Lost
-            where loss.Impact >= LossImpact.NotChecked
+            where loss is { Impact: >= LossImpact.NotChecked, Cause: null }
             orderby loss.Impact descending
-            select FormatLine(loss.Id, report.Input.Title, loss.Diagnostic);
+            select FormatLine(loss.IsDown ? $"# {loss.Id}" : loss.Id, report.Input.Title, loss.Diagnostic);
         var gaps = plan.Gaps.Where(gap => gap.Id is not null)
             .Select(gap => FormatLine(gap.Id!, gap.Subject, gap.Diagnostic));
         return string.Concat(losses.Union(gaps));

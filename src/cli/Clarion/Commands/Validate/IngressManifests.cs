@@ -40,6 +40,7 @@ internal static class IngressManifests
     {
         ("Ingress", nameof(RoutingReason.BackendNotFound) or nameof(RoutingReason.ProtectionNotChecked)) =>
             "Ingress of auth-url",
+        (_, nameof(RoutingReason.RequestsDenied)) => null,
         ("Ingress", _) => problem.Field == "spec.tls" ? "Rule of a TLS host" : "Main Ingress of a canary",
         _ => null,
     };

@@ -138,7 +138,11 @@ internal sealed class AuthServerFinder(IngressState ingress)
         if (IsProtectedApplication(location))
             return CreateMissingServerError($"{selection}, which leads to the protected application");
         if (FindObstacle(location) is { } obstacle)
-            return CreateMissingServerError($"{selection}, which {obstacle}");
+        {
+            var cause = CreateMissingServerError($"{selection}, which {obstacle}").Error!;
+            return new AuthResolution(null, cause.WithRelated(IngressNames.Kind, server.Key));
+        }
+
 
         var name = auth.Url.Host ?? protectedHost.Name;
         var isTrusted = ingress.Class.Tenancy.Allows(ingress.Key.Namespace, name) && !IsClaimable(name);

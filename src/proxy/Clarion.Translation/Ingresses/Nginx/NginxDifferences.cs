@@ -39,11 +39,6 @@ public static class NginxDifferences
             "An HTTPS authorization server that no Ingress of the class serves needs a certificate from a "
                 + "public CA. ingress-nginx accepts any certificate.",
             "For a private CA, name a Service in the URL."),
-        Major(
-            "auth-type auth-url", use => HasChallengePathWithoutSolver(use.Ingress),
-            "A path below /.well-known/acme-challenge requires the login unless it leads to a solver of "
-                + "cert-manager.",
-            "Move the path to an Ingress without a login."),
         Minor(
             "auth-tls-secret", use => use.Settings.ClientValidation is not null,
             "If the Secret with the client CA has a revocation list in ca.crl, the host rejects all requests.",
@@ -192,9 +187,4 @@ public static class NginxDifferences
 
     private static NginxDifference<string> Key(string name, Func<string, bool> affects, string detail, string fix) =>
         new(name, affects, detail, fix);
-
-    private static bool HasChallengePathWithoutSolver(Ingress ingress) => ingress.Spec.Rules
-        .SelectMany(rule => rule.Http?.Paths ?? [])
-        .Any(path => path.Path?.StartsWith(ChallengeDirectory, StringComparison.Ordinal) == true
-            && path.Backend?.Service?.Name?.StartsWith(SolverPrefix, StringComparison.Ordinal) != true);
 }

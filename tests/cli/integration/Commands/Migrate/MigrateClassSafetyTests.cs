@@ -229,17 +229,17 @@ public sealed class MigrateClassSafetyTests
     }
 
     [Theory]
-    [InlineData("shop.example", "^$")]
-    [InlineData("other.example", "does not cover host shop.example")]
-    [InlineData(null, "does not contain a usable certificate")]
-    public async Task Certificates_in_a_cluster_are_parsed(string? host, string pattern)
+    [InlineData("shop.example", "stopsWorking", "^$")]
+    [InlineData("other.example", "setting", "does not cover host shop.example")]
+    [InlineData(null, "stopsWorking", "does not contain a usable certificate")]
+    public async Task Certificates_in_a_cluster_are_parsed(string? host, string impact, string pattern)
     {
         await using var api = await RecordedApiServer.StartAsync("healthy");
         var data = host is null ? "data: {tls.crt: YQ==, tls.key: YQ==}" : CreateKeyPair(host);
         api.Add($"{{kind: Secret, metadata: {{name: site, namespace: edge}}, {data}}}")
             .Add($"{CreateIngress("nginx")}\n  tls: [{{hosts: [shop.example], secretName: site}}]");
         var run = await RecordedCli.RunAsync(api, "migrate -o json");
-        Assert.Matches(pattern, GetLosses(run.Output, "stopsWorking"));
+        Assert.Matches(pattern, GetLosses(run.Output, impact));
     }
 
     private static string GetPlan(CliRun run) =>

@@ -38,14 +38,15 @@ public sealed class MigrateIngressTests
     }
 
     [Theory]
-    [InlineData("nginx", "N/server-snippet: 'deny all;'", "stopsWorking")]
+    [InlineData("nginx", "N/server-snippet: 'internal;'", "stopsWorking")]
     [InlineData("nginx", "N/server-snippet: x, clarion-lb.dev/acknowledge-unsupported: server-snippet@2d711642b726b044",
         "setting")]
     [InlineData("nginx", "N/whitelist-source-range: 10.0.0/8", "stopsWorking")]
     [InlineData("nginx", "N/auth-type: basic, N/auth-secret: other/users", "stopsWorking")]
     [InlineData("nginx", "N/proxy-cookie-path: / /shop", "setting")]
     [InlineData("traefik", "traefik.ingress.kubernetes.io/router.middlewares: login@file", "stopsWorking")]
-    [InlineData("nginx", "appprotect.f5.com/app-protect-enable: 'True'", "stopsWorking")]
+    [InlineData("nginx", "appprotect.f5.com/app-protect-enable: 'True'", "")]
+    [InlineData("f5", "appprotect.f5.com/app-protect-enable: 'True'", "stopsWorking")]
     [InlineData("tailscale", "", "notChecked")]
     [InlineData("nginx", "N/force-ssl-redirect: 'true'", "stopsWorking")]
     public async Task Unsupported_Ingress_fails_the_command_only_if_it_would_reject_all_requests(

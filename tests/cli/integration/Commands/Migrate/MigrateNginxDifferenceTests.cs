@@ -105,7 +105,7 @@ public sealed class MigrateNginxDifferenceTests
             .Replace("path: /,", "path: /.well-known/acme-challenge/a,", StringComparison.Ordinal)
             .Replace("name: web", $"name: {service}", StringComparison.Ordinal);
 
-        Assert.Equal(isReported, Mentions(await MigrateAsync(ingress), "requires the login"));
+        Assert.Equal(isReported, Mentions(await MigrateAsync(ingress), "would require the login"));
     }
 
     [Theory]

@@ -92,7 +92,7 @@ public sealed class MigratePlanTests : IDisposable
     public async Task Known_loss_takes_precedence_over_a_forbidden_list()
     {
         await using var api = await RecordedApiServer.StartAsync("healthy");
-        api.Add(CreateIngress(1, "server-snippet: 'deny all;'")).Forbid("securitypolicies");
+        api.Add(CreateIngress(1, "server-snippet: 'internal;'")).Forbid("securitypolicies");
         Assert.Equal(ExitCode.RequestsBroken, (await RecordedCli.RunAsync(api, "migrate")).ExitCode);
     }
 

@@ -1,0 +1,151 @@
+using Clarion.Api.Networking;
+using Clarion.Migration.Verification;
+using Clarion.Routing.Matching;
+using Clarion.Routing.Paths;
+using Clarion.Routing.Patterns;
+using Clarion.Routing.Snapshots;
+using Clarion.Translation.Ingresses.Nginx;
+using Clarion.Translation.Results;
+
+namespace Clarion.Migration.Sources.Ingresses;
+
+/// <summary>Matches the requests that the old proxy serves against the routes of a plan, as a proxy would.</summary>
+internal sealed class SiteProbe(TranslationResult result, ClassPlan plan)
+{
+    /// <summary>A proxy's limit for matching one request.</summary>
+    private const int MaxSteps = 5_000_000;
+
+    private readonly Dictionary<(string Gateway, int Port), (GatewayPort Port, RouteTable Table)> ports =
+        result.Snapshot.Ports.ToDictionary(port => (port.Gateway, port.Port), port => (port, new RouteTable(port)));
+
+    /// <summary>Returns the requests for an Ingress that would not get the response of the old proxy.</summary>
+    public IEnumerable<Outage> FindOutages(IngressCandidate site) =>
+        site.GetPaths().Select(path => Probe(site, path)).OfType<Outage>()
+            .DistinctBy(outage => (outage.Kind, outage.Route));
+
+    private static IEnumerable<string> CreateSamples(string path)
+    {
+        yield return path;
+        foreach (var sample in RegexSampler.CreateSamples($"^{path}"))
+            yield return sample;
+    }
+
+    private Outage? Probe(IngressCandidate site, SitePath path)
+    {
+        var route = IngressNames.GetName(site.Key);
+        var hasTls = site.Ingress.Spec.Tls.Any(entry => entry.Hosts?.Contains(path.Host) == true);
+        var isChallenge = path.Path.StartsWith(NginxDifferences.ChallengeDirectory, StringComparison.Ordinal);
+        var cleartext = Send("http");
+        var redirects = !isChallenge && cleartext.Policy.Find(policy => policy.RedirectsToHttps) == true;
+        var usesHttps = redirects || hasTls || site.Settings.IsPassthrough;
+        var outage = (redirects ? null : Check(cleartext)) ?? (usesHttps ? Check(Send("https")) : null);
+        if (outage is not null || !IsOwn(cleartext) || !plan.IsNginx)
+            return outage;
+
+        // ingress-nginx applies both lists to the paths of Ingresses, and not to those of requests.
+        if (IsListed("no-auth-locations") && cleartext.Policy.Protection.RequiresIdentity)
+            return new Outage(OutageKind.Login, cleartext.Url, "no-auth-locations");
+        if (plan.Installation is null || isChallenge)
+            return null;
+        if (redirects && IsListed("no-tls-redirect-locations"))
+            return new Outage(OutageKind.AddedRedirect, cleartext.Url, "no-tls-redirect-locations");
+        var isForced = site.Settings.Redirects.ForcesSsl ?? ReadBoolean("force-ssl-redirect") == true;
+        var isEnabled = site.Settings.Redirects.SslRedirect ?? ReadBoolean("ssl-redirect") != false;
+        if (redirects && !isForced && !isEnabled)
+            return new Outage(OutageKind.AddedRedirect, cleartext.Url, "ssl-redirect");
+        var isExpected = (isForced || (isEnabled && hasTls)) && !IsListed("no-tls-redirect-locations");
+        return isExpected && !redirects ? new Outage(OutageKind.LostRedirect, cleartext.Url) : null;
+
+        bool IsOwn(Response response) =>
+            response.Rule is { WinsTies: false } rule && rule.Route == route && rule.Index == path.Index;
+
+        bool IsListed(string key) => $"{plan.Installation?.Config[key] ?? NginxDifferences.ChallengeDirectory}"
+            .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+            .Any(prefix => path.Path.StartsWith(prefix, StringComparison.Ordinal));
+
+        bool? ReadBoolean(string key) => AnnotationSyntax.ParseBoolean(plan.Installation.Config[key]?.ToString());
+
+        // Other Ingresses can make a path a regular expression, so the probe tries both meanings.
+        Response Send(string scheme)
+        {
+            var responses = CreateSamples(path.Path).Select(sample => Select(site, scheme, path.Host, sample));
+            return responses.FirstOrDefault(IsOwn)
+                ?? responses.FirstOrDefault(response => !response.IsNotFound) ?? responses.First();
+        }
+
+        Outage? Check(Response response)
+        {
+            var isCertain = IsOwn(response) || (path.IsDeclared && CreateSamples(path.Path).Skip(1).Any());
+            var kind = response.FindFailure(site) ?? (IsOwn(response) ? null : OutageKind.OtherRoute);
+            return kind is null ? null : new Outage(isCertain ? kind.Value : OutageKind.OtherRoute, response.Url)
+            {
+                Route = response.Rule?.Route,
+            };
+        }
+    }
+
+    private Response Select(IngressCandidate site, string scheme, string pattern, string path)
+    {
+        var service = result.Ingresses.Classes[result.Ingresses.Served[site.Key].ClassName].Service;
+        var (port, table) = ports[($"{service.PortOwner}", scheme == "http" ? 80 : 443)];
+        var host = pattern.Length == 0 ? "unknown.invalid" : pattern.Replace("*", "any-name", StringComparison.Ordinal);
+        var request = new CanonicalRequest("GET", host, PathEncoding.Canonicalize($"/{path.TrimStart('/')}"));
+        var listener = table.FindListener(host);
+        var (rule, spelling) = table.Select(request, result.Snapshot.Policies, new MatchMeter(MaxSteps));
+        if (listener is { Streams: [var stream, ..] })
+            rule = new HttpRule(stream.Route, [], [], [], stream.Backends) { Policies = stream.Policies };
+        var policy = EffectivePolicy.Create(result.Snapshot.Policies, port, listener, rule?.Policies);
+        return new Response($"{scheme}://{host}{request.Target}", rule, policy)
+        {
+            LacksCertificate = scheme == "https" && listener is { Certificates: null, IsPassthrough: false },
+            IsAmbiguous = spelling == SafeSpelling.None && listener is { IsPassthrough: false },
+        };
+    }
+
+    private sealed record Response(string Url, HttpRule? Rule, EffectivePolicy Policy)
+    {
+        public bool LacksCertificate { get; init; }
+
+        public bool IsAmbiguous { get; init; }
+
+        /// <summary>Whether no rule serves the path. The response of a snippet is intended.</summary>
+        public bool IsNotFound =>
+            Rule is null || (!Rule.WinsTies && Policy.Find(policy => policy.DirectResponse) is not null);
+
+        public OutageKind? FindFailure(IngressCandidate site) => this switch
+        {
+            { Policy.DeniesAll: true } => OutageKind.Rejected,
+            { IsNotFound: true } => OutageKind.NotFound,
+            { LacksCertificate: true } => OutageKind.NoCertificate,
+            { IsAmbiguous: true } => OutageKind.BadRequest,
+            { Rule: { Backends: [{ Name: null }], FallbackBackend: null } } => OutageKind.InvalidBackend,
+            { Rule.Backends.Count: > 0 } when site.UsesFastCgi => OutageKind.WrongProtocol,
+            _ => null,
+        };
+    }
+}
+
+/// <summary>A request that would not get the response of the old proxy.</summary>
+/// <param name="ConfigKey">The key of ingress-nginx's ConfigMap that decided the old response, or null.</param>
+internal sealed record Outage(OutageKind Kind, string Url, string? ConfigKey = null)
+{
+    /// <summary>The route that would get the request, or null.</summary>
+    public string? Route { get; init; }
+}
+
+/// <summary>The ways in which a request fails. With those up to <see cref="OtherRoute"/>, the site is down.</summary>
+internal enum OutageKind
+{
+    Rejected,
+    NotFound,
+    NoCertificate,
+    BadRequest,
+    InvalidBackend,
+    WrongProtocol,
+
+    /// <summary>The path does not get the request. Unless an error is the cause, the old proxy does the same.</summary>
+    OtherRoute,
+    Login,
+    AddedRedirect,
+    LostRedirect,
+}
