@@ -21,7 +21,7 @@ namespace Clarion.GatewayController;
 internal sealed class ProxyCredentialProvisioner(
     KubernetesClient client, string gatewayNamespace, TimeProvider time, ILogger logger)
 {
-    public const string AuthoritySecretName = IngressNames.SelfSignedSecret;
+    public const string AuthoritySecretName = IngressNames.AuthoritySecret;
 
     public const string ProxySecretName = "clarion-gateway-proxy";
 

@@ -75,7 +75,8 @@ public sealed record ServiceSpec
 /// <param name="Port">The port number, from 1 to 65535.</param>
 /// <param name="TargetPort">The port of the endpoints, or null if it is not set.</param>
 public sealed record ServicePort(
-    string? Name = null, string? Protocol = null, int Port = 0, string? AppProtocol = null, TargetPort? TargetPort = null);
+    string? Name = null, string? Protocol = null, int Port = 0, string? AppProtocol = null,
+    TargetPort? TargetPort = null);
 
 /// <summary>core/v1 Service <c>status</c>.</summary>
 public sealed record ServiceStatus

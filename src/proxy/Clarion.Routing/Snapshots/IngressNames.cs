@@ -8,8 +8,8 @@ namespace Clarion.Routing.Snapshots;
 /// </summary>
 public static class IngressNames
 {
-    /// <summary>The Secret in the proxies' namespace that has the self-signed default certificate.</summary>
-    public const string SelfSignedSecret = "clarion-gateway-authority";
+    /// <summary>The Secret in the proxies' namespace with their CAs and the self-signed certificate.</summary>
+    public const string AuthoritySecret = "clarion-gateway-authority";
 
     /// <summary>The kind of an Ingress in route identifiers and in failure reports.</summary>
     public const string Kind = "Ingress";

@@ -55,7 +55,7 @@ public sealed class ManifestSource(Func<string, ObjectKey, bool> isAbsent) : IOb
         where T : class, IObject
     {
         var found = GetObjects(kind).GetValueOrDefault(key);
-        var isGenerated = kind.Kind == Kinds.Secret.Kind && key.Name == IngressNames.SelfSignedSecret;
+        var isGenerated = kind.Kind == Kinds.Secret.Kind && key.Name == IngressNames.AuthoritySecret;
         if (found is null && (isGenerated || Assume(kind.Kind, key)))
             found = CreateAssumed(kind.Kind);
         if (found is not Namespace ns)

@@ -209,7 +209,7 @@ internal static class ObjectSizes
             : 0;
     }
 
-    private static IEnumerable<string> GetAliases(Ingress ingress) => RoutingAnnotations
+    private static IEnumerable<string> GetAliases(Ingress ingress) => NginxAnnotations
         .SplitAliases(FindAnnotation(ingress, "server-alias") ?? "").Take(RoutingAnnotations.MaxAliases);
 
     private static IEnumerable<(string Name, long Bytes)> MeasureBackends(

@@ -187,7 +187,7 @@ public sealed record CertificateSummary(
 {
     /// <summary>Whether the gateway controller has generated the certificate, so that no client verifies it.</summary>
     [JsonIgnore]
-    public bool IsSelfSigned => IsDefault && Secret?.Split('/')[^1] == IngressNames.SelfSignedSecret;
+    public bool IsSelfSigned => IsDefault && Secret?.Split('/')[^1] == IngressNames.AuthoritySecret;
 
     /// <summary>Returns whether the certificate covers a host, or at least one of the names of a wildcard.</summary>
     public bool Covers(string host) => host == ServedRule.AnyHost

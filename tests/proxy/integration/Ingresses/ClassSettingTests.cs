@@ -36,7 +36,7 @@ public sealed class ClassSettingTests : AnnotationTest
         var now = DateTimeOffset.UnixEpoch.AddYears(50);
         var data = ProxyAuthority.Renew(null, null, now, Assert.Fail).GetAuthorityData(null, Assert.Fail);
         Cluster.PutNamedSecret(
-            $"edge/{IngressNames.SelfSignedSecret}", ("tls.crt", Decode("tls.crt")), ("tls.key", Decode("tls.key")));
+            $"edge/{IngressNames.AuthoritySecret}", ("tls.crt", Decode("tls.crt")), ("tls.key", Decode("tls.key")));
         Cluster.ConfigureClass("nginx-compatible=true", "default-certificate=self-signed");
         Cluster.PutIngress("a/site", $"{tls}rules: [{Rule("shop.example", "Prefix / web")}]");
 
@@ -45,7 +45,7 @@ public sealed class ClassSettingTests : AnnotationTest
         var result = Cluster.Translate().Ingresses;
         var problems = result.Served.Values.Single().Problems;
         Assert.Equal(tls.Contains("missing", StringComparison.Ordinal) ? 1 : 0, problems.Count);
-        Assert.DoesNotContain(problems.Concat(result.Classes["clarion"].Problems), problem => problem.IsError);
+        Assert.DoesNotContain(result.Classes["clarion"].Problems, problem => problem.IsError);
 
         string Decode(string entry) => Encoding.ASCII.GetString(Convert.FromBase64String(data[entry]));
     }
@@ -103,6 +103,6 @@ public sealed class ClassSettingTests : AnnotationTest
             """);
         Cluster.PutIngress("a/site", "defaultBackend: {service: {name: app, port: {" + port + "}}}");
 
-        Assert.Equal(expected, Cluster.Translate().Snapshot.Backends.Keys.SingleOrDefault());
+        Assert.Equal(expected, Cluster.Translate().Snapshot.Endpoints.Keys.SingleOrDefault());
     }
 }

@@ -47,6 +47,28 @@ public sealed class SnippetLocationTests : AnnotationTest
     }
 
     [Theory]
+    [InlineData("location ~* ^/admin { deny all; return 403; }", "/Admin/users", "403")]
+    [InlineData("location /cool/getMetrics { deny all; return 403; }", "/cool/getMetrics", "403")]
+    [InlineData("location /browser/dist/admin/admin.html { deny all; }", "/browser/dist/admin/admin.html", "403")]
+    [InlineData("location /trap { return 444; }", "/trap", "403")]
+    public async Task Location_denies_only_its_paths(string snippet, string path, string outcome)
+    {
+        PutSite($"server-snippet={snippet}");
+
+        await AssertOutcomesAsync($"{Url}{path} -> {outcome}", $"{Url}/cool/ws -> a/web");
+        Assert.Empty(Cluster.GetProblems("a/site"));
+    }
+
+    [Fact]
+    public async Task Location_gets_the_path_that_a_prefix_with_a_slash_would_redirect()
+    {
+        PutSite("server-snippet=location /api { return 403; }");
+        Put("a/api", "Prefix /api/ api");
+
+        await AssertOutcomesAsync($"{Url}/api -> 403", $"{Url}/api/users -> a/api");
+    }
+
+    [Theory]
     [InlineData("location /admin/ { deny all; return 403; }")]
     [InlineData("location ~ ^/admin/ { deny all; }")]
     [InlineData("location = /admin/users { internal; }")]
@@ -131,9 +153,10 @@ public sealed class SnippetLocationTests : AnnotationTest
             Nginx("server-snippet=if ($http_a) { return 403; }"));
         Put("a/api", "Prefix /api api");
         Put("a/solver", $"Exact {Challenge}2 {Solver}");
+        Put("a/impostor", $"Exact {Challenge}3 api");
 
         await AssertOutcomesAsync(
-            $"{Url}/ -> 500", $"{Url}/api -> 500", $"{Url}{Challenge}1 -> a/{Solver}",
+            $"{Url}{Challenge}3 -> 500", $"{Url}/ -> 500", $"{Url}/api -> 500", $"{Url}{Challenge}1 -> a/{Solver}",
             $"{Url}{Challenge}2 -> a/{Solver}");
         AssertProblem("a/api", "server-snippet of Ingress a/site");
         Assert.Empty(Cluster.GetProblems("a/solver"));
@@ -154,7 +177,7 @@ public sealed class SnippetLocationTests : AnnotationTest
         PutSite("use-regex=true", "server-snippet=location /admin { deny all; }");
 
         await AssertOutcomesAsync($"{Url}/admin -> a/web");
-        AssertProblem("a/site", "ProtectedPathHidden");
+        AssertProblem("a/site", "take precedence over location");
     }
 
     [Fact]

@@ -59,7 +59,10 @@ public sealed class ExposureTests
         var service = GatewayService.Build(Gateway, Ports);
         Assert.Equal(("LoadBalancer", "Local"), (service.Spec.Type, service.Spec.ExternalTrafficPolicy));
         Assert.Equal(
-            [new ServicePort("p80", "TCP", 80, "http", 80), new ServicePort("p8080", "TCP", 8080, "http", 8080)],
+            [
+                new ServicePort("p80", "TCP", 80, "http", new TargetPort(80)),
+                new ServicePort("p8080", "TCP", 8080, "http", new TargetPort(8080)),
+            ],
             service.Spec.Ports);
         Assert.Equal("front", service.Metadata.Labels![GatewayService.GatewayNameLabel]);
 

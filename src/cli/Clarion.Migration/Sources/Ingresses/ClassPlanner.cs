@@ -207,11 +207,9 @@ internal sealed class ClassPlanner
 
         // The operator may have deleted defaults from an existing class, so only the configured settings count there.
         var writesDefaults = installation.IsConfigComplete && plan.Existing is null;
-        if (writesDefaults)
-        {
+        if (writesDefaults && AnnotationSyntax.ParseBoolean($"{installation.Config["ssl-reject-handshake"]}") != true)
             plan.Annotations[IngressClassAnnotations.DefaultCertificate] = IngressClassAnnotations.SelfSigned;
-        }
-        else if (plan.Existing?.Spec.Parameters is null)
+        if (!writesDefaults && plan.Existing?.Spec.Parameters is null)
         {
             report.Notes.Add("The output omits ingress-nginx's defaults for HSTS, the body limit, the timeouts and "
                 + "the certificate. Only a new class for a completely read configuration gets them.");
@@ -262,6 +260,12 @@ internal sealed class ClassPlanner
                 "ingress-nginx ignores this annotation without --enable-ssl-passthrough. Clarion applies it, so "
                     + "clients would reach all paths of the backend directly.",
                 "Remove the annotation.", LossImpact.AccessControl);
+            if (!candidate.Settings.Backend.UsesTls)
+            {
+                candidate.Report.Lose("spec.rules", "With ssl-passthrough, the cleartext backend would receive TLS.",
+                    "Remove the annotation.");
+                candidate.Report.Promote(problem => problem.Field == "spec.rules", isDown: true);
+            }
         }
 
         // The API server adds the default class only to new Ingresses, and the Ingresses in files may be new.

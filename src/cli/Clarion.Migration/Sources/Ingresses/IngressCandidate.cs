@@ -34,22 +34,21 @@ internal sealed record IngressCandidate(ObjectReport Report, Ingress Ingress, Ng
         Ingress.Metadata.Annotations?.GetValueOrDefault(NginxAnnotations.Prefix + name)?.Trim() ?? "";
 
     /// <summary>Returns the paths that the old proxy serves, including those on aliases that Clarion rejects.</summary>
-    public List<SitePath> GetPaths()
+    public List<ProbedPath> GetPaths()
     {
         var hosts = Ingress.Spec.Rules.Select(rule => rule.Host ?? "").Distinct().Order(StringComparer.Ordinal);
         var paths = Ingress.Spec.Rules
             .SelectMany(rule => rule.Http?.Paths ?? [], (rule, path) => (rule.Host, path.Path))
-            .Select((use, index) => new SitePath(use.Host ?? "", use.Path is null or "" ? "/" : use.Path, index))
+            .Select((use, index) => new ProbedPath(use.Host ?? "", use.Path is null or "" ? "/" : use.Path, index))
             .ToList();
-        var roots = hosts.DefaultIfEmpty("").Select(host => new SitePath(host, "/", paths.Count, IsDeclared: false));
+        var roots = hosts.DefaultIfEmpty("").Select(host => new ProbedPath(host, "/", paths.Count, IsDeclared: false));
         var named = hosts.Where(host => host.Length > 0);
         var aliases =
-            from alias in GetAnnotation("server-alias").Split([',', ' ', '\t', '\n'], StringSplitOptions.TrimEntries)
-            where alias.Length > 0
+            from alias in NginxAnnotations.SplitAliases(GetAnnotation("server-alias"))
             from path in paths.Where(path => path.Host == named.FirstOrDefault())
             select path with { Host = alias };
         var counterparts = named.Where(host => Settings.Redirects.RedirectsWww && host[0] != '*').Select(host =>
-            new SitePath(host.StartsWith("www.", StringComparison.Ordinal) ? host[4..] : $"www.{host}", "/", -1));
+            new ProbedPath(host.StartsWith("www.", StringComparison.Ordinal) ? host[4..] : $"www.{host}", "/", -1));
         var hasRoot = paths.Count == 0 || Ingress.Spec.DefaultBackend is not null;
         return [.. paths, .. hasRoot ? roots : [], .. aliases, .. counterparts];
     }
@@ -63,4 +62,4 @@ internal sealed record IngressCandidate(ObjectReport Report, Ingress Ingress, Ng
 /// <summary>A path on one host of an Ingress.</summary>
 /// <param name="Index">The index of the rule that is translated from the path.</param>
 /// <param name="IsDeclared">False for the root location, which the old proxy may give to another Ingress.</param>
-internal sealed record SitePath(string Host, string Path, int Index, bool IsDeclared = true);
+internal sealed record ProbedPath(string Host, string Path, int Index, bool IsDeclared = true);

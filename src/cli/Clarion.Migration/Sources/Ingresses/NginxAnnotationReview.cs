@@ -29,19 +29,28 @@ internal sealed class NginxAnnotationReview(IEnumerable<(Ingress Ingress, NginxS
     {
         var (report, ingress, settings) = site;
         var neighbors = ingress.Spec.Rules.SelectMany(rule => byHost[rule.Host])
-            .Where(other => !ReferenceEquals(other.Ingress, ingress)).Select(other => other.Settings);
+            .Where(other => !ReferenceEquals(other.Ingress, ingress));
+        var newer = neighbors.Where(
+            other => other.Ingress.Metadata.CreationTimestamp > ingress.Metadata.CreationTimestamp);
+        var use = new AnnotationUse("", ingress, settings, neighbors.Select(other => other.Settings))
+        {
+            OlderNeighbors = neighbors.Except(newer).Select(other => other.Settings),
+        };
         var reported = new HashSet<string>(StringComparer.Ordinal);
         foreach (var difference in NginxDifferences.Annotations)
         {
-            var name = difference.Names.Split(' ').FirstOrDefault(candidate => site.GetAnnotation(candidate).Length > 0);
-            if (name is null
-                || !difference.Affects(new AnnotationUse(site.GetAnnotation(name), ingress, settings, neighbors)))
+            var name = difference.Names.Split(' ').FirstOrDefault(entry => site.GetAnnotation(entry).Length > 0);
+            if (name is null || !difference.Affects(use with { Value = site.GetAnnotation(name) }))
                 continue;
             reported.Add(name);
+            var detail = $"Annotation {name} differs. {difference.Detail}";
+            var problem = RoutingReason.SettingIgnored.ToDiagnostic(detail, difference.Fix);
             if (difference.IsMinor)
                 report.Notes.Add($"{difference.Detail} {difference.Fix}");
+            else if (difference.ChangesResponses)
+                report.Lose(problem with { Field = GetField(name), Effect = DiagnosticEffect.Degraded });
             else
-                report.Lose(GetField(name), $"Annotation {name} differs. {difference.Detail}", difference.Fix);
+                report.Lose(GetField(name), detail, difference.Fix);
         }
 
         foreach (var info in NginxAnnotationCatalog.All.Where(info => info.Support == AnnotationSupport.NotNeeded))

@@ -19,8 +19,17 @@ internal static class OutageReporter
     public static void Report(IngressCandidate site, ClassPlan plan, SiteProbe probe, IngressSimulation simulation)
     {
         site.Report.Promote(
-            problem => UrlAnnotations.Any(name => IsAt(problem, name))
-                || problem is { Code: nameof(RoutingReason.SettingIgnored), Effect: DiagnosticEffect.Degraded },
+            problem => UrlAnnotations.Any(name => IsAt(problem, name) && site.GetAnnotation(name).Length > 0),
+            isDown: false);
+        site.Report.Promote(
+            problem => problem is { Code: nameof(RoutingReason.SettingIgnored), Effect: DiagnosticEffect.Degraded },
+            isDown: probe.HasClosedPath(site));
+
+        // A default certificate hides that Clarion cannot load a Secret, which the old proxy may accept.
+        var unusable = site.Secrets.Where(key => simulation.HasSecret(key) && !probe.HasCertificate(key));
+        site.Report.Promote(
+            problem => problem.Code == nameof(RoutingReason.InvalidCertificateRef)
+                && unusable.Any(key => key.ToObjectId("Secret") == problem.Related),
             isDown: false);
         foreach (var outage in probe.FindOutages(site))
         {

@@ -1,3 +1,4 @@
+using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Migration.Verification;
 using Clarion.Routing.Matching;
@@ -23,6 +24,28 @@ internal sealed class SiteProbe(TranslationResult result, ClassPlan plan)
         site.GetPaths().Select(path => Probe(site, path)).OfType<Outage>()
             .DistinctBy(outage => (outage.Kind, outage.Route));
 
+    /// <summary>Returns whether some path of an Ingress would admit no client.</summary>
+    public bool HasClosedPath(IngressCandidate site) =>
+        site.GetPaths().Exists(path => Send(site, path, "http").Policy.Protection.IsClosed);
+
+    /// <summary>Returns whether the proxies would load the certificate of a Secret.</summary>
+    public bool HasCertificate(ObjectKey secret) => result.Snapshot.Certificates.ContainsKey($"{secret}");
+
+    private static bool IsOwn(IngressCandidate site, ProbedPath path, Response response) =>
+        response.Rule is { WinsTies: false } rule
+        && rule.Route == IngressNames.GetName(site.Key) && rule.Index == path.Index;
+
+    private static Outage? Check(IngressCandidate site, ProbedPath path, Response response)
+    {
+        var isOwn = IsOwn(site, path, response);
+        var failure = response.FindFailure(site);
+        if (isOwn && failure is null)
+            return null;
+        var isCertain = isOwn || (path.IsDeclared && CreateSamples(path.Path).Skip(1).Any());
+        var kind = isCertain ? failure : null;
+        return new Outage(kind ?? OutageKind.OtherRoute, response.Url) { Route = response.Rule?.Route };
+    }
+
     private static IEnumerable<string> CreateSamples(string path)
     {
         yield return path;
@@ -30,16 +53,17 @@ internal sealed class SiteProbe(TranslationResult result, ClassPlan plan)
             yield return sample;
     }
 
-    private Outage? Probe(IngressCandidate site, SitePath path)
+    private Outage? Probe(IngressCandidate site, ProbedPath path)
     {
-        var route = IngressNames.GetName(site.Key);
         var hasTls = site.Ingress.Spec.Tls.Any(entry => entry.Hosts?.Contains(path.Host) == true);
         var isChallenge = path.Path.StartsWith(NginxDifferences.ChallengeDirectory, StringComparison.Ordinal);
-        var cleartext = Send("http");
+        var cleartext = Send(site, path, "http");
         var redirects = !isChallenge && cleartext.Policy.Find(policy => policy.RedirectsToHttps) == true;
         var usesHttps = redirects || hasTls || site.Settings.IsPassthrough;
-        var outage = (redirects ? null : Check(cleartext)) ?? (usesHttps ? Check(Send("https")) : null);
-        if (outage is not null || !IsOwn(cleartext) || !plan.IsNginx)
+        var outage = redirects ? null : Check(site, path, cleartext);
+        if (usesHttps)
+            outage ??= Check(site, path, Send(site, path, "https"));
+        if (outage is not null || !IsOwn(site, path, cleartext) || !plan.IsNginx)
             return outage;
 
         // ingress-nginx applies both lists to the paths of Ingresses, and not to those of requests.
@@ -56,32 +80,19 @@ internal sealed class SiteProbe(TranslationResult result, ClassPlan plan)
         var isExpected = (isForced || (isEnabled && hasTls)) && !IsListed("no-tls-redirect-locations");
         return isExpected && !redirects ? new Outage(OutageKind.LostRedirect, cleartext.Url) : null;
 
-        bool IsOwn(Response response) =>
-            response.Rule is { WinsTies: false } rule && rule.Route == route && rule.Index == path.Index;
-
         bool IsListed(string key) => $"{plan.Installation?.Config[key] ?? NginxDifferences.ChallengeDirectory}"
             .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
             .Any(prefix => path.Path.StartsWith(prefix, StringComparison.Ordinal));
 
         bool? ReadBoolean(string key) => AnnotationSyntax.ParseBoolean(plan.Installation.Config[key]?.ToString());
+    }
 
-        // Other Ingresses can make a path a regular expression, so the probe tries both meanings.
-        Response Send(string scheme)
-        {
-            var responses = CreateSamples(path.Path).Select(sample => Select(site, scheme, path.Host, sample));
-            return responses.FirstOrDefault(IsOwn)
-                ?? responses.FirstOrDefault(response => !response.IsNotFound) ?? responses.First();
-        }
-
-        Outage? Check(Response response)
-        {
-            var isCertain = IsOwn(response) || (path.IsDeclared && CreateSamples(path.Path).Skip(1).Any());
-            var kind = response.FindFailure(site) ?? (IsOwn(response) ? null : OutageKind.OtherRoute);
-            return kind is null ? null : new Outage(isCertain ? kind.Value : OutageKind.OtherRoute, response.Url)
-            {
-                Route = response.Rule?.Route,
-            };
-        }
+    /// <summary>Tries a path as text and as a regular expression, because other Ingresses can make it one.</summary>
+    private Response Send(IngressCandidate site, ProbedPath path, string scheme)
+    {
+        var responses = CreateSamples(path.Path).Select(sample => Select(site, scheme, path.Host, sample));
+        return responses.FirstOrDefault(response => IsOwn(site, path, response))
+            ?? responses.FirstOrDefault(response => !response.IsNotFound) ?? responses.First();
     }
 
     private Response Select(IngressCandidate site, string scheme, string pattern, string path)
@@ -118,7 +129,7 @@ internal sealed class SiteProbe(TranslationResult result, ClassPlan plan)
             { IsNotFound: true } => OutageKind.NotFound,
             { LacksCertificate: true } => OutageKind.NoCertificate,
             { IsAmbiguous: true } => OutageKind.BadRequest,
-            { Rule: { Backends: [{ Name: null }], FallbackBackend: null } } => OutageKind.InvalidBackend,
+            { Rule: { } rule } when rule.Backends.Any(backend => backend.Name is null) => OutageKind.InvalidBackend,
             { Rule.Backends.Count: > 0 } when site.UsesFastCgi => OutageKind.WrongProtocol,
             _ => null,
         };

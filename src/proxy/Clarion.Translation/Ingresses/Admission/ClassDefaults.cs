@@ -60,6 +60,6 @@ internal static class ClassDefaults
             $"Ask the cluster operator to set ingressOverrides.{field} in the TrafficPolicy of the class.");
     }
 
-    private static ProxyPolicy? FindPolicy(IngressClassState ingressClass) =>
+    public static ProxyPolicy? FindPolicy(IngressClassState ingressClass) =>
         ingressClass.Policies.All is [{ Part: { } part }] ? part.Policy : null;
 }

@@ -86,10 +86,6 @@ internal sealed class IngressReferences
             if (certificate is not null)
                 usable = usable.Add(secret, certificate);
 
-            // The host works for the clients that the operator expects to accept a self-signed certificate.
-            if (error is not null && ingress.Class.HasSelfSignedCertificate)
-                error = error with { Severity = DiagnosticSeverity.Warning, Effect = DiagnosticEffect.Ignored };
-
             // A pending Secret is loaded within moments, so it is not worth an Event.
             var lookup = objects.FindCertificate(new CertificateSource(secret, AcceptsAnyType: true));
             if ((error ?? certificate?.ValidityProblem) is { } problem && lookup.Unusable is not { IsPending: true })

@@ -141,7 +141,9 @@ internal sealed class IngressHost
     private Diagnostic? CheckServerSnippet(IngressState ingress)
     {
         var snippets = Host.Snippets;
-        if (snippets.Owner is not { } owner || !ingress.IsUsable || ingress.IsCanary || ingress.IsSolver(Host.Name))
+        var isSolver =
+            ingress.IsSolver(Host.Name) && ingress.GetSpec(Host.Name).Paths.TrueForAll(path => path.LeadsToSolver);
+        if (snippets.Owner is not { } owner || !ingress.IsUsable || ingress.IsCanary || isSolver)
             return null;
         var subject = $"The server-snippet of Ingress {owner.Key} applies to all paths of {Host.Description}";
         if (snippets.ClosesHost)

@@ -95,7 +95,8 @@ internal sealed class RuleBuilder(MergedHost host, Dictionary<IngressState, stri
     /// <summary>ingress-nginx adds an exact location to a prefix, which precedes the expressions of snippets.</summary>
     private IEnumerable<HttpPathMatch> GetMatches(Location location)
     {
-        var needsExactMatch = hasSnippetExpressions && location is { Match.Type: "PathPrefix", Path.IsRoot: false }
+        var needsExactMatch = hasSnippetExpressions
+            && location is { IsExpression: false, Path: { Match.Type: "PathPrefix", IsRoot: false } }
             && location.Ingress.IsNginxClass && !ExactPaths.Contains(location.Match.Value);
         return needsExactMatch ? [location.Match, location.Match with { Type = "Exact" }] : [location.Match];
     }

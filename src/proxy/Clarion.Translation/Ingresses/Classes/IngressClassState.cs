@@ -76,9 +76,6 @@ internal sealed class IngressClassState
     /// <summary>The default of the annotation <c>ssl-redirect</c>.</summary>
     public bool RedirectsTlsHosts { get; }
 
-    /// <summary>Whether <see cref="DefaultCertificate"/> is the one that the gateway controller generates.</summary>
-    public bool HasSelfSignedCertificate => DefaultCertificate?.Secret.Name == IngressNames.SelfSignedSecret;
-
     /// <summary>The default certificate, or null. Its key in the snapshot is <see cref="Gateway"/>.</summary>
     public ListenerCertificate? DefaultCertificate { get; }
 
@@ -162,10 +159,10 @@ internal sealed class IngressClassState
 
         var isSelfSigned = text == IngressClassAnnotations.SelfSigned;
         if (isSelfSigned)
-            text = $"{objects.ComponentNamespace}/{IngressNames.SelfSignedSecret}";
+            text = $"{objects.ComponentNamespace}/{IngressNames.AuthoritySecret}";
         if (text.Split('/') is not [var ns, { Length: > 0 } name] || (ns.Length == 0 && !isSelfSigned))
         {
-            errors.Add(service.CreateAnnotationError(Annotation, "Use the NAMESPACE/NAME of a Secret, or self-signed."));
+            errors.Add(service.CreateAnnotationError(Annotation, "Use a Secret's NAMESPACE/NAME, or self-signed."));
             return null;
         }
 

@@ -143,7 +143,6 @@ internal sealed class AuthServerFinder(IngressState ingress)
             return new AuthResolution(null, cause.WithRelated(IngressNames.Kind, server.Key));
         }
 
-
         var name = auth.Url.Host ?? protectedHost.Name;
         var isTrusted = ingress.Class.Tenancy.Allows(ingress.Key.Namespace, name) && !IsClaimable(name);
         if (!isTrusted && auth.ValidateConsent(path.Service!.Value) is { } error)

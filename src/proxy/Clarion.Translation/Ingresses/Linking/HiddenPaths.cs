@@ -52,7 +52,7 @@ internal static class HiddenPaths
         where location.IsUnreachable || host.FindLocation(location.LiteralStart, steps)?.Kind == LocationKind.Backend
         select new IngressProblem(
             location.Ingress,
-            location.Snippet!.Rule.IsDenial ? RoutingReason.ProtectedPathHidden : RoutingReason.SettingIgnored,
+            RoutingReason.SettingIgnored,
             $"As in ingress-nginx, the paths of the Ingresses on {host.Description} take precedence over location "
                 + $"{UserText.Quote(location.LiteralStart)} of the server-snippet.",
             "Make the location a regular expression, or remove the path that equals it.");

@@ -42,4 +42,8 @@ public static class NginxAnnotations
             Policy = settings.Policy with { DeniesAll = problems.Exists(problem => problem.FailsClosed) },
         };
     }
+
+    /// <summary>Splits <c>server-alias</c> at commas and, as nginx does, at white space.</summary>
+    public static IEnumerable<string> SplitAliases(string list) => list.ToLowerInvariant()
+        .Split([',', ' ', '\t', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries).Distinct();
 }

@@ -77,7 +77,7 @@ public static class NginxDifferences
             "CORS headers are sent only for requests with an Origin header, and contain that origin instead "
                 + "of a wildcard. An OPTIONS request that is not a preflight request goes to the backend.",
             "Make sure that caches honor the Vary header."),
-        Major(
+        Breaking(
             "permanent-redirect temporal-redirect rewrite-target",
             use => use.Settings is { RedirectsAll: true, Policy.SourceRanges: not null },
             "A client must pass the source ranges before it is redirected.",
@@ -111,11 +111,18 @@ public static class NginxDifferences
             use => use.Ingress.Spec.Tls.Count > 0 && use.Settings.ServerAliases.Any(alias => alias.StartsWith('*')),
             "A host without spec.tls gets neither the certificate nor the HTTPS redirect of a wildcard alias.",
             "Add spec.tls to the Ingresses below the wildcard, or replace the alias with a wildcard rule."),
+        Breaking(
+            NginxSnippet.Server,
+            use => use.Settings.ServerSnippet is ({ Rules.Count: > 0 } or { Ranges: not null }) and var own
+                && use.OlderNeighbors.Any(other => other.ServerSnippet is { } older && older.Text != own.Text),
+            "ingress-nginx uses only the oldest server-snippet of a host. In Clarion, a later one also denies, "
+                + "redirects or rewrites the requests for its own Ingress.",
+            "Remove the later snippet, or set the same one on both Ingresses."),
         Minor(
             "session-cookie-expires", use => use.Settings.Affinity is not null,
             "The affinity cookie has Max-Age instead of Expires.",
             "Make sure that clients other than browsers support Max-Age."),
-        Major(
+        Breaking(
             "ssl-passthrough", use => use.Settings is { IsPassthrough: true, Policy.SourceRanges: not null },
             "Source ranges also apply to TLS connections that are passed through. ingress-nginx ignores them.",
             "Make sure that the ranges include all clients."),
@@ -180,6 +187,10 @@ public static class NginxDifferences
 
     private static NginxDifference<AnnotationUse> Major(
         string names, Func<AnnotationUse, bool> affects, string detail, string fix) => new(names, affects, detail, fix);
+
+    private static NginxDifference<AnnotationUse> Breaking(
+        string names, Func<AnnotationUse, bool> affects, string detail, string fix) =>
+        new(names, affects, detail, fix) { ChangesResponses = true };
 
     private static NginxDifference<AnnotationUse> Minor(
         string names, Func<AnnotationUse, bool> affects, string detail, string fix) =>

@@ -38,7 +38,7 @@ internal static class RoutingAnnotations
             alias => AnnotationSyntax.IsHostname(alias is ['*', '.', .. var domain] ? domain : alias),
             "Use a comma-separated list of hostnames. Regular expressions are not supported.",
             MaxAliases,
-            SplitAliases);
+            NginxAnnotations.SplitAliases);
         return settings with
         {
             Redirects = new NginxRedirects(
@@ -62,10 +62,6 @@ internal static class RoutingAnnotations
             },
         };
     }
-
-    /// <summary>Splits <c>server-alias</c> at commas and, as nginx does, at white space.</summary>
-    public static IEnumerable<string> SplitAliases(string list) => list.ToLowerInvariant()
-        .Split([',', ' ', '\t', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries).Distinct();
 
     private static bool IsFixedPath(string text) =>
         AnnotationSyntax.IsPath(text) && !AnnotationSyntax.HasVariable(text);

@@ -124,11 +124,11 @@ internal static class SnippetRules
 
     private static string FindContentType(string path, List<SnippetDirective> body) =>
         body.Select(directive => GetContentType(directive.Words)).LastOrDefault(type => type is not null)
-        ?? Path.GetExtension(path) switch
+        ?? path.Split('.')[^1] switch
         {
-            ".txt" => "text/plain",
-            ".json" => "application/json",
-            ".xml" => "text/xml",
+            "txt" => "text/plain",
+            "json" => "application/json",
+            "xml" => "text/xml",
             _ => DefaultType,
         };
 

@@ -37,7 +37,10 @@ internal static class UnreadAnnotations
 
     /// <summary>The parts of the names with which other proxies limit where and how a site is reachable.</summary>
     private static readonly string[] ExposureKeywords =
-        ["internal", "methods", "listen-ports", "mergeable", "filter", "predicate", "conditions", "security-groups"];
+    [
+        "internal", "methods", "listen-ports", "mergeable", "filter", "predicate", "conditions", "security-groups",
+        "actions.", "headers.", "header-match", "allowed-",
+    ];
 
     /// <summary>Traefik's conventional public entry points. Any other one may be reachable only internally.</summary>
     private static readonly string[] PublicEntryPoints = ["web", "websecure", "http", "https"];

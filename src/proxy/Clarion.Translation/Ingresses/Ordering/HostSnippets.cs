@@ -95,10 +95,17 @@ internal sealed class HostSnippets
         bool IsLongest(string prefix) => !paths.Where(path => !path.IsExact).Select(path => path.Path.Identity.Path)
             .Concat(Rules.Where(IsPlainPrefix).Select(entry => entry.Rule.Match.Value!))
             .Any(other => other.Length > prefix.Length && other.StartsWith(prefix, StringComparison.Ordinal));
-
-        static bool IsPlainPrefix(HostSnippetRule entry) =>
-            entry is { IsScoped: false, Rule: { Kind: SnippetRuleKind.Location, Match.Type: MatchTypes.StringPrefix } };
     }
+
+    /// <summary>Keeps the prefix <c>/a/</c> from matching <c>/a</c> if the snippet has a location for that.</summary>
+    public Location YieldStem(Location location) =>
+        location is { Match.Type: "PathPrefix", Path.RedirectsToSlash: true }
+        && Rules.Exists(entry => IsPlainPrefix(entry) && entry.Rule.Match.Value == location.Path.Stem)
+            ? location with { Match = location.Match with { Type = MatchTypes.StringPrefix } }
+            : location;
+
+    private static bool IsPlainPrefix(HostSnippetRule entry) =>
+        entry is { IsScoped: false, Rule: { Kind: SnippetRuleKind.Location, Match.Type: MatchTypes.StringPrefix } };
 
     private bool IsCopy(NginxSnippet snippet) => snippet.IsServer && snippet.Text == Server!.Text;
 }

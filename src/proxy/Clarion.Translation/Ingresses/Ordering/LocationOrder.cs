@@ -29,7 +29,8 @@ internal static class LocationOrder
             group => group.Skip(1), (group, loser) => new LocationConflict(loser, group.First()));
 
         // 3. Add the locations that respond without a backend.
-        List<Location> served = [.. host.Snippets.GetLocations(winners, host.UsesRegex), .. winners];
+        List<Location> served =
+            [.. host.Snippets.GetLocations(winners, host.UsesRegex), .. winners.Select(host.Snippets.YieldStem)];
         List<Location> locations =
             [.. GetAppRoot(host), .. served, .. GetSlashRedirects(served), .. GetCanaryGuards(host, declared)];
         if (FindEmptyRoot(host, locations) is { } root)

@@ -100,15 +100,21 @@ internal static class LocationProblems
         var settings = ingress.Settings;
         var snippets = settings.Snippets.Append(host.Snippets.Server).OfType<NginxSnippet>()
             .Where(snippet => snippet.Ranges is not null).ToList();
-        if (snippets.Count == 0 || settings.LocationRanges is not { } own)
+        var own = settings.LocationRanges;
+
+        // ingress-nginx writes its global allow list to each location, ahead of the snippets.
+        if (ingress.IsNginxClass && settings.AnnotatedRanges?.Allow is null
+            && ClassDefaults.FindPolicy(ingress.Class)?.SourceRanges is { Allow: not null } classRanges)
+            own = SnippetRanges.Intersect(settings.AnnotatedRanges, classRanges);
+        if (snippets.Count == 0 || own is null)
             return null;
 
         // In nginx, the ranges of a location replace those of its server.
         if (!Create([own]).Covers(Create(snippets.Select(snippet => settings.Inherit(snippet.Ranges)))))
         {
             var error = RoutingReason.SettingIgnored.ToDiagnostic(
-                "Unlike in ingress-nginx, the source ranges of the Ingress admit no client that a server-snippet "
-                    + $"denies on {host.Description}.",
+                "Unlike in ingress-nginx, the source ranges of the Ingress or its class admit no client that a "
+                    + $"snippet denies on {host.Description}.",
                 "List all clients of the Ingress in the annotation allowlist-source-range.");
             return new IngressProblem(ingress, error with { Effect = DiagnosticEffect.Degraded });
         }

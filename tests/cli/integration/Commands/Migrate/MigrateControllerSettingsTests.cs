@@ -31,7 +31,7 @@ public sealed class MigrateControllerSettingsTests
         var spec = GetOutput(run.Output, "TrafficPolicy").Single()["spec"];
         Assert.True(JsonNode.DeepEquals(expected, spec), $"{spec}");
         Assert.Equal("self-signed", FindAnnotation(GetClasses(run.Output).Single(), "default-certificate"));
-        Assert.Empty(GetLosses(run.Output, "Invalid"));
+        Assert.Empty(GetLosses(run.Output, "invalid"));
     }
 
     [Theory]
@@ -87,7 +87,7 @@ public sealed class MigrateControllerSettingsTests
     public async Task Port_with_the_PROXY_protocol_moves_to_a_LoadBalancer_Service(string options, string phrase)
     {
         var before = await MigrateAsync($"tcp: {{'25': 'mail/smtp:25{options}'}}\n{Values}", MailService);
-        var advice = GetLosses(before.Output, "StopsWorking");
+        var advice = GetLosses(before.Output, "stopsWorking");
         Assert.Contains(phrase, advice, StringComparison.Ordinal);
         Assert.DoesNotContain("TCPRoute", advice, StringComparison.Ordinal);
         Assert.Empty(GetOutput(before.Output, "Service"));
@@ -101,7 +101,7 @@ public sealed class MigrateControllerSettingsTests
     public async Task Plain_port_can_move_to_a_TCPRoute()
     {
         var before = await MigrateAsync($"tcp: {{'25': 'mail/smtp:25'}}\n{Values}");
-        Assert.Contains("TCPRoute", GetLosses(before.Output, "StopsWorking"), StringComparison.Ordinal);
+        Assert.Contains("TCPRoute", GetLosses(before.Output, "stopsWorking"), StringComparison.Ordinal);
 
         var after = await MigrateAsync(Values, Advertisement, MailService, """
             apiVersion: gateway.networking.k8s.io/v1

@@ -48,7 +48,7 @@ public sealed class MigrateIngressTests
     [InlineData("nginx", "appprotect.f5.com/app-protect-enable: 'True'", "")]
     [InlineData("f5", "appprotect.f5.com/app-protect-enable: 'True'", "stopsWorking")]
     [InlineData("tailscale", "", "notChecked")]
-    [InlineData("nginx", "N/force-ssl-redirect: 'true'", "stopsWorking")]
+    [InlineData("nginx", "N/force-ssl-redirect: 'true'", "")]
     public async Task Unsupported_Ingress_fails_the_command_only_if_it_would_reject_all_requests(
         string className, string annotations, string impacts)
     {
@@ -144,7 +144,7 @@ public sealed class MigrateIngressTests
     }
 
     [Fact]
-    public async Task Helm_values_report_ports_the_IP_and_the_defaults()
+    public async Task Helm_values_report_ports_and_the_IP()
     {
         var (exitCode, reports) = await MigrateAsync("""
             {apiVersion: helm.toolkit.fluxcd.io/v2, kind: HelmRelease, metadata: {name: ingress-nginx},
@@ -155,7 +155,6 @@ public sealed class MigrateIngressTests
         Assert.Equal("stopsWorking notChecked", GetImpacts(reports[0]));
         AssertPolicy("headers: {response: {set: [{name: X-Frame-Options, value: DENY}]}}", reports[0]);
         Assert.Contains("192.0.2.7", reports[0]!["lost"]!.ToJsonString(), StringComparison.Ordinal);
-        Assert.Contains("HSTS", GetNotes(reports[0]), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -333,7 +332,22 @@ public sealed class MigrateIngressTests
     private static void AssertPolicy(string expectedSpec, JsonNode? report)
     {
         Assert.True(YamlText.TryParse($"{{{expectedSpec}}}", out var expected, out _));
-        Assert.Equal(expected!.ToJsonString(), report!["output"]!.AsArray()[^1]!["spec"]!.ToJsonString());
+
+        // MigrateControllerSettingsTests asserts the defaults.
+        var spec = report!["output"]!.AsArray()[^1]!["spec"]!.AsObject();
+        string[] defaults =
+        [
+            "limits.bodySize", "ingressOverrides.bodySize", "headers.hsts", "upstream.connectTimeout",
+            "upstream.readTimeout", "upstream.sendTimeout",
+        ];
+        foreach (var path in defaults.Select(path => path.Split('.')))
+        {
+            if (expected![path[0]]?[path[1]] is null && spec[path[0]]?.AsObject() is { } section
+                && section.Remove(path[1]) && section.Count == 0)
+                spec.Remove(path[0]);
+        }
+
+        Assert.True(JsonNode.DeepEquals(JsonNode.Parse(expected!.ToJsonString()), spec), $"{spec}");
     }
 
     private static string GetImpacts(JsonNode? report) =>

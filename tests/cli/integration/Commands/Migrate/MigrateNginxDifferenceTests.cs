@@ -26,7 +26,8 @@ public sealed class MigrateNginxDifferenceTests
         var report = (await MigrateAsync(CreateValues(config), CreateIngress(annotations)))[0]!;
 
         var policy = report["output"]!.AsArray().Single(item => (string?)item!["kind"] == "TrafficPolicy")!;
-        Assert.Equal(field, policy["spec"]!["ingressOverrides"]?.AsObject().Single().Key);
+        var overrides = policy["spec"]!["ingressOverrides"]!.AsObject().Select(entry => entry.Key);
+        Assert.Equal(new HashSet<string> { "bodySize", field ?? "bodySize" }, overrides.ToHashSet());
         Assert.Equal(field is not null, Mentions(report, $"sets ingressOverrides.{field}"));
         Assert.Equal(impacts, GetImpacts(report));
     }

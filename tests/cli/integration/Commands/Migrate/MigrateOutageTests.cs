@@ -154,7 +154,10 @@ public sealed class MigrateOutageTests
     public async Task Tunnel_needs_a_default_certificate_only_for_HTTPS(string scheme, int exitCode)
     {
         var tunnel = CreateTunnel("front-ingress-nginx-controller").Replace("https", scheme, StringComparison.Ordinal);
-        Assert.Equal(exitCode, (await MigrateAsync(Pool, CreateRelease(), tunnel)).ExitCode);
+        var withoutDefault = CreateRelease().Replace(
+            "controller: {", "controller: {config: {ssl-reject-handshake: true}, ", StringComparison.Ordinal);
+        Assert.Equal(exitCode, (await MigrateAsync(Pool, withoutDefault, tunnel)).ExitCode);
+        Assert.Equal(ExitCode.Success, (await MigrateAsync(Pool, CreateRelease(), tunnel)).ExitCode);
     }
 
     [Theory]
@@ -180,7 +183,7 @@ public sealed class MigrateOutageTests
     [Theory]
     [InlineData("service: {type: ClusterIP}", null, ExitCode.Success)]
     [InlineData("service: {type: NodePort}, publishService: {enabled: false}", "false", ExitCode.RequestsBroken)]
-    [InlineData("extraArgs: {publish-status-address: tunnel.example}", "false", ExitCode.RequestsBroken)]
+    [InlineData("extraArgs: {publish-status-address: $(HOST_IP)}", "false", ExitCode.RequestsBroken)]
     [InlineData("extraArgs: {update-status: false}", "false", ExitCode.Success)]
     public async Task Class_keeps_an_address_that_it_cannot_publish(string values, string? writesStatus, int exitCode)
     {

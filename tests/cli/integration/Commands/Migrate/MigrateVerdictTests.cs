@@ -27,6 +27,8 @@ public sealed class MigrateVerdictTests : IDisposable
     [InlineData("N/proxy-redirect-from: 'http://a/'", "/", "Location header", false)]
     [InlineData("N/auth-url: 'http://a.edge.svc/', N/auth-signin: 'https://a/$arg_a'", "/", "auth-signin", false)]
     [InlineData("N/auth-url: 'http://a.edge.svc/'", "/.well-known/acme-challenge/a", "require the login", false)]
+    [InlineData("N/permanent-redirect: 'https://a', N/allowlist-source-range: 10.0.0.0/8", "/", "must pass", false)]
+    [InlineData("N/ssl-passthrough: 'true'", "/", "would receive TLS", true)]
     public async Task Site_with_another_response_stops_working(
         string annotations, string sitePath, string cause, bool isDown)
     {
@@ -43,6 +45,7 @@ public sealed class MigrateVerdictTests : IDisposable
     [InlineData("N/rewrite-target: /$2", "/api(/|$)(.*)")]
     [InlineData("N/use-regex: 'true'", "/[[:alpha:]]+$")]
     [InlineData("N/app-root: /app", "/")]
+    [InlineData("N/rewrite-target: ''", "/")]
     [InlineData("N/permanent-redirect: 'https://new.example$uri'", "/")]
     [InlineData("N/server-snippet: 'location /private { return 404; }'", "/private")]
     [InlineData("N/server-snippet: 'deny all;'", "/")]
@@ -81,6 +84,40 @@ public sealed class MigrateVerdictTests : IDisposable
 
         Assert.Equal(isOutage ? ExitCode.RequestsBroken : ExitCode.Success, run.ExitCode);
         Assert.Equal(isOutage, run.Error.Contains("This also stops Ingress/edge/shop.", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("N/server-snippet: 'allow 192.168.0.0/16; deny all;'", true)]
+    [InlineData("N/server-snippet: 'allow 10.1.0.0/16; deny all;'", false)]
+    [InlineData("N/configuration-snippet: 'deny all;'", true)]
+    public async Task Snippet_that_narrows_the_global_allow_list_stops_working(string annotation, bool isDown)
+    {
+        var values = Values.Replace("{}", "{whitelist-source-range: 10.0.0.0/8}", StringComparison.Ordinal);
+        var run = await MigrateAsync(values, CreateSite("shop", annotation));
+        var loss = Assert.Single(GetOutages(run.Output, "shop"));
+        Assert.Equal(isDown, $"{loss["id"]}" == "leave-behind:Ingress/edge/shop");
+    }
+
+    [Theory]
+    [InlineData("deny all;", true)]
+    [InlineData("return 301 https://other.example/;", true)]
+    [InlineData("server_tokens off;", false)]
+    public async Task Later_snippet_that_nginx_ignores_stops_working(string snippet, bool isOutage)
+    {
+        var later = CreateSite("a", $"N/server-snippet: '{snippet}'", "/api")
+            .Replace("a.example", "shop.example", StringComparison.Ordinal);
+        var run = await MigrateAsync(Values, CreateSite("shop", "N/server-snippet: 'server_tokens off;'"), later);
+        Assert.Equal(isOutage, GetOutages(run.Output, "a").Count > 0);
+        Assert.Empty(GetOutages(run.Output, "shop"));
+    }
+
+    [Fact]
+    public async Task Fallback_does_not_hide_an_invalid_backend()
+    {
+        var service = "{apiVersion: v1, kind: Service, metadata: {name: shop, namespace: edge}, "
+            + "spec: {ports: [{port: 81}]}}";
+        var run = await MigrateAsync(Values, CreateSite("shop", "N/default-backend: errors"), service);
+        Assert.NotEmpty(GetOutages(run.Output, "shop"));
     }
 
     [Fact]

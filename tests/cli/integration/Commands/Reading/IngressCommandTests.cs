@@ -345,7 +345,7 @@ public sealed class IngressCommandTests
           namespace: shop
           annotations:
             nginx.ingress.kubernetes.io/server-snippet: auth_request /a;
-            {{Annotations.AcknowledgeUnsupported}}: server-snippet@9de68b3fc80af203
+            {{Annotations.AcknowledgeUnsupported}}: server-snippet@410efff961340e0e
         spec: {ingressClassName: clarion, rules: [{{IngressCluster.Rule($"{name}.example", "Prefix / web")}}]}
         """;
 

@@ -204,6 +204,10 @@ public sealed class LocationFuzzTests : AnnotationTest
                 // A path without a backend does not inherit source ranges.
                 if (hasSnippets && (nginx.Status, proxy.Status) is (403, 404))
                     continue;
+
+                // As documented, a client must pass the source ranges before an annotation redirects it.
+                if (hasSnippets && proxy.Status == 403 && ingresses.Exists(item => item.Redirect == nginx.Detail))
+                    continue;
                 if (proxy.Status == 400
                     && await MayRefuseAsync(target, nginx, model, url => GetAsync(client, port, host, url)))
                     continue;
