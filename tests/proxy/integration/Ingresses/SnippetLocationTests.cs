@@ -115,8 +115,8 @@ public sealed class SnippetLocationTests : AnnotationTest
 
     [Theory]
     [InlineData("use-regex=false", "403", null)]
-    [InlineData("configuration-snippet=allow all;", "403", "admit no client that a server-snippet denies")]
-    [InlineData("denylist-source-range=192.0.2.1", "403", "admit no client that a server-snippet denies")]
+    [InlineData("configuration-snippet=allow all;", "403", "admit no client that a snippet denies")]
+    [InlineData("denylist-source-range=192.0.2.1", "403", "admit no client that a snippet denies")]
     [InlineData("allowlist-source-range=127.0.0.1", "a/api", "admits clients that a server-snippet denies")]
     public async Task Only_an_annotation_replaces_the_allow_list_of_the_host(
         string annotation, string outcome, string? problem)

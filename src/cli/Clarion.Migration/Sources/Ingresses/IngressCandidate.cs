@@ -34,21 +34,21 @@ internal sealed record IngressCandidate(ObjectReport Report, Ingress Ingress, Ng
         Ingress.Metadata.Annotations?.GetValueOrDefault(NginxAnnotations.Prefix + name)?.Trim() ?? "";
 
     /// <summary>Returns the paths that the old proxy serves, including those on aliases that Clarion rejects.</summary>
-    public List<ProbedPath> GetPaths()
+    public List<HostedPath> GetPaths()
     {
         var hosts = Ingress.Spec.Rules.Select(rule => rule.Host ?? "").Distinct().Order(StringComparer.Ordinal);
         var paths = Ingress.Spec.Rules
             .SelectMany(rule => rule.Http?.Paths ?? [], (rule, path) => (rule.Host, path.Path))
-            .Select((use, index) => new ProbedPath(use.Host ?? "", use.Path is null or "" ? "/" : use.Path, index))
+            .Select((use, index) => new HostedPath(use.Host ?? "", use.Path is null or "" ? "/" : use.Path, index))
             .ToList();
-        var roots = hosts.DefaultIfEmpty("").Select(host => new ProbedPath(host, "/", paths.Count, IsDeclared: false));
+        var roots = hosts.DefaultIfEmpty("").Select(host => new HostedPath(host, "/", paths.Count, IsDeclared: false));
         var named = hosts.Where(host => host.Length > 0);
         var aliases =
             from alias in NginxAnnotations.SplitAliases(GetAnnotation("server-alias"))
             from path in paths.Where(path => path.Host == named.FirstOrDefault())
             select path with { Host = alias };
         var counterparts = named.Where(host => Settings.Redirects.RedirectsWww && host[0] != '*').Select(host =>
-            new ProbedPath(host.StartsWith("www.", StringComparison.Ordinal) ? host[4..] : $"www.{host}", "/", -1));
+            new HostedPath(host.StartsWith("www.", StringComparison.Ordinal) ? host[4..] : $"www.{host}", "/", -1));
         var hasRoot = paths.Count == 0 || Ingress.Spec.DefaultBackend is not null;
         return [.. paths, .. hasRoot ? roots : [], .. aliases, .. counterparts];
     }
@@ -62,4 +62,4 @@ internal sealed record IngressCandidate(ObjectReport Report, Ingress Ingress, Ng
 /// <summary>A path on one host of an Ingress.</summary>
 /// <param name="Index">The index of the rule that is translated from the path.</param>
 /// <param name="IsDeclared">False for the root location, which the old proxy may give to another Ingress.</param>
-internal sealed record ProbedPath(string Host, string Path, int Index, bool IsDeclared = true);
+internal sealed record HostedPath(string Host, string Path, int Index, bool IsDeclared = true);

@@ -102,7 +102,9 @@ internal sealed class IngressSimulation(MigrationContext context)
             .Ingresses.Classes[ingressClass.Metadata.Name].Problems
             .Where(problem => problem.Code != nameof(RoutingReason.AddressNotAssigned));
 
-    public bool HasSecret(ObjectKey key) => secrets.Contains(key);
+    /// <summary>Returns whether a Secret exists, and Clarion cannot use its certificate.</summary>
+    public bool HasUnusableCertificate(ObjectKey key) =>
+        secrets[key].Any(secret => context.Input.Certificates.Parse(secret) is null);
 
     /// <summary>Returns whether a Secret was read, or is known not to exist.</summary>
     public bool IsSecretChecked(ObjectKey key) => secrets.Contains(key) || IsAbsent(Kinds.Secret.Kind, key);

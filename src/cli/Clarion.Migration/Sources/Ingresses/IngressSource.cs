@@ -135,13 +135,14 @@ internal sealed class IngressSource : IMigrationSource
         foreach (var candidate in candidates)
         {
             ReportProblems(candidate, result.Ingresses.Served[candidate.Key], plan);
+            OutageReporter.Report(candidate, plan, probe, simulation);
             if (plan.IsNginx)
             {
                 NginxPathDifferences.Report(candidate.Ingress, candidate.Settings, candidate.Report);
                 review.Report(candidate);
             }
 
-            OutageReporter.Report(candidate, plan, probe, simulation);
+            OutageReporter.PromoteChanges(candidate, probe, simulation);
         }
     }
 

@@ -1,3 +1,4 @@
+using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Ingresses.Nginx;
@@ -15,8 +16,8 @@ internal static class OutageReporter
         "proxy-redirect-from", "proxy-redirect-to",
     ];
 
-    /// <summary>Call this method after the problems of the Ingress are in its report.</summary>
-    public static void Report(IngressCandidate site, ClassPlan plan, SiteProbe probe, IngressSimulation simulation)
+    /// <summary>Marks the problems and differences of an Ingress that change the responses to some requests.</summary>
+    public static void PromoteChanges(IngressCandidate site, SiteProbe probe, IngressSimulation simulation)
     {
         site.Report.Promote(
             problem => UrlAnnotations.Any(name => IsAt(problem, name) && site.GetAnnotation(name).Length > 0),
@@ -26,11 +27,15 @@ internal static class OutageReporter
             isDown: probe.HasClosedPath(site));
 
         // A default certificate hides that Clarion cannot load a Secret, which the old proxy may accept.
-        var unusable = site.Secrets.Where(key => simulation.HasSecret(key) && !probe.HasCertificate(key));
         site.Report.Promote(
-            problem => problem.Code == nameof(RoutingReason.InvalidCertificateRef)
-                && unusable.Any(key => key.ToObjectId("Secret") == problem.Related),
+            problem => problem is { Code: nameof(RoutingReason.InvalidCertificateRef), Related.Kind: "Secret" }
+                && simulation.HasUnusableCertificate(new ObjectKey(problem.Related.Namespace, problem.Related.Name)),
             isDown: false);
+    }
+
+    /// <summary>Reports the requests that fail. The problems of the Ingress must already be in its report.</summary>
+    public static void Report(IngressCandidate site, ClassPlan plan, SiteProbe probe, IngressSimulation simulation)
+    {
         foreach (var outage in probe.FindOutages(site))
         {
             var isDown = outage.Kind <= OutageKind.OtherRoute;

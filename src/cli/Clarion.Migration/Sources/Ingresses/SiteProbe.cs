@@ -28,14 +28,11 @@ internal sealed class SiteProbe(TranslationResult result, ClassPlan plan)
     public bool HasClosedPath(IngressCandidate site) =>
         site.GetPaths().Exists(path => Send(site, path, "http").Policy.Protection.IsClosed);
 
-    /// <summary>Returns whether the proxies would load the certificate of a Secret.</summary>
-    public bool HasCertificate(ObjectKey secret) => result.Snapshot.Certificates.ContainsKey($"{secret}");
-
-    private static bool IsOwn(IngressCandidate site, ProbedPath path, Response response) =>
+    private static bool IsOwn(IngressCandidate site, HostedPath path, Response response) =>
         response.Rule is { WinsTies: false } rule
         && rule.Route == IngressNames.GetName(site.Key) && rule.Index == path.Index;
 
-    private static Outage? Check(IngressCandidate site, ProbedPath path, Response response)
+    private static Outage? Check(IngressCandidate site, HostedPath path, Response response)
     {
         var isOwn = IsOwn(site, path, response);
         var failure = response.FindFailure(site);
@@ -53,7 +50,7 @@ internal sealed class SiteProbe(TranslationResult result, ClassPlan plan)
             yield return sample;
     }
 
-    private Outage? Probe(IngressCandidate site, ProbedPath path)
+    private Outage? Probe(IngressCandidate site, HostedPath path)
     {
         var hasTls = site.Ingress.Spec.Tls.Any(entry => entry.Hosts?.Contains(path.Host) == true);
         var isChallenge = path.Path.StartsWith(NginxDifferences.ChallengeDirectory, StringComparison.Ordinal);
@@ -88,7 +85,7 @@ internal sealed class SiteProbe(TranslationResult result, ClassPlan plan)
     }
 
     /// <summary>Tries a path as text and as a regular expression, because other Ingresses can make it one.</summary>
-    private Response Send(IngressCandidate site, ProbedPath path, string scheme)
+    private Response Send(IngressCandidate site, HostedPath path, string scheme)
     {
         var responses = CreateSamples(path.Path).Select(sample => Select(site, scheme, path.Host, sample));
         return responses.FirstOrDefault(response => IsOwn(site, path, response))

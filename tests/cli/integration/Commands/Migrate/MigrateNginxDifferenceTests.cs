@@ -28,7 +28,7 @@ public sealed class MigrateNginxDifferenceTests
         var policy = report["output"]!.AsArray().Single(item => (string?)item!["kind"] == "TrafficPolicy")!;
         var overrides = policy["spec"]!["ingressOverrides"]!.AsObject().Select(entry => entry.Key);
         Assert.Equal(new HashSet<string> { "bodySize", field ?? "bodySize" }, overrides.ToHashSet());
-        Assert.Equal(field is not null, Mentions(report, $"sets ingressOverrides.{field}"));
+        Assert.All(overrides, name => Assert.True(Mentions(report, $"sets ingressOverrides.{name}")));
         Assert.Equal(impacts, GetImpacts(report));
     }
 

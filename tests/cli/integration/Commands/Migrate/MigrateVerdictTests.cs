@@ -28,7 +28,6 @@ public sealed class MigrateVerdictTests : IDisposable
     [InlineData("N/auth-url: 'http://a.edge.svc/', N/auth-signin: 'https://a/$arg_a'", "/", "auth-signin", false)]
     [InlineData("N/auth-url: 'http://a.edge.svc/'", "/.well-known/acme-challenge/a", "require the login", false)]
     [InlineData("N/permanent-redirect: 'https://a', N/allowlist-source-range: 10.0.0.0/8", "/", "must pass", false)]
-    [InlineData("N/ssl-passthrough: 'true'", "/", "would receive TLS", true)]
     public async Task Site_with_another_response_stops_working(
         string annotations, string sitePath, string cause, bool isDown)
     {
@@ -109,6 +108,13 @@ public sealed class MigrateVerdictTests : IDisposable
         var run = await MigrateAsync(Values, CreateSite("shop", "N/server-snippet: 'server_tokens off;'"), later);
         Assert.Equal(isOutage, GetOutages(run.Output, "a").Count > 0);
         Assert.Empty(GetOutages(run.Output, "shop"));
+    }
+
+    [Fact]
+    public async Task Passthrough_that_nginx_ignores_takes_a_cleartext_backend_down()
+    {
+        var run = await MigrateAsync(Values, CreateSite("shop", "N/ssl-passthrough: 'true'"));
+        Assert.Equal("leave-behind:Ingress/edge/shop", $"{Assert.Single(GetOutages(run.Output, "shop"))["id"]}");
     }
 
     [Fact]
