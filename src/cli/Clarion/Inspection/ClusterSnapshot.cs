@@ -38,6 +38,12 @@ internal sealed record ClusterSnapshot(string Namespace, DateTimeOffset Timestam
 
     public ListResult<Pod> ClarionPods { get; init; } = ListResult<Pod>.Empty;
 
+    /// <summary>
+    /// Whether only the proxy is installed, so that another load balancer provides the IPs. Clarion then has Gateway
+    /// components, but no controller, no speaker and no pool.
+    /// </summary>
+    public bool IsProxyOnly { get; init; }
+
     /// <summary>The pods of <c>clarion vip</c>.</summary>
     public ListResult<Pod> VipAgents { get; init; } = ListResult<Pod>.Empty;
 

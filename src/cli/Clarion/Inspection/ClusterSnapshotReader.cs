@@ -119,6 +119,11 @@ internal sealed class ClusterSnapshotReader(ClusterSession session)
             snapshot = snapshot with { CreationFailures = failures };
         }
 
+        var hasNoLoadBalancer = snapshot is { ClarionPods: { IsLoaded: true, Items: [] }, CreationFailures: [] }
+            && snapshot is { Pools: { IsLoaded: true, Items: [] }, LegacyConfigMaps.Items: [] };
+        if (hasNoLoadBalancer && await GatewayNamespace.ListPodsAsync(session, cancellationToken) is [_, ..])
+            snapshot = snapshot with { IsProxyOnly = true };
+
         return snapshot;
     }
 

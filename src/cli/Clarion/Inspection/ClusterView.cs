@@ -42,7 +42,10 @@ internal sealed class ClusterView
         ServicePods = new ServicePods(snapshot.Services.Items, snapshot.EndpointSlices.Items, snapshot.Workloads);
         var statuses = snapshot.Layer2Statuses.Items.ToLookup(status => FactsReader.GetServiceName(status));
         UnmanagedServices =
-            [.. snapshot.Services.Items.Where(service => !ServiceParser.IsManaged(service, LoadBalancerClass))];
+        [
+            .. snapshot.Services.Items.Where(
+                service => snapshot.IsProxyOnly || !ServiceParser.IsManaged(service, LoadBalancerClass)),
+        ];
         Services =
         [
             .. from service in input.Services
@@ -128,7 +131,8 @@ internal sealed class ClusterView
     /// <summary>Returns a sentence if the recorded IPs and pool usage may be out of date, or nothing.</summary>
     public IEnumerable<string> DescribeMissingController()
     {
-        if (Snapshot.ClarionPods.IsLoaded && !Pods.Any(pod => pod is { IsSpeaker: false, IsReady: true }))
+        if (Snapshot is { ClarionPods.IsLoaded: true, IsProxyOnly: false }
+            && !Pods.Any(pod => pod is { IsSpeaker: false, IsReady: true }))
             yield return "No controller is Ready, so the IPs and the pool usage are its last recorded decisions.";
     }
 
@@ -177,8 +181,9 @@ internal sealed class ClusterView
 
     private HealthInput ReadHealthInput()
     {
+        var services = Snapshot.IsProxyOnly ? [] : Snapshot.Services.Items;
         var input = HealthInputReader.Read(
-            Configuration, LoadBalancerClass, Snapshot.Services.Items, Snapshot.EndpointSlices.Items,
+            Configuration, LoadBalancerClass, services, Snapshot.EndpointSlices.Items,
             Snapshot.Nodes.Items, [.. Speakers.Select(pod => pod.Object)], Snapshot.Reports.Items);
         return input with
         {

@@ -206,13 +206,18 @@ internal sealed class CompiledMatch
         };
     }
 
-    /// <summary>An expression such as <c>/private/\S+</c> may have been written for the encoded path.</summary>
+    /// <summary>An expression such as <c>/private/\S+</c> may be meant for the encoded path or for bytes.</summary>
     private bool MatchesDecodedOrEncoded(ReadOnlySpan<char> path, MatchMeter meter)
     {
         if (MatchesPatternLeniently(path, meter))
             return true;
         if (!meter.TrySpend(path.Length))
             return false;
+
+        // In PCRE, "$" also matches before a final line feed.
+        if (PathEncoding.DecodeUnusualBytes(path) is { } bytes && (MatchesPatternLeniently(bytes, meter)
+            || (bytes is [.. var line, '\n'] && MatchesPatternLeniently(line, meter))))
+            return true;
         var encoded = PathEncoding.Encode(path.ToString());
         return encoded.Length > path.Length && meter.TrySpend(encoded.Length)
             && MatchesPatternLeniently(encoded, meter);

@@ -107,6 +107,24 @@ public static class PathEncoding
         return path[..written];
     }
 
+    /// <summary>Decodes a canonical path into one character per byte, as the expressions of nginx read it.</summary>
+    /// <returns>The bytes, or null if the path has neither a control character nor one outside of ASCII.</returns>
+    internal static string? DecodeUnusualBytes(ReadOnlySpan<char> path)
+    {
+        if (Ascii.IsValid(path) && path.Count('%') == path.Count("%2F") + path.Count("%25"))
+            return null;
+        var text = Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(path.ToString()));
+        var bytes = new StringBuilder(text.Length);
+        for (var i = 0; i < text.Length;)
+        {
+            var isEncoded = TryReadByte(text.AsSpan(i), out var value);
+            bytes.Append(isEncoded ? (char)value : text[i]);
+            i += isEncoded ? EscapeLength : 1;
+        }
+
+        return bytes.ToString();
+    }
+
     /// <summary>Converts a position in the canonical form of a spelling to the position in that spelling.</summary>
     internal static int FindPosition(ReadOnlySpan<char> spelling, int canonicalPosition)
     {

@@ -36,11 +36,12 @@ internal sealed class RuleDescriber(GatewayObjects objects, TranslationResult re
             .Select(server => server.Name).OfType<string>().Distinct().ToList();
         var policyIds = explainer.Explain(GetPath(attached))
             .Select(field => field.Policy.ToObjectId("TrafficPolicy")).Distinct().ToList();
+        var action = GetAction(attached, effective);
         return new ServedRule(
             attached.Route, attached.Owner, listener.Name, port.Port, GetProtocol(attached), [.. attached.Hosts],
-            GetName(attached), GetAction(attached, effective),
+            GetName(attached), action,
             [.. backends.Select(backend => new BackendShare(backend.Name, backend.Weight))],
-            GetProtection(attached).ToString())
+            action == RuleAction.Respond ? "fixed response" : GetProtection(attached).ToString())
         {
             Match = http is null ? null : string.Join(" or ", http.Matches.Select(FormatMatch)),
             Path = http is null ? null : GetRequestPath(http),

@@ -105,7 +105,7 @@ public sealed record ServedProblem(
 /// The hostnames that both the listener and the rule match. Each is exact, a wildcard, or <see cref="AnyHost"/>.
 /// </param>
 /// <param name="Name">A description of the rule that is unique within its route, such as <c>rule 0 on ...</c>.</param>
-/// <param name="Protection">The kinds of requirements that a client must meet, or <c>open</c>.</param>
+/// <param name="Protection">The kinds of requirements that a client must meet, <c>open</c> or a fixed response.</param>
 public sealed record ServedRule(
     ObjectId Route,
     ObjectId Owner,

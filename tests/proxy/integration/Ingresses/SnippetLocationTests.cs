@@ -87,6 +87,27 @@ public sealed class SnippetLocationTests : AnnotationTest
         await AssertOutcomesAsync($"{Url}/shop/admin/users -> a/web");
     }
 
+    [Theory]
+    [InlineData("^/admin$", "/admin%0a", "/admin%0ab")]
+    [InlineData(@"\.php$", "/a/b.php%0A", "/a/%C3%BC.txt")]
+    [InlineData(@"^/w\s", "/w%09", "/wx%09")]
+    [InlineData(@"[\x80-\xff]y", "/%ffy", "/%ffz")]
+    [InlineData("^/v/../x", "/v/%C3%BC/x", "/v/%C3%BC/y")]
+    public async Task Denied_expression_also_covers_the_bytes_of_a_path(string pattern, string denied, string served)
+    {
+        PutSite($"server-snippet=location ~ {pattern} {{ deny all; }}");
+
+        await AssertOutcomesAsync($"{Url}{denied} -> 400", $"{Url}{served} -> a/web");
+    }
+
+    [Fact]
+    public async Task Rewrite_out_of_the_challenge_directory_does_not_avoid_HTTPS()
+    {
+        PutSite("force-ssl-redirect=true", "server-snippet=rewrite ^/.*/(.*)$ /$1 last;");
+
+        Assert.StartsWith("308", await GetOutcomeAsync(Url + Challenge), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Rewritten_path_gets_its_own_protections()
     {
@@ -115,8 +136,8 @@ public sealed class SnippetLocationTests : AnnotationTest
 
     [Theory]
     [InlineData("use-regex=false", "403", null)]
-    [InlineData("configuration-snippet=allow all;", "403", "admit no client that a snippet denies")]
-    [InlineData("denylist-source-range=192.0.2.1", "403", "admit no client that a snippet denies")]
+    [InlineData("configuration-snippet=allow all;", "403", "they stay denied")]
+    [InlineData("denylist-source-range=192.0.2.1", "403", "they stay denied")]
     [InlineData("allowlist-source-range=127.0.0.1", "a/api", "admits clients that a server-snippet denies")]
     public async Task Only_an_annotation_replaces_the_allow_list_of_the_host(
         string annotation, string outcome, string? problem)

@@ -10,6 +10,12 @@ internal static class InstallationCheck
 {
     public static CheckedSubject Run(ClusterView cluster)
     {
+        if (cluster.Snapshot.IsProxyOnly)
+        {
+            const string Message = "Only Clarion's proxy is installed, so the load balancer was not checked.";
+            return new CheckedSubject(null, null, new CheckResult([], CheckOutcome.Passed, Message), null, []);
+        }
+
         var steps = CheckComponents(cluster);
         var hasNoNodesToCheck = cluster.Speakers.Count == 0 && NodeFindings.IsAllocationOnly(cluster);
         var result = hasNoNodesToCheck && steps.Exists(step => step.Status == StepStatus.Passed)

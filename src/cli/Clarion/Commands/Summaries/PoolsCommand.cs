@@ -33,7 +33,7 @@ internal static class PoolsCommand
         .. cluster.Configuration.FrozenPools.Select(pool => CreateRow(cluster, pool)),
     ])
     {
-        EmptyText = cluster.Snapshot.Pools.IsLoaded
+        EmptyText = cluster.Snapshot is { Pools.IsLoaded: true, IsProxyOnly: false }
             ? "There are no address pools. Create an IPAddressPool: see "
                 + "https://clarion-lb.dev/getting-started/first-service/."
             : null,

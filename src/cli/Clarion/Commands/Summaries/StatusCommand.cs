@@ -38,6 +38,8 @@ internal static class StatusCommand
             new Fact("Speakers", "speakers", SummarizePods(cluster, speakers, minReadySpeakers)),
             new Fact("Services", "services", SummarizeServices(cluster)),
         ];
+        if (cluster.Snapshot.IsProxyOnly)
+            facts = [new Fact("Load balancer", "loadBalancer", "another product, which was not checked")];
         var addresses = cluster.Health.Addresses.Values
             .Where(address => !address.Services.All(name => cluster.GetService(name).IsScaledToZero)).ToList();
         if (addresses.Count > 0)
@@ -74,6 +76,7 @@ internal static class StatusCommand
         ]);
         var problems = findings.Count(finding => finding.IsError);
         var isComplete = notChecked.IsEmpty;
+        var nodes = LimitRows(NodesCommand.CreateTable(cluster), "Nodes", "clarion nodes");
         var summary = new FactsSection("summary",
         [
             .. GetSummaryFacts(cluster, gateways, vips),
@@ -84,7 +87,7 @@ internal static class StatusCommand
                 summary,
                 PathSections.CreateSitesTable(cluster, gateways, Site.FindAll(gateways)),
                 PoolsCommand.CreateTable(cluster) with { Title = "Pools" },
-                LimitRows(NodesCommand.CreateTable(cluster), "Nodes", "clarion nodes"),
+                cluster.Snapshot.IsProxyOnly ? nodes with { Rows = [], EmptyText = null } : nodes,
                 LimitRows(WarningsCommand.CreateTable(findings), "Warnings", "clarion warnings"),
                 notChecked,
                 ClusterView.CreateUntestedPathSection(problems > 0)),

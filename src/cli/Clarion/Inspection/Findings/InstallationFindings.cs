@@ -26,7 +26,7 @@ internal static class InstallationFindings
                 "The metallb.io CustomResourceDefinitions are not installed");
         }
 
-        if (!snapshot.ClarionPods.IsLoaded)
+        if (!snapshot.ClarionPods.IsLoaded || snapshot.IsProxyOnly)
             yield break;
         if (cluster.Pods.Count == 0 && snapshot.CreationFailures.Count == 0)
         {

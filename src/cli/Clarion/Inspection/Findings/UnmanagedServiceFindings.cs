@@ -29,6 +29,14 @@ internal static class UnmanagedServiceFindings
     /// <summary>Explains why Clarion ignores a LoadBalancer Service. A waiting Service is an error.</summary>
     public static Diagnostic DescribeOtherClass(ClusterView cluster, Service service)
     {
+        if (cluster.Snapshot.IsProxyOnly)
+        {
+            var notice = Finding.Create(
+                DiagnosticSeverity.Warning, FindingReason.ServiceClassMismatch,
+                service.Metadata.Key.ToObjectId("Service"), "Only Clarion's proxy is installed");
+            return notice with { Fix = "Use the tools of the load balancer that provides the IPs." };
+        }
+
         var clarionClass = cluster.LoadBalancerClass;
         var isWaiting = IsWaiting(cluster, service);
         var mismatch = $"The Service has {DescribeClass(service.Spec.LoadBalancerClass)}, and Clarion handles Services "

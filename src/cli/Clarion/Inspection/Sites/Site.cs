@@ -21,9 +21,11 @@ internal sealed record Site(
     public IReadOnlyList<string> Namespaces =>
         [.. Routes.Select(route => route.Id.Namespace).Distinct().Order(StringComparer.Ordinal)];
 
-    /// <summary>The rules that do more than redirect, or all rules if there is no such rule.</summary>
+    /// <summary>The rules that do more than redirect or respond, or all rules if there is no such rule.</summary>
     public IReadOnlyList<ServedRule> MainRules =>
-        Rules.Where(rule => rule.Action != RuleAction.Redirect).ToList() is { Count: > 0 } rules ? rules : Rules;
+        Rules.Where(rule => rule.Action is not (RuleAction.Redirect or RuleAction.Respond)).ToList() is [_, ..] rules
+            ? rules
+            : Rules;
 
     /// <summary>The certificate that a client gets for the host, or null if the proxies present none.</summary>
     public CertificateSummary? Certificate

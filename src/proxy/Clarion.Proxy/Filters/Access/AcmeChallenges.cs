@@ -14,12 +14,13 @@ internal static class AcmeChallenges
 
     /// <summary>
     /// Returns whether a request has the path of a challenge. The forwarded path must be plain, so that no backend
-    /// can resolve it to another directory.
+    /// can resolve it to another directory, and no rewrite may have left the directory.
     /// </summary>
     public static bool IsChallenge(Exchange exchange)
     {
         var path = RequestTarget.GetPath(exchange.ForwardedTarget);
-        return path.StartsWith($"{Directory}/", StringComparison.Ordinal) && PathSteps.IsPlain(path);
+        return path.StartsWith($"{Directory}/", StringComparison.Ordinal) && PathSteps.IsPlain(path)
+            && exchange.RoutableRequest.Path.StartsWith($"{Directory}/");
     }
 
     /// <summary>

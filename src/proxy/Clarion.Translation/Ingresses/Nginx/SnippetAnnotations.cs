@@ -127,8 +127,8 @@ internal sealed class SnippetAnnotations
             "Remove them, or use the corresponding setting of a TrafficPolicy.");
         Report(
             snippet, AnnotationProblemKind.Unsupported, unsupported, "unsupported configuration",
-            "To keep a restriction, use a location with only deny or return, or serve the path from a separate Ingress "
-                + "with allowlist-source-range or auth-url.");
+            "To keep a restriction, use a location with only deny or return and without a lookahead, or serve the path "
+                + "from a separate Ingress with allowlist-source-range or auth-url.");
     }
 
     private void Report(

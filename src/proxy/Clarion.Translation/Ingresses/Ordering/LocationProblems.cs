@@ -113,8 +113,8 @@ internal static class LocationProblems
         if (!Create([own]).Covers(Create(snippets.Select(snippet => settings.Inherit(snippet.Ranges)))))
         {
             var error = RoutingReason.SettingIgnored.ToDiagnostic(
-                "Unlike in ingress-nginx, the source ranges of the Ingress or its class admit no client that a "
-                    + $"snippet denies on {host.Description}.",
+                $"A snippet denies clients on {host.Description} that the Ingress or its class allows. Unlike in "
+                    + "ingress-nginx, they stay denied.",
                 "List all clients of the Ingress in the annotation allowlist-source-range.");
             return new IngressProblem(ingress, error with { Effect = DiagnosticEffect.Degraded });
         }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Clarion.CommandLine;
 
 namespace Clarion.Tests.Integration.Commands.Reading;
@@ -76,6 +77,20 @@ public sealed class InstallationCheckTests
             Assert.Matches($"Components +failed .*{expected}", check.Output);
             Assert.DoesNotMatch("(Components|Result) +passed", check.Output);
             Assert.Matches($"(?s){expected}", status.Output);
+        }
+    }
+
+    [Fact]
+    public async Task Proxy_without_the_load_balancer_is_no_problem()
+    {
+        await using var api = await StartAsync("no-speaker no-controller no-pool no-advertisement");
+        Assert.Contains("No controller or speaker", (await RecordedCli.RunAsync(api, "warnings")).Output);
+        api.AddGatewayController();
+
+        foreach (var command in (string[])["warnings", "status", "check --no-connect -v"])
+        {
+            var run = await RecordedCli.RunAsync(api, command);
+            Assert.False(Regex.IsMatch(run.Output, "[Ss]peaker|all pools|Create an IPAddressPool"), run.Output);
         }
     }
 
