@@ -1,5 +1,6 @@
 """Reads the resource usage of a process."""
 
+import contextlib
 import re
 import time
 from pathlib import Path
@@ -13,3 +14,12 @@ def read_private_megabytes(pid):
 def read_cpu_seconds(pid):
     # This is the clock ID that clock_getcpuclockid(3) returns. /proc has a resolution of only 10 ms.
     return time.clock_gettime((~pid << 3) | 2)
+
+
+def count_wakeups(pid):
+    """Returns how often the current threads of a process have gone to sleep."""
+    count = 0
+    for status in Path(f"/proc/{pid}/task").glob("*/status"):
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+            count += int(re.search(r"\nvoluntary_ctxt_switches:\s*(\d+)", status.read_text())[1])
+    return count

@@ -12,17 +12,31 @@ from harness.processes import read_cpu_seconds
 from testcluster.layout import STATE, TOOLS
 from testcluster.system import ClusterError, run
 
-from .products import BODY_BYTES, CERTIFICATE, HTTP_PORT, HTTPS_PORT, SITE
+from .products import BODY_BYTES, CERTIFICATE, HTTP_PORT, HTTPS_PORT, SITE, WEBSOCKET_PORT
 
 _HTTP1 = ["--h1", f"--connect-to=127.0.0.1:{HTTP_PORT}"]
+_TLS = ["--tls13-ciphers=TLS_AES_128_GCM_SHA256", f"--connect-to=127.0.0.1:{HTTPS_PORT}"]
 # Offering only h2 makes the load fail instead of falling back to HTTP/1.1.
-_HTTP2 = ["--npn-list=h2", "--tls13-ciphers=TLS_AES_128_GCM_SHA256", f"--connect-to=127.0.0.1:{HTTPS_PORT}"]
+_HTTP2 = ["--npn-list=h2", *_TLS]
+# The headers of Chromium's request for an image.
+_BROWSER = [f"--header={header}" for header in [
+    "user-agent: Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 Safari/537.36",
+    "accept: image/avif,image/webp,image/apng,image/svg+xml,image/*,*/*;q=0.8",
+    "accept-encoding: gzip, deflate, br, zstd", "accept-language: en-US,en;q=0.9", f"referer: https://{SITE}/",
+    'sec-ch-ua: "Chromium";v="140", "Not=A?Brand";v="24"', "sec-ch-ua-mobile: ?0", 'sec-ch-ua-platform: "Linux"',
+    "sec-fetch-dest: image", "sec-fetch-mode: no-cors", "sec-fetch-site: same-origin", "priority: i",
+    f"cookie: session={'0123456789abcdef' * 8}"]]
 
+SMALL_LOAD = "HTTP/1.1, 100 bytes"
 # The arguments of h2load for each load.
 LOADS = {
-    "HTTP/1.1, 100 bytes": [*_HTTP1, "--clients=64", f"http://{SITE}/small"],
-    "HTTP/2 over TLS, 100 bytes": [*_HTTP2, "--clients=8", "--max-concurrent-streams=8", f"https://{SITE}/small"],
+    SMALL_LOAD: [*_HTTP1, "--clients=64", f"http://{SITE}/small"],
+    "HTTP/1.1 over TLS, 100 bytes": ["--h1", *_TLS, "--clients=64", f"https://{SITE}/small"],
+    "HTTP/2 with a browser's headers, 100 bytes":
+        [*_HTTP2, *_BROWSER, "--clients=8", "--max-concurrent-streams=8", f"https://{SITE}/small"],
     "HTTP/1.1, 1 MB": [*_HTTP1, "--clients=16", f"http://{SITE}/large"],
+    "HTTP/1.1 over TLS, 1 MB": ["--h1", *_TLS, "--clients=16", f"https://{SITE}/large"],
+    "HTTP/1.1, upload of 1 MB": [*_HTTP1, "--clients=16", f"--data={STATE}/www/large", f"http://{SITE}/upload"],
 }
 LATENCY_REQUESTS_PER_SECOND = 1_000
 LATENCY_CLIENTS = 10
@@ -83,6 +97,28 @@ def run_handshakes(count):
         with context.wrap_socket(_connect(HTTPS_PORT), server_hostname=SITE) as connection:
             if not _reaches_backend(connection, SITE):
                 raise ClusterError("An HTTPS request failed, so the result is invalid. Check proxy.log.")
+
+
+@contextlib.contextmanager
+def open_websockets(count):
+    """Holds idle WebSockets over TLS. This process is also their backend."""
+    context = ssl.create_default_context(cafile=CERTIFICATE)
+    upgrade = "Connection: Upgrade\r\nUpgrade: websocket\r\n"
+    with contextlib.ExitStack() as sockets:
+        server = sockets.enter_context(socket.create_server(("127.0.0.1", WEBSOCKET_PORT)))
+        server.settimeout(30)
+        for _ in range(count):
+            # The key and its digest are the example of RFC 6455, section 1.3.
+            client = sockets.enter_context(context.wrap_socket(_connect(HTTPS_PORT), server_hostname=SITE))
+            client.sendall(f"GET /socket HTTP/1.1\r\nHost: {SITE}\r\n{upgrade}Sec-WebSocket-Version: 13\r\n"
+                           "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n".encode())
+            backend = sockets.enter_context(server.accept()[0])
+            backend.recv(4096)
+            backend.sendall(f"HTTP/1.1 101 Switching Protocols\r\n{upgrade}"
+                            "Sec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=\r\n\r\n".encode())
+            if not client.recv(4096).startswith(b"HTTP/1.1 101"):
+                raise ClusterError("A WebSocket was refused, so the result is invalid. Check proxy.log.")
+        yield
 
 
 def is_served(host):

@@ -11,6 +11,7 @@ from testcluster.system import run, start_process, wait_until, write_file
 HOST = "cp"
 BACKEND_IP = lan_ipv4(HOST)
 BACKEND_PORT = 8080
+WEBSOCKET_PORT = 8090
 
 # These are the ports that the gateway controller assigns to the first IngressClass.
 HTTP_PORT = 20_000
@@ -30,6 +31,7 @@ _FORWARDED_HEADERS = [
     ("X-Forwarded-Port", "$server_port", "%[dst_port]"),
     ("X-Forwarded-Proto", "$scheme", "%[ssl_fc,iif(https,http)]"),
 ]
+_UPGRADE = "proxy_http_version 1.1; proxy_set_header Upgrade websocket; proxy_set_header Connection upgrade;"
 # The test cluster starts its processes with a higher GOGC, which is not Traefik's default.
 _TRAEFIK = [
     "env", "GOGC=100", TOOLS / "traefik",
@@ -61,6 +63,14 @@ def start_nginx_backend(name, port):
             root {STATE}/www;
             sendfile on;
             location = /small {{ return 200 {"x" * BODY_BYTES["/small"]}; }}
+            # Unlike "return", this location responds only after it has read the body.
+            location = /upload {{
+                client_body_buffer_size 1m;
+                proxy_pass http://127.0.0.1:{port}/small;
+                proxy_pass_request_body off;
+                proxy_set_header Content-Length "";
+            }}
+            location = /socket {{ proxy_pass http://127.0.0.1:{WEBSOCKET_PORT}; {_UPGRADE} }}
         }}"""))
 
 
@@ -116,7 +126,7 @@ def configure_traefik_from_file():
 
 
 def configure_nginx():
-    """Streams responses like the other proxies. By default, nginx would copy large ones to temporary files."""
+    """Streams bodies like the other proxies. By default, nginx would copy large ones to temporary files."""
     headers = "\n".join(f"proxy_set_header {name} {value};" for name, value, _ in _FORWARDED_HEADERS)
     return _write_nginx_configuration("nginx", f"""
         upstream web {{
@@ -136,10 +146,13 @@ def configure_nginx():
                 proxy_http_version 1.1;
                 proxy_buffers 4 64k;
                 proxy_max_temp_file_size 0;
+                proxy_request_buffering off;
+                client_body_buffer_size 64k;
                 proxy_set_header Connection "";
                 proxy_set_header Host $http_host;
                 {headers}
             }}
+            location = /socket {{ proxy_pass http://web; {_UPGRADE} }}
         }}""")
 
 

@@ -6,7 +6,7 @@ import statistics
 import sys
 import time
 
-from harness.processes import read_cpu_seconds, read_private_megabytes
+from harness.processes import count_wakeups, read_cpu_seconds, read_private_megabytes
 from largecluster.api import INGRESSES, Api
 from largecluster.cluster import run_kubectl, start_api_server
 from largecluster.lan import inside
@@ -21,6 +21,8 @@ POLL_SECONDS = 0.002
 CHANGE_PAUSE_SECONDS = 1
 LOAD_SECONDS = 0.5
 SETTLE_SECONDS = 15
+IDLE_SECONDS = 10
+WEBSOCKET_COUNT = 800
 
 
 def run_proxy(recorder):
@@ -94,35 +96,43 @@ def _alternate(commands, core, rounds):
 def _compare_products(recorder, commands, core):
     recorder.add_version("HAProxy", "haproxy", "-v")
     recorder.add_version("Traefik", TOOLS / "traefik", "version")
+    rounds = recorder.choose(8, quick=1)
     for load in clients.LOADS:
-        for product in _alternate(commands, core, recorder.choose(16, quick=1)):
+        for product in _alternate(commands, core, rounds):
             _measure_load(recorder, product, load)
-    for product in _alternate(commands, core, recorder.choose(16, quick=1)):
+    logging = {"without": commands["Clarion"], "with": [*commands["Clarion"], "--access-log"]}
+    for ratio in _measure_ratios(logging, core, 2 * rounds, clients.SMALL_LOAD):
+        recorder.add(f"{clients.SMALL_LOAD}: added by the access log", "Clarion", (ratio - 1) * 100, "%")
+    for product in _alternate(commands, core, rounds):
         _measure_handshakes(recorder, product)
-    for measure in [_measure_latency, _measure_memory]:
-        for product in _alternate(commands, core, recorder.choose(5, quick=1)):
+    for measure, count in {_measure_latency: 5, _measure_memory: 3, _measure_websockets: 3, _measure_idle: 2}.items():
+        for product in _alternate(commands, core, recorder.choose(count, quick=1)):
             measure(recorder, product)
 
 
 def _compare_builds(recorder, commands, core):
     for load in clients.LOADS:
-        costs = {product: [] for product in commands}
-        for product in _alternate(commands, core, recorder.choose(24, quick=2)):
-            costs[product].append(_measure_load(recorder, product, load))
-        ratios = [new / old for new, old in zip(costs["Clarion"], costs["Baseline"], strict=True)]
+        ratios = _measure_ratios(dict(reversed(commands.items())), core, recorder.choose(24, quick=2), load)
         low, median, high = statistics.quantiles(ratios, method="inclusive")
         measurement = f"{load}: CPU time ratio, median of {len(ratios)} pairs"
         recorder.add(measurement, "Clarion", f"{median:.3f} (quartiles {low:.3f} and {high:.3f})")
         recorder.add(measurement, "Baseline", 1)
 
 
+def _measure_ratios(commands, core, rounds, load):
+    """Returns, for each round, the CPU time per request of the second command divided by that of the first."""
+    costs = {name: [] for name in commands}
+    for name in _alternate(commands, core, rounds):
+        count, cpu_seconds = clients.measure_load(clients.LOADS[load], LOAD_SECONDS, find_process("proxy"))
+        costs[name].append(cpu_seconds / count)
+    return [second / first for first, second in zip(*costs.values(), strict=True)]
+
+
 def _measure_load(recorder, product, load):
-    """Returns the CPU time per request in microseconds."""
     count, cpu_seconds = clients.measure_load(clients.LOADS[load], LOAD_SECONDS, find_process("proxy"))
-    microseconds = cpu_seconds / count * 1e6
-    recorder.add(f"{load}: requests per second", product, count / LOAD_SECONDS)
-    recorder.add(f"{load}: CPU time per request", product, microseconds, "µs")
-    return microseconds
+    if load == clients.SMALL_LOAD:
+        recorder.add(f"{load}: requests per second", product, count / LOAD_SECONDS)
+    recorder.add(f"{load}: CPU time per request", product, cpu_seconds / count * 1e6, "µs")
 
 
 def _measure_handshakes(recorder, product):
@@ -149,9 +159,30 @@ def _measure_memory(recorder, product):
     recorder.add("Memory after start-up", product, read_private_megabytes(pid), "MB")
     loaded_megabytes = 0
     for arguments in clients.LOADS.values():
-        clients.run_load(arguments, recorder.choose(3, quick=LOAD_SECONDS))
+        clients.run_load(arguments, recorder.choose(1.5, quick=LOAD_SECONDS))
         loaded_megabytes = max(loaded_megabytes, read_private_megabytes(pid))
     recorder.add("Highest memory after a load", product, loaded_megabytes, "MB")
+
+
+def _measure_websockets(recorder, product):
+    pid = find_process("proxy")
+    # The first handshakes initialize the TLS library.
+    clients.run_handshakes(10)
+    before = read_private_megabytes(pid)
+    count = recorder.choose(WEBSOCKET_COUNT, quick=10)
+    with clients.open_websockets(count):
+        kilobytes = (read_private_megabytes(pid) - before) * 1000 / count
+    recorder.add("Memory per idle WebSocket over TLS", product, kilobytes, "KB")
+
+
+def _measure_idle(recorder, product):
+    """Measures after one request, so the proxy has an idle connection to the backend."""
+    pid = find_process("proxy")
+    seconds = recorder.choose(IDLE_SECONDS, quick=1)
+    time.sleep(seconds / 4)
+    before = count_wakeups(pid)
+    time.sleep(seconds)
+    recorder.add("Wake-ups per second while idle", product, (count_wakeups(pid) - before) / seconds)
 
 
 def _stop_proxy():
