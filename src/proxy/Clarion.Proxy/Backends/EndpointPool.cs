@@ -1,3 +1,4 @@
+using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Backends.Dns;
 using Clarion.Proxy.Telemetry;
 
@@ -87,8 +88,11 @@ internal sealed class EndpointPool : IEndpointSelector
     {
         var next = addresses.Distinct().ToDictionary(
             address => address, address => Find(address) ?? new BackendEndpoint(address, this, time));
+        var hasRemovals = !endpointsByAddress.Keys.All(next.ContainsKey);
         endpointsByAddress = next;
         readyEndpoints = [.. next.Values];
+        if (hasRemovals)
+            SilenceMonitor.OnEndpointsRemoved();
     }
 
     public bool Contains(BackendEndpoint endpoint) => Find(endpoint.Address) == endpoint;

@@ -7,9 +7,16 @@ namespace Clarion.Proxy.Backends.Connections;
 /// connections if there are too many. One timer scans all connections, so a request needs no timer, no cancellation
 /// registration and no shared counter.
 /// </summary>
+/// <remarks>
+/// The scans repeat while requests start or end. Afterward, the timer waits for the earliest deadline. A request that
+/// outlasts a scan, such as a WebSocket, gets a registration that reports the disconnection of its client.
+/// </remarks>
 internal sealed class ConnectionReaper : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>The longest delay of the timer. Deadlines can exceed the range of a timer.</summary>
+    private static readonly TimeSpan MaxDelay = TimeSpan.FromHours(1);
 
     private readonly ConcurrentDictionary<Http1Connection, bool> connections = new();
 
@@ -22,18 +29,39 @@ internal sealed class ConnectionReaper : IDisposable
     private readonly long maxIdleBytes;
     private readonly TimeProvider time;
     private readonly ITimer timer;
+    private readonly Lock timerGate = new();
     private long lastSweepAt;
+
+    /// <summary>Whether <see cref="Wake"/> was called since the last sweep began.</summary>
+    private volatile bool hasChanges;
+
+    /// <summary>Whether a sweep is running or due within <see cref="Interval"/>.</summary>
+    private bool isAwake;
 
     /// <param name="maxIdleBytes">See <see cref="Capacity.ProxyLimits.IdleUpstreamBytes"/>.</param>
     public ConnectionReaper(long maxIdleBytes, TimeProvider time)
     {
         this.maxIdleBytes = maxIdleBytes;
         this.time = time;
-        timer = time.CreateTimer(_ => Sweep(), null, Interval, Interval);
+        timer = time.CreateTimer(_ => Sweep(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>The time of the last sweep, in <see cref="TimeProvider"/> timestamp ticks.</summary>
     public long LastSweepAt => Volatile.Read(ref lastSweepAt);
+
+    /// <summary>Makes sure that a sweep follows. Call this method after a connection has changed.</summary>
+    public void Wake()
+    {
+        if (hasChanges)
+            return;
+        lock (timerGate)
+        {
+            hasChanges = true;
+            if (!isAwake)
+                timer.Change(Interval, Timeout.InfiniteTimeSpan);
+            isAwake = true;
+        }
+    }
 
     public void Add(Http1Connection connection) => connections.TryAdd(connection, true);
 
@@ -57,12 +85,23 @@ internal sealed class ConnectionReaper : IDisposable
 
     private void Sweep()
     {
+        bool hadChanges;
+        lock (timerGate)
+        {
+            hadChanges = hasChanges;
+            hasChanges = false;
+            isAwake = true;
+        }
+
         var now = time.GetTimestamp();
         Volatile.Write(ref lastSweepAt, now);
+        var nextDeadline = long.MaxValue;
         foreach (var (connection, _) in connections)
         {
             // This also closes the idle connections to endpoints that no longer exist.
-            if (connection.CloseIfExpired(now))
+            if (connection.CloseIfExpired(now) is { } deadline)
+                nextDeadline = Math.Min(nextDeadline, deadline);
+            else
                 connections.TryRemove(connection, out _);
         }
 
@@ -73,6 +112,21 @@ internal sealed class ConnectionReaper : IDisposable
             CloseExcessIdleConnections();
             idleConnections.Clear();
         }
+
+        // Wake reads its flag without a lock, so this sweep may have missed a change. One more sweep sees it.
+        lock (timerGate)
+        {
+            isAwake = hadChanges || hasChanges;
+            timer.Change(isAwake ? Interval : GetDelay(now, nextDeadline), Timeout.InfiniteTimeSpan);
+        }
+    }
+
+    private TimeSpan GetDelay(long now, long deadline)
+    {
+        if (deadline == long.MaxValue)
+            return Timeout.InfiniteTimeSpan;
+        var seconds = (double)(deadline - now) / time.TimestampFrequency;
+        return TimeSpan.FromSeconds(Math.Clamp(seconds, Interval.TotalSeconds, MaxDelay.TotalSeconds));
     }
 
     private void CloseExcessIdleConnections()

@@ -13,7 +13,8 @@ namespace Clarion.Proxy.Backends.Connections;
 /// </summary>
 /// <param name="tls">The TLS stream on top of the socket, or null for cleartext.</param>
 /// <param name="upstream">The TLS settings that the connection was opened with.</param>
-internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Upstream upstream) : IDisposable
+internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Upstream upstream, ConnectionReaper reaper)
+    : IDisposable
 {
     /// <summary>
     /// The size of the connection's dedicated buffer, in bytes. It is not rented, because the shared pool holds too few
@@ -37,6 +38,7 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
     private int unreadEnd;
     private long deadline = long.MaxValue;
     private CancellationToken clientDisconnected;
+    private CancellationTokenRegistration disconnectRegistration;
 
     /// <summary>The memory that the client's connection is charged for large response headers, in bytes.</summary>
     private long chargedBytes;
@@ -111,6 +113,7 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
         // Only EndRequest needs the lock, so that the reaper never applies these values to a later request.
         clientDisconnected = disconnectToken;
         Volatile.Write(ref deadline, requestDeadline);
+        reaper.Wake();
     }
 
     /// <summary>Removes the deadline. The timeouts of a rule do not apply to an upgraded connection.</summary>
@@ -131,6 +134,7 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
     {
         lock (gate)
             deadline = 0;
+        reaper.Wake();
     }
 
     /// <summary>Returns the cause of an exception that occurred during the current request.</summary>
@@ -153,7 +157,10 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
         {
             deadline = IdleUntil;
             clientDisconnected = default;
+            disconnectRegistration.Unregister();
+            disconnectRegistration = default;
         }
+
         Timer = null;
         buffer = [];
         ResponseHeaders.Clear();
@@ -165,16 +172,23 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
     /// Closes the connection if its deadline has passed or its client has disconnected. Only the reaper calls this
     /// method.
     /// </summary>
-    /// <returns>True if the connection is closed.</returns>
-    public bool CloseIfExpired(long now)
+    /// <returns>The deadline, or null if the connection is closed.</returns>
+    public long? CloseIfExpired(long now)
     {
         lock (gate)
         {
-            if (now < deadline && !clientDisconnected.IsCancellationRequested)
-                return false;
-            Dispose();
-            return true;
+            if (now >= deadline || clientDisconnected.IsCancellationRequested)
+            {
+                Dispose();
+                return null;
+            }
+
+            if (disconnectRegistration == default)
+                disconnectRegistration = clientDisconnected.UnsafeRegister(WakeReaper, reaper);
+            return deadline;
         }
+
+        static void WakeReaper(object? state) => ((ConnectionReaper)state!).Wake();
     }
 
     /// <exception cref="SocketException">The cleartext connection has failed.</exception>

@@ -39,6 +39,7 @@ internal sealed class Http1Pool(bool isPrivate = false)
         lock (idleConnections)
         {
             idleConnections.Add(new IdleConnection(connection, reaper.LastSweepAt));
+            reaper.Wake();
             if (!isTracked && !isPrivate)
             {
                 isTracked = true;

@@ -105,11 +105,12 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint, AddressFamily fam
     /// probed in every check and gets less time to reply. If it replies, it can finish its requests.
     /// </summary>
     /// <param name="onlyIfRemoved">Whether to skip the check if the endpoint is ready and not suspect.</param>
-    public void CloseIfSilent(bool onlyIfRemoved)
+    /// <returns>Whether the endpoint is removed or suspect, so that the socket needs another check soon.</returns>
+    public bool CloseIfSilent(bool onlyIfRemoved)
     {
         var isRemoved = endpoint.IsRemoved;
         if (onlyIfRemoved && !isRemoved && !isSuspect)
-            return;
+            return false;
         try
         {
             var wasSuspect = isSuspect;
@@ -124,10 +125,10 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint, AddressFamily fam
 
             // The kernel counts a packet when it sends it, so the reply to the last one can still be on its way.
             if (!wasSuspect || !isSuspect)
-                return;
+                return isSuspect || isRemoved;
             // An endpoint can exit after it has sent a response that a slow client has not received yet.
             if (Available > 0)
-                return;
+                return true;
             IsSilent = true;
             endpoint.MarkSilent();
             Close(timeout: 0);
@@ -136,6 +137,8 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint, AddressFamily fam
         {
             // The connection was closed concurrently.
         }
+
+        return false;
     }
 
     protected override void Dispose(bool disposing)

@@ -92,7 +92,8 @@ internal sealed class MemoryBudget : IDisposable
     {
         while (!stopped.IsSet)
         {
-            checkDue.Wait(SocketSampleInterval);
+            if (!checkDue.Wait(SocketSampleInterval))
+                WaitForFirstCharge();
             Volatile.Write(ref socketBytes, ReadSocketBytes());
             var usedBytes = UsedBytes;
             if (usedBytes > Limit)
@@ -107,6 +108,19 @@ internal sealed class MemoryBudget : IDisposable
             Volatile.Write(ref nextCheckBytes, Math.Min(nextSampleBytes, Limit - socketBytes));
             Volatile.Write(ref isSignaled, 0);
         }
+    }
+
+    /// <summary>Sleeps while there is no connection whose socket buffers could grow.</summary>
+    private void WaitForFirstCharge()
+    {
+        if (chargedBytes.Sum != 0)
+            return;
+
+        // From now on, every charge signals. The second test sees a charge that came earlier.
+        Volatile.Write(ref socketBytes, ReadSocketBytes());
+        Interlocked.Exchange(ref nextCheckBytes, long.MinValue);
+        if (chargedBytes.Sum == 0)
+            checkDue.Wait();
     }
 
     private long ReadSocketBytes()

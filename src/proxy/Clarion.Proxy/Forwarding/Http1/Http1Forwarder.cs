@@ -44,7 +44,7 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
                 attempt.Endpoint, protocol, attempt.IsLastResort, deadlineSource.Token,
                 attempt.Settings?.ConnectTimeout);
             socket.SkipTimeWait();
-            connection = new Http1Connection(socket, stream as SslStream, attempt.Upstream);
+            connection = new Http1Connection(socket, stream as SslStream, attempt.Upstream, reaper);
         }
         catch (Exception exception) when (exception is UpstreamException or OperationCanceledException)
         {
