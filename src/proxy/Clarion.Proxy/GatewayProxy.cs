@@ -23,12 +23,12 @@ namespace Clarion.Proxy;
 /// The directory with the mutual TLS credentials. See <see cref="ProxyTrust.CreateClientOptions"/>.
 /// </param>
 /// <param name="snapshotFile">The file that keeps the last snapshot across restarts, or null to keep none.</param>
-/// <param name="isAccessLogEnabled">Whether to log every request.</param>
+/// <param name="accessLogOutput">The stream that gets a line for every request, or null.</param>
 public sealed partial class GatewayProxy(
     DnsEndPoint controller,
     string credentialsDirectory,
     string? snapshotFile,
-    bool isAccessLogEnabled,
+    Stream? accessLogOutput,
     TimeProvider time,
     ILogger logger) : IDisposable
 {
@@ -68,7 +68,9 @@ public sealed partial class GatewayProxy(
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var limits = ProxyLimits.CreateForProcess() with { Disk = new BodyDisk(MinFreeDiskPercent) };
-        await using var server = new ProxyServer(logger, statistics, time, isAccessLogEnabled, limits);
+        using var accessLog =
+            accessLogOutput is null ? null : new LogBuffer(accessLogOutput, statistics.CountDroppedLogLines);
+        await using var server = new ProxyServer(logger, statistics, time, accessLog, limits);
         dnsBackends = server.DnsBackends;
         // The host name of a pod is the pod's name.
         var client = new SnapshotClient(

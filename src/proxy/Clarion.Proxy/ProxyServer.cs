@@ -63,11 +63,11 @@ internal sealed class ProxyServer : IAsyncDisposable
     private volatile bool hasNewConnection;
 
     /// <param name="statistics">The metrics to update.</param>
-    /// <param name="isAccessLogEnabled">Whether to log every request.</param>
+    /// <param name="accessLog">The log that gets a line for every request, or null.</param>
     /// <param name="limits">The capacity, or null to derive it from the limits of the process.</param>
     /// <param name="accessOptions">The environment of the access controls, or null for the defaults.</param>
     public ProxyServer(
-        ILogger logger, RequestStatistics statistics, TimeProvider time, bool isAccessLogEnabled = false,
+        ILogger logger, RequestStatistics statistics, TimeProvider time, LogBuffer? accessLog = null,
         ProxyLimits? limits = null, AccessOptions? accessOptions = null)
     {
         TlsDefaults.Enable();
@@ -85,7 +85,7 @@ internal sealed class ProxyServer : IAsyncDisposable
         currentSnapshot = new ServedSnapshot(RoutingSnapshot.Empty, certificates, backends);
         var mirrors = new RequestMirrors(Capacity, statistics.Failures, time, logger);
         access = new AccessState(accessOptions ?? new AccessOptions(), DnsBackends, time, logger);
-        var recorder = new RequestRecorder(statistics, logger, isAccessLogEnabled);
+        var recorder = new RequestRecorder(statistics, logger, accessLog);
         proxy = new HttpProxy(GetSnapshot, Capacity, mirrors, access, time, recorder);
         dispatcher = new ConnectionDispatcher(
             GetSnapshot, port => servers[GetMaxHeaderBytes(port)], streams, Capacity, access, time,

@@ -255,7 +255,7 @@ public sealed class DistributionTests : IAsyncDisposable
         rig.Run(async token =>
         {
             using var proxy = new GatewayProxy(
-                new DnsEndPoint("127.0.0.1", leader.Port), rig.Folder, null, false, TimeProvider.System, rig.Logs);
+                new DnsEndPoint("127.0.0.1", leader.Port), rig.Folder, null, null, TimeProvider.System, rig.Logs);
             await proxy.RunAsync(token);
         });
 
@@ -281,7 +281,7 @@ public sealed class DistributionTests : IAsyncDisposable
         otherListener.Start();
         var leader = rig.StartReplica(isLeader: true);
         using var proxy = new GatewayProxy(
-            new DnsEndPoint("127.0.0.1", leader.Port), rig.Folder, null, false, TimeProvider.System, rig.Logs);
+            new DnsEndPoint("127.0.0.1", leader.Port), rig.Folder, null, null, TimeProvider.System, rig.Logs);
         rig.Run(proxy.RunAsync);
 
         await ServeAsync();
@@ -315,7 +315,7 @@ public sealed class DistributionTests : IAsyncDisposable
         var leader = rig.StartReplica(isLeader: true);
         using var shutdown = new CancellationTokenSource();
         using var proxy = new GatewayProxy(
-            new DnsEndPoint("127.0.0.1", leader.Port), rig.Folder, null, false, TimeProvider.System, rig.Logs);
+            new DnsEndPoint("127.0.0.1", leader.Port), rig.Folder, null, null, TimeProvider.System, rig.Logs);
         var run = proxy.RunAsync(shutdown.Token);
         await PublishAndWaitAsync(leader, AllowOnly("127.0.0.0/8"));
         using var client = await LoopbackClient.ConnectAsync("127.0.0.1", port);

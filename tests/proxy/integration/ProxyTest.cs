@@ -34,7 +34,7 @@ public abstract class ProxyTest : IAsyncLifetime
             Disk = disk ?? defaults.Disk,
         };
         Statistics = new RequestStatistics(time);
-        Proxy = new ProxyServer(Logs, Statistics, time, isAccessLogEnabled: true, limits, accessOptions);
+        Proxy = new ProxyServer(Logs, Statistics, time, TestAccessLog.Create(Logs), limits, accessOptions);
     }
 
     protected static CancellationToken Cancellation => TestContext.Current.CancellationToken;

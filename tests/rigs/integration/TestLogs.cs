@@ -7,13 +7,28 @@ namespace Clarion.Tests.Integration;
 internal sealed class TestLogs : ILoggerFactory, ILogger
 {
     private readonly ConcurrentQueue<(LogLevel Level, string Text)> lines = [];
+    private (IDisposable Owner, Action Flush)? bufferedSource;
 
-    public IEnumerable<string> Lines => lines.Select(line => line.Text);
+    public IEnumerable<string> Lines
+    {
+        get
+        {
+            bufferedSource?.Flush();
+            return lines.Select(line => line.Text);
+        }
+    }
 
     public IEnumerable<string> Warnings =>
         lines.Where(line => line.Level >= LogLevel.Warning).Select(line => line.Text);
 
-    public void Clear() => lines.Clear();
+    /// <summary>Adds a source that buffers its lines. It is disposed with this object.</summary>
+    public void Attach(IDisposable owner, Action flush) => bufferedSource = (owner, flush);
+
+    public void Clear()
+    {
+        bufferedSource?.Flush();
+        lines.Clear();
+    }
 
     public ILogger CreateLogger(string categoryName) => this;
 
@@ -34,7 +49,5 @@ internal sealed class TestLogs : ILoggerFactory, ILogger
         Func<TState, Exception?, string> formatter) =>
         lines.Enqueue((logLevel, $"{formatter(state, exception)}{(exception is null ? "" : $"\n{exception}")}"));
 
-    public void Dispose()
-    {
-    }
+    public void Dispose() => bufferedSource?.Owner.Dispose();
 }

@@ -23,9 +23,12 @@ internal static class Logging
         HelpName = "LEVEL",
     };
 
-    public static ILoggerFactory Create(LogLevel level) => LoggerFactory.Create(logging =>
+    /// <param name="neverBlocks">Whether to drop entries, and log their number, while the output is too slow.</param>
+    public static ILoggerFactory Create(LogLevel level, bool neverBlocks = false) => LoggerFactory.Create(logging =>
     {
         logging.SetMinimumLevel(level);
+        if (neverBlocks)
+            logging.AddConsole(console => console.QueueFullMode = ConsoleLoggerQueueFullMode.DropWrite);
         if (Console.IsOutputRedirected)
         {
             logging.Services.AddSingleton<ConsoleFormatter, JsonLinesFormatter>();
@@ -40,6 +43,9 @@ internal static class Logging
             format.TimestampFormat = "HH:mm:ss.fff ";
         });
     });
+
+    /// <summary>Opens standard output. The runtime does not interleave its writes with those of the loggers.</summary>
+    public static Stream OpenOutput() => Console.OpenStandardOutput();
 
     public static Setting<string> CreateOtlpEndpointSetting() => new(
         "--otlp-endpoint", "OTEL_EXPORTER_OTLP_ENDPOINT",

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Clarion.Proxy.Requests;
 
 /// <summary>Records a completed request in the metrics, the failure log and the access log.</summary>
-internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logger, bool isAccessLogEnabled)
+internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logger, LogBuffer? accessLog)
 {
     /// <summary>The length limit for the name of a dropped header, which the client chooses.</summary>
     private const int MaxHeaderNameLength = 64;
@@ -28,8 +28,8 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
         RecordFailures(exchange);
         RecordResult(exchange);
         RecordDroppedHeader(exchange);
-        if (isAccessLogEnabled && exchange.Rule is not { IsUnlogged: true })
-            AccessLog.Write(logger, exchange);
+        if (accessLog is not null && exchange.Rule is not { IsUnlogged: true })
+            AccessLog.Write(accessLog, exchange);
     }
 
     private static FailureKey CreateKey(Exchange exchange, Failure failure)

@@ -24,6 +24,7 @@ internal sealed class RequestStatistics : IDisposable
     private readonly ConcurrentDictionary<string, long> errors = new(StringComparer.Ordinal);
     private readonly Histogram<double> durations;
     private RouteSeries? overflowSeries;
+    private long droppedLogLines;
 
     public RequestStatistics(TimeProvider time)
     {
@@ -64,6 +65,8 @@ internal sealed class RequestStatistics : IDisposable
 
     /// <param name="reason">A label value from a small, fixed set.</param>
     public void CountError(string reason) => errors.AddOrUpdate(reason, 1, (_, count) => count + 1);
+
+    public void CountDroppedLogLines(int count) => Interlocked.Add(ref droppedLogLines, count);
 
     /// <param name="route">The NAMESPACE/NAME of the route, or an empty string if no rule matched.</param>
     /// <param name="status">The HTTP status code of the response.</param>
@@ -116,6 +119,9 @@ internal sealed class RequestStatistics : IDisposable
             () => DroppedHeaders.Measure().Select(series => new Measurement<long>(
                 series.Value, series.Tags.ToArray().Where(tag => tag.Key == "route"))),
             null, "Requests that lost a header because its name has an underscore or other punctuation than hyphens.");
+        meter.CreateObservableCounter(
+            "clarion_gateway_access_log_dropped_lines_total", () => Volatile.Read(ref droppedLogLines), null,
+            "Lines of the access log that were dropped, because standard output was too slow or failed.");
         meter.CreateObservableGauge(
             "clarion_gateway_unhealthy_endpoints", () => MeasureUnhealthyEndpoints(), null,
             "Endpoints of a backend that fail an active health check of the routes in a namespace.");

@@ -31,7 +31,7 @@ public abstract class IngressProxyTest : IAsyncLifetime
     protected IngressProxyTest()
     {
         proxy = new ProxyServer(
-            Logs, Statistics, TimeProvider.System, isAccessLogEnabled: true, ProxyLimits.CreateForProcess());
+            Logs, Statistics, TimeProvider.System, TestAccessLog.Create(Logs), ProxyLimits.CreateForProcess());
         Cluster.FindProxyPort = (_, port) => port == 80 ? httpPort : httpsPort;
     }
 

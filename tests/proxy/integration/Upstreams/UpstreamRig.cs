@@ -32,7 +32,7 @@ internal sealed class UpstreamRig : IAsyncDisposable
         IsHttp2 = protocol is UpstreamProtocol.H2c or UpstreamProtocol.Http2OverTls;
         time ??= TimeProvider.System;
         Statistics = new RequestStatistics(time);
-        proxy = new ProxyServer(Logs, Statistics, time, isAccessLogEnabled: true, limits);
+        proxy = new ProxyServer(Logs, Statistics, time, TestAccessLog.Create(Logs), limits);
         Client = CreateClient();
         Rule = new HttpRule(
             "a/www", [""], [new Api.Gateways.HttpRouteMatch()], [],

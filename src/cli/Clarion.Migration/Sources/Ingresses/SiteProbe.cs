@@ -1,4 +1,3 @@
-using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Migration.Verification;
 using Clarion.Routing.Matching;

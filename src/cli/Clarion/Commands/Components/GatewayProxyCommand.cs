@@ -97,7 +97,7 @@ internal sealed class GatewayProxyCommand : DocumentedCommand
 
     private async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
-        using var loggers = Logging.Create(parsed.GetRequiredValue(logLevel));
+        using var loggers = Logging.Create(parsed.GetRequiredValue(logLevel), neverBlocks: true);
         var logger = loggers.CreateLogger("Clarion");
         ComponentProcess.Initialize(Name, logger);
         var controllerEndpoint = parsed.GetRequiredValue(controller);
@@ -107,9 +107,10 @@ internal sealed class GatewayProxyCommand : DocumentedCommand
         // The HTTP/2 client buffers a response up to its flow-control window, which otherwise grows to 16 MiB.
         Environment.SetEnvironmentVariable(
             "DOTNET_SYSTEM_NET_HTTP_SOCKETSHTTPHANDLER_FLOWCONTROL_MAXSTREAMWINDOWSIZE", "262144");
+        using var accessLogOutput = parsed.GetValue(accessLog) ? Logging.OpenOutput() : null;
         using var proxy = new GatewayProxy(
             controllerEndpoint, parsed.GetRequiredValue(credentials),
-            parsed.GetRequiredValue(snapshotFile) is { Length: > 0 } file ? file : null, parsed.GetValue(accessLog),
+            parsed.GetRequiredValue(snapshotFile) is { Length: > 0 } file ? file : null, accessLogOutput,
             TimeProvider.System, logger)
         {
             MinFreeDiskPercent = parsed.GetValue(minFreeDiskPercent),
