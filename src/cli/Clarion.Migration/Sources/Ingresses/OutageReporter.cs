@@ -46,9 +46,8 @@ internal static class OutageReporter
             if (isExplained || outage.Kind is OutageKind.OtherRoute or OutageKind.InvalidBackend)
                 continue;
 
-            // An unknown controller may have a default certificate, and a trusted proxy may terminate TLS.
-            var isCertain = outage.Kind != OutageKind.NoCertificate
-                || (plan.Installation is not null && plan.Policy?.Spec["clientIP"] is null);
+            // Unlike ingress-nginx, an unknown controller may have had no default certificate.
+            var isCertain = outage.Kind != OutageKind.NoCertificate || plan.Installation is not null;
             var owner = plan.Ingresses.Find(
                 other => other.Key != site.Key && IngressNames.GetName(other.Key) == outage.Route);
             var (detail, fix) = Describe(outage.Kind);
@@ -118,8 +117,7 @@ internal static class OutageReporter
     {
         OutageKind.NoCertificate => (
             "would fail, because the host has no certificate",
-            $"Set {IngressClassAnnotations.DefaultCertificate} on the class. If another proxy terminates TLS, list it "
-                + "in clientIP.trustedProxies."),
+            $"Set {IngressClassAnnotations.DefaultCertificate} on the class to a Secret or to self-signed."),
         OutageKind.Login => ("would require the login", "Move the path to an Ingress and a class without a login."),
         OutageKind.AddedRedirect => (
             "would be redirected to HTTPS, which loops behind a proxy that terminates TLS",

@@ -43,6 +43,9 @@ internal static class HarmlessDirectives
     /// <summary>Returns whether a directive can be ignored with a warning.</summary>
     public static bool CanIgnore(string[] words)
     {
+        if (words is ["add_header", _, "$upstream_cache_status", .. [] or ["always"]])
+            return true;
+
         // A missing semicolon turns a restriction into arguments, and the page for 401 or 403 can be a sign-in page.
         var mayRestrict = words.Any(word => word is "allow" or "deny" or "return" or "internal" or "401" or "403");
         return words is [var name, _, ..] && !mayRestrict

@@ -45,6 +45,7 @@ public sealed class MigrateVerdictTests : IDisposable
     [InlineData("N/use-regex: 'true'", "/[[:alpha:]]+$")]
     [InlineData("N/app-root: /app", "/")]
     [InlineData("N/rewrite-target: ''", "/")]
+    [InlineData("N/configuration-snippet: 'add_header X-Cache $upstream_cache_status;'", "/")]
     [InlineData("N/permanent-redirect: 'https://new.example$uri'", "/")]
     [InlineData("N/server-snippet: 'location /private { return 404; }'", "/private")]
     [InlineData("N/server-snippet: 'deny all;'", "/")]
@@ -115,6 +116,15 @@ public sealed class MigrateVerdictTests : IDisposable
     {
         var run = await MigrateAsync(Values, CreateSite("shop", "N/ssl-passthrough: 'true'"));
         Assert.Equal("leave-behind:Ingress/edge/shop", $"{Assert.Single(GetOutages(run.Output, "shop"))["id"]}");
+    }
+
+    [Fact]
+    public async Task Redirect_without_a_certificate_stops_working_even_behind_a_trusted_proxy()
+    {
+        const string Config = "{use-forwarded-headers: true, ssl-reject-handshake: true}";
+        var run = await MigrateAsync(
+            Values.Replace("{}", Config, StringComparison.Ordinal), CreateSite("shop", "N/force-ssl-redirect: 'true'"));
+        Assert.Contains("no certificate", $"{Assert.Single(GetOutages(run.Output, "shop"))["detail"]}");
     }
 
     [Fact]

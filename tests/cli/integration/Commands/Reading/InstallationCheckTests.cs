@@ -84,12 +84,13 @@ public sealed class InstallationCheckTests
     public async Task Proxy_without_the_load_balancer_is_no_problem()
     {
         await using var api = await StartAsync("no-speaker no-controller no-pool no-advertisement");
-        Assert.Contains("No controller or speaker", (await RecordedCli.RunAsync(api, "warnings")).Output);
+        Assert.Contains("not installed", (await RecordedCli.RunAsync(api, "warnings")).Error);
         api.AddGatewayController();
 
         foreach (var command in (string[])["warnings", "status", "check --no-connect -v"])
         {
             var run = await RecordedCli.RunAsync(api, command);
+            Assert.NotEmpty(run.Output);
             Assert.False(Regex.IsMatch(run.Output, "[Ss]peaker|all pools|Create an IPAddressPool"), run.Output);
         }
     }
