@@ -28,7 +28,8 @@ internal sealed class TestAccessLog : MemoryStream
             if (buffer[range].IsEmpty)
                 continue;
             var line = JsonNode.Parse(buffer[range])!;
-            var text = $"{line["method"]} {line["host"]}{line["target"]} {line["status"]} in {line["micros"]} us, "
+            var millis = (long)line["micros"]! / 1_000;
+            var text = $"{line["method"]} {line["host"]}{line["target"]} {line["status"]} in {millis} ms, "
                 + string.Concat(Fields.Select(name => $"{name} {line[name]}, "))
                 + $"traceparent {line["traceParent"]}, request ID {line["requestId"]}";
             logs.Log(LogLevel.Information, default, text, null, (state, _) => state);

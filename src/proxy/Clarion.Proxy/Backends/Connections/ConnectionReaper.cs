@@ -9,7 +9,7 @@ namespace Clarion.Proxy.Backends.Connections;
 /// </summary>
 /// <remarks>
 /// The scans repeat while requests start or end. Afterward, the timer waits for the earliest deadline. A request that
-/// outlasts a scan, such as a WebSocket, gets a registration that reports the disconnection of its client.
+/// outlasts a scan, such as a WebSocket, gets a registration that closes it when its client disconnects.
 /// </remarks>
 internal sealed class ConnectionReaper : IDisposable
 {

@@ -184,11 +184,11 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
             }
 
             if (disconnectRegistration == default)
-                disconnectRegistration = clientDisconnected.UnsafeRegister(WakeReaper, reaper);
+                disconnectRegistration = clientDisconnected.UnsafeRegister(OnDisconnected, this);
             return deadline;
         }
 
-        static void WakeReaper(object? state) => ((ConnectionReaper)state!).Wake();
+        static void OnDisconnected(object? state) => ((Http1Connection)state!).CloseIfAbandoned();
     }
 
     /// <exception cref="SocketException">The cleartext connection has failed.</exception>
@@ -256,6 +256,16 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
         isDisposed = true;
         socket.Dispose();
         tls?.Dispose();
+    }
+
+    private void CloseIfAbandoned()
+    {
+        lock (gate)
+        {
+            // The connection may already belong to another request.
+            if (clientDisconnected.IsCancellationRequested)
+                reaper.Close(this);
+        }
     }
 
     private ValueTask<int> StartReceiveAsync(Memory<byte> memory, CancellationToken cancellationToken)
