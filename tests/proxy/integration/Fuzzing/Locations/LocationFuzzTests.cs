@@ -201,12 +201,15 @@ public sealed class LocationFuzzTests : AnnotationTest
                 if (nginx == proxy || DiffersOnlyInSpelling(target, ingresses, nginx, proxy))
                     continue;
 
-                // A path without a backend does not inherit source ranges.
-                if (hasSnippets && (nginx.Status, proxy.Status) is (403, 404))
+                // A path without a backend does not inherit source ranges, and an ambiguous one is rejected first.
+                if (hasSnippets && (nginx.Status, proxy.Status) is (403, 404 or 400))
                     continue;
 
-                // As documented, a client must pass the source ranges before an annotation redirects it.
-                if (hasSnippets && proxy.Status == 403 && ingresses.Exists(item => item.Redirect == nginx.Detail))
+                // A client must pass the source ranges before an annotation or a missing slash redirects it.
+                var isRedirectOfIngress = ingresses.Exists(item => item.Redirect == nginx.Detail)
+                    || (nginx.Status == 301 && nginx.Detail.EndsWith('/'))
+                    || (nginx.Status == 302 && ingresses.Exists(item => item.RewriteTarget is ['h', ..]));
+                if (isRedirectOfIngress && proxy.Status == 403 && model.HasSourceRanges)
                     continue;
                 if (proxy.Status == 400
                     && await MayRefuseAsync(target, nginx, model, url => GetAsync(client, port, host, url)))

@@ -42,6 +42,9 @@ internal sealed class NginxServerModel
             .Any(path => path.StartsWith(prefix.Path, StringComparison.Ordinal))
         && (UsesRegex || SnippetLocations.Any(item => item.Modifier is ['~', ..])));
 
+    /// <summary>Whether the snippet denies clients outside of its locations.</summary>
+    public bool HasSourceRanges => snippet.Any(line => Regex.IsMatch(line, "^(?!location).*deny"));
+
     private IEnumerable<(string Modifier, string Path)> SnippetLocations =>
         from directive in snippet
         let match = Regex.Match(directive, @"^location (=|\^~|~\*|~|) ?(\S+)")
