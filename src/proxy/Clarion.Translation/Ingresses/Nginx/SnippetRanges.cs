@@ -44,7 +44,8 @@ internal sealed class SnippetRanges
         else if (range is not null && !TryDeny(range.Value))
             return false;
         isComplete = range is null;
-        Result = new SourceRangeRule(isComplete && action == "deny" ? allowed : null, denied.Count > 0 ? denied : null);
+        var allowList = isComplete && action == "deny" ? allowed : null;
+        Result = new SourceRangeRule(allowList, denied.Count > 0 ? denied : null);
         return true;
     }
 

@@ -99,10 +99,14 @@ internal sealed class NginxServerModel
     }
 
     /// <summary>Returns whether a location of the snippet matches a path if the case is ignored.</summary>
-    public bool HasSnippetLocation(string path) => SnippetLocations.Any(item => Regex.IsMatch(
-        path,
-        item.Modifier is ['~', ..] ? item.Path : $"^{item.Path}{(item.Modifier == "=" ? "$" : "")}",
-        RegexOptions.IgnoreCase));
+    public bool HasSnippetLocation(string path) => SnippetLocations
+        .Select(item => item.Modifier switch
+        {
+            ['~', ..] => item.Path,
+            "=" => $"^{item.Path}$",
+            _ => $"^{item.Path}",
+        })
+        .Any(pattern => Regex.IsMatch(path, pattern, RegexOptions.IgnoreCase));
 
     /// <summary>Splits a plain prefix into a location with a slash and, unless it exists, an exact location.</summary>
     private static List<Location> Expand(Location location, List<Location> declared)
