@@ -23,7 +23,8 @@ public sealed class IngressChartTests
 
         Assert.Contains("component: gateway-proxy", lines);
         Assert.Contains("ingress.clarion-lb.dev/default-certificate: \"self-signed\"", lines);
-        Assert.DoesNotContain("kind: DaemonSet", lines);
+        Assert.Single(lines, "kind: DaemonSet");
+        Assert.Single(lines, "kind: Deployment");
         Assert.DoesNotContain("kind: ValidatingWebhookConfiguration", lines);
     }
 
