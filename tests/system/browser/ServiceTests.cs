@@ -48,7 +48,7 @@ public sealed class ServiceTests(Chromium chromium, LabFixture lab) : BrowserTes
 
         await WaitForText(
             "#warnings",
-            @"Requested pool ""public"" has no free IPv4 address.*default/shop.*\s+Add addresses");
+            @"Requested pool ""public"" has no free IPv4 address.*Add addresses.*default/shop");
         await WaitForText("h1", "2 problems");
         await AssertAccessible();
         await SaveScreenshot("services");
