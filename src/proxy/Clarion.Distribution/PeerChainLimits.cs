@@ -10,9 +10,10 @@ namespace Clarion.Distribution;
 /// </remarks>
 public static unsafe class PeerChainLimits
 {
-    private const int MaxCertificates = 10;
+    /// <summary>The limit on the handshake message that carries a chain, in bytes.</summary>
+    public const int MaxChainBytes = 32 * 1024;
 
-    private const int MaxChainBytes = 32 * 1024;
+    private const int MaxCertificates = 10;
 
     /// <summary>
     /// The limit on the bytes of all names times the bytes of all name constraints, because the verification compares
@@ -36,7 +37,7 @@ public static unsafe class PeerChainLimits
     [UnmanagedCallersOnly]
     private static int CheckChain(nint store, nint argument)
     {
-        if (FindError(OpenSsl.GetPeerCertificates(store)) is not { } error)
+        if (FindError(OpenSsl.GetPeerCertificates(store), out _) is not { } error)
             return 1;
         OnRejected.Value?.Invoke(error);
         OpenSsl.SetStoreError(store, OpenSsl.X509_V_ERR_CERT_REJECTED);
@@ -48,8 +49,12 @@ public static unsafe class PeerChainLimits
     private static int GetSize(X509Certificate2 certificate, string extensionOid) => certificate.Extensions
         .Where(extension => extension.Oid?.Value == extensionOid).Sum(extension => extension.RawData.Length);
 
-    private static string? FindError(nint certificates)
+    /// <summary>Returns which limit a chain exceeds, or null if it can be verified. It does not throw.</summary>
+    /// <param name="certificates">OpenSSL's <c>STACK_OF(X509)</c>.</param>
+    /// <param name="encoded">The certificates in DER format. The list is complete if the result is null.</param>
+    public static string? FindError(nint certificates, out List<byte[]> encoded)
     {
+        encoded = [];
         var count = OpenSsl.GetCount(certificates);
         if (count > MaxCertificates)
             return $"The peer's chain has {count} certificates. Send at most {MaxCertificates}.";
@@ -66,6 +71,7 @@ public static unsafe class PeerChainLimits
                         + "Use a named curve, or RSA with the exponent 65537.";
                 }
 
+                encoded.Add(certificate.RawData);
                 nameBytes += certificate.SubjectName.RawData.Length + GetSize(certificate, AlternativeNamesOid);
                 constraintBytes += GetSize(certificate, NameConstraintsOid);
             }

@@ -44,6 +44,7 @@ internal sealed class ProxyServer : IAsyncDisposable
     private readonly ConcurrentDictionary<(int Port, bool IsUdp), IAsyncDisposable> listeners = [];
     private readonly List<ProxyError> listenErrors = [];
     private readonly StreamProxy streams;
+    private readonly TlsAcceptor tls;
     private readonly RequestStatistics statistics;
     private readonly TimeProvider time;
     private readonly ILogger logger;
@@ -81,14 +82,15 @@ internal sealed class ProxyServer : IAsyncDisposable
         healthChecker = new HealthChecker(GetSnapshot, statistics, time, logger);
         errorListener = new KestrelErrorListener(statistics.CountError);
         Capacity = new ProxyCapacity(limits ?? ProxyLimits.CreateForProcess(), statistics, time, logger);
-        streams = new StreamProxy(Capacity, statistics, time, logger, GetSnapshot);
+        streams = new StreamProxy(Capacity, statistics, logger);
+        tls = new TlsAcceptor(GetSnapshot, time, logger, statistics.CountError);
         currentSnapshot = new ServedSnapshot(RoutingSnapshot.Empty, certificates, backends);
         var mirrors = new RequestMirrors(Capacity, statistics.Failures, time, logger);
         access = new AccessState(accessOptions ?? new AccessOptions(), DnsBackends, time, logger);
         var recorder = new RequestRecorder(statistics, logger, accessLog);
         proxy = new HttpProxy(GetSnapshot, Capacity, mirrors, access, time, recorder);
         dispatcher = new ConnectionDispatcher(
-            GetSnapshot, port => servers[GetMaxHeaderBytes(port)], streams, Capacity, access, time,
+            GetSnapshot, port => servers[GetMaxHeaderBytes(port)], streams, tls, Capacity, access, time,
             statistics.CountError);
     }
 
@@ -109,8 +111,7 @@ internal sealed class ProxyServer : IAsyncDisposable
     {
         foreach (var maxHeaderBytes in snapshot.Ports.Select(GetMaxHeaderBytes).Except(servers.Keys))
         {
-            servers[maxHeaderBytes] =
-                new HttpServer(maxHeaderBytes, GetSnapshot, Capacity.Connections, time, statistics.CountError);
+            servers[maxHeaderBytes] = new HttpServer(maxHeaderBytes, Capacity.Connections, time);
             await servers[maxHeaderBytes].StartAsync(proxy);
         }
 
@@ -185,6 +186,7 @@ internal sealed class ProxyServer : IAsyncDisposable
         DnsBackends.Dispose();
         proxy.Dispose();
         access.Dispose();
+        tls.Dispose();
         Capacity.Dispose();
         errorListener.Dispose();
     }

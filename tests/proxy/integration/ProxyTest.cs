@@ -6,6 +6,7 @@ using Clarion.Proxy;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Filters.Access;
 using Clarion.Proxy.Telemetry;
+using Clarion.Proxy.Transport;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;
 
@@ -32,6 +33,8 @@ public abstract class ProxyTest : IAsyncLifetime
             (memoryBytes / 4) ?? defaults.RequestBytes)
         {
             Disk = disk ?? defaults.Disk,
+            // Clients on different loops never share a connection to a backend, which would hide faults.
+            Loop = EventLoop.Next(),
         };
         Statistics = new RequestStatistics(time);
         Proxy = new ProxyServer(Logs, Statistics, time, TestAccessLog.Create(Logs), limits, accessOptions);

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Telemetry;
+using Clarion.Proxy.Transport;
 
 namespace Clarion.Proxy.Capacity;
 
@@ -37,17 +38,16 @@ internal sealed class ClientConnection
     private long chargedBytes;
     private long bufferBytes;
     private string? closedReason;
-    private Action? abort;
     private bool hasEnded;
 
     /// <param name="onClosed">Called with the <see cref="CloseReason"/> when the proxy closes the connection.</param>
     /// <exception cref="SocketException">The client has already disconnected.</exception>
-    public ClientConnection(Socket socket, MemoryBudget budget, Action<ClientConnection, string> onClosed)
+    public ClientConnection(ClientSocket socket, MemoryBudget budget, Action<ClientConnection, string> onClosed)
     {
         Socket = socket;
         Budget = budget;
         this.onClosed = onClosed;
-        Client = new ClientAddress(((IPEndPoint)socket.RemoteEndPoint!).Address);
+        Client = new ClientAddress(((IPEndPoint)socket.Socket.RemoteEndPoint!).Address);
         Headers = new HeaderMeter(this, gate);
     }
 
@@ -57,17 +57,35 @@ internal sealed class ClientConnection
     /// </summary>
     public static ClientConnection? Current { get => CurrentConnection.Value; set => CurrentConnection.Value = value; }
 
-    public Socket Socket { get; }
+    public ClientSocket Socket { get; }
 
     public MemoryBudget Budget { get; }
 
     public HeaderMeter Headers { get; }
 
     /// <summary>The remote address, or the client address from a trusted PROXY protocol header.</summary>
-    public ClientAddress Client { get; set; }
+    public ClientAddress Client
+    {
+        get;
+        set
+        {
+            field = value;
+            UpdateFlow();
+        }
+    }
 
     /// <summary>The NAMESPACE/NAME of the route that the connection used last, or otherwise of its Gateway.</summary>
-    public string Owner { get; set; } = "";
+    public string Owner
+    {
+        get;
+        set
+        {
+            if (ReferenceEquals(field, value))
+                return;
+            field = value;
+            UpdateFlow();
+        }
+    } = "";
 
     /// <summary>The facts on which the connection was allowed, or null if it has not been checked yet.</summary>
     public ConnectionGrant? Grant { get; set; }
@@ -138,20 +156,6 @@ internal sealed class ClientConnection
         }
 
         Budget.Charge(-Math.Max(0, Interlocked.Exchange(ref chargedBytes, Released)));
-        // A timer that has captured Current must not keep Kestrel's state alive through this action.
-        Volatile.Write(ref abort, null);
-    }
-
-    /// <summary>
-    /// Sets the action that ends the work of a closed connection. Closing the socket is not enough, because nothing
-    /// uses the socket while the connection waits for a stalled backend.
-    /// </summary>
-    /// <param name="action">An action that can run more than once, on any thread.</param>
-    public void SetAbortAction(Action action)
-    {
-        Interlocked.Exchange(ref abort, action);
-        if (ClosedReason is not null)
-            action();
     }
 
     /// <summary>Closes the connection immediately.</summary>
@@ -162,8 +166,7 @@ internal sealed class ClientConnection
             return;
         onClosed(this, reason);
         // A reset discards the kernel's buffers, and the client cannot mistake it for the end of the data.
-        Socket.Close(timeout: 0);
-        Volatile.Read(ref abort)?.Invoke();
+        Socket.Reset();
     }
 
     /// <param name="isNewStream">Whether Kestrel had no pooled stream for the request.</param>
@@ -277,7 +280,7 @@ internal sealed class ClientConnection
         Span<byte> tcpInfo = stackalloc byte[LastDataReceivedOffset + sizeof(uint)];
         try
         {
-            Socket.GetRawSocketOption((int)SocketOptionLevel.Tcp, TcpInfo, tcpInfo);
+            Socket.Socket.GetRawSocketOption((int)SocketOptionLevel.Tcp, TcpInfo, tcpInfo);
         }
         catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
         {
@@ -288,4 +291,8 @@ internal sealed class ClientConnection
             Math.Min(BitConverter.ToUInt32(tcpInfo[LastDataSentOffset..]),
                 BitConverter.ToUInt32(tcpInfo[LastDataReceivedOffset..])));
     }
+
+    /// <summary>Makes the connection share its CPU time with the client's other connections in the namespace.</summary>
+    private void UpdateFlow() =>
+        Socket.Flow = HashCode.Combine(Client.Key, string.GetHashCode(Quota.GetNamespace(Owner), StringComparison.Ordinal));
 }

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Telemetry;
+using Clarion.Proxy.Transport;
 
 namespace Clarion.Proxy.Capacity;
 
@@ -70,7 +71,7 @@ internal sealed class ClientConnections : IDisposable
 
     /// <summary>Registers a connection, and evicts other connections if the limit is exceeded.</summary>
     /// <exception cref="SocketException">The client has already disconnected.</exception>
-    public ClientConnection Add(Socket client)
+    public ClientConnection Add(ClientSocket client)
     {
         var connection = new ClientConnection(client, Budget, onClosed) { WaitingSince = time.GetTimestamp() };
         connection.Charge(MemoryCosts.Connection);

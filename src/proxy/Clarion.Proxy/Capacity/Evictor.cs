@@ -1,4 +1,5 @@
-using Clarion.Proxy.Capacity.Cpu;
+using Clarion.Proxy.Transport;
+
 
 namespace Clarion.Proxy.Capacity;
 

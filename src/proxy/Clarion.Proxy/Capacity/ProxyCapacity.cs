@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net;
-using Clarion.Proxy.Capacity.Cpu;
 using Clarion.Proxy.Telemetry;
 using Microsoft.Extensions.Logging;
 
@@ -22,7 +21,6 @@ internal sealed partial class ProxyCapacity : IDisposable
     private readonly RequestStatistics statistics;
     private readonly TimeProvider time;
     private readonly ILogger logger;
-    private readonly ThreadProbe threadProbe = new();
 
     public ProxyCapacity(ProxyLimits limits, RequestStatistics statistics, TimeProvider time, ILogger logger)
     {
@@ -30,7 +28,6 @@ internal sealed partial class ProxyCapacity : IDisposable
         this.time = time;
         this.logger = logger;
         Limits = limits;
-        Lag = new LagMonitor(threadProbe.RunAsync);
         Connections = new ClientConnections(limits, time, OnConnectionClosed, ReportShedding);
         Requests = CreateQuota(
             limits.RequestBytes,
@@ -54,9 +51,6 @@ internal sealed partial class ProxyCapacity : IDisposable
 
     public ClientConnections Connections { get; }
 
-    /// <summary>Determines whether the proxy has spare CPU time.</summary>
-    public LagMonitor Lag { get; }
-
     /// <summary>The memory for requests and relayed connections in flight to backends.</summary>
     public Quota Requests { get; }
 
@@ -78,11 +72,7 @@ internal sealed partial class ProxyCapacity : IDisposable
     /// </summary>
     public Quota UdpSessions { get; }
 
-    public void Dispose()
-    {
-        Connections.Dispose();
-        threadProbe.Dispose();
-    }
+    public void Dispose() => Connections.Dispose();
 
     [LoggerMessage(1530, LogLevel.Warning,
         "The proxy is at its capacity and sheds load ({Reason}), most recently from client {Client} for {Owner}. If "

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Telemetry;
+using Clarion.Proxy.Transport;
 
 namespace Clarion.Proxy.Capacity;
 
@@ -44,6 +45,9 @@ internal sealed record ProxyLimits(int MaxConnections, long MemoryBytes, long Re
 
     /// <summary>The disk for buffered request bodies.</summary>
     public BodyDisk Disk { get; init; } = new(BodyDisk.DefaultMinFreePercent);
+
+    /// <summary>The only loop for client connections, or null to use all loops.</summary>
+    public EventLoop? Loop { get; init; }
 
     /// <summary>Derives the limits from the container's memory limit and the file descriptor limit.</summary>
     public static ProxyLimits CreateForProcess()

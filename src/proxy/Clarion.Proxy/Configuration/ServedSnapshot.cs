@@ -1,7 +1,7 @@
-using System.Net.Security;
 using Clarion.Proxy.Backends;
 using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Protocols.Tls;
+using Clarion.Proxy.Transport.Tls;
 using Clarion.Routing.Collections;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Matching;
@@ -74,14 +74,14 @@ internal sealed class ServedSnapshot
     /// Returns the certificate, versions and cipher suites for a client's handshake with a listener, or null if the
     /// listener has no usable certificate or unusable TLS settings. The listener must then reject the handshake.
     /// </summary>
-    public SslServerAuthenticationOptions? CreateTlsOptions(
+    public TlsServerOptions? CreateTlsOptions(
         GatewayPort port, GatewayListener listener, ClientHello hello, DateTimeOffset now)
     {
         var requirements = TlsRequirements.Get(listener.Tls);
         if (!hello.SupportsTls13)
             hello = hello with { KeyTypes = hello.KeyTypes & requirements.Tls12KeyTypes };
         var selected = ServedCertificate.Select(GetUsableCertificates(port, listener), hello, now);
-        return selected is null ? null : requirements.CreateOptions(selected.Context);
+        return selected is null ? null : requirements.CreateOptions(selected);
     }
 
     /// <inheritdoc cref="EffectivePolicy.Create"/>

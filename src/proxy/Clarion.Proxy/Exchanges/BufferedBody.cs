@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Net;
 using Clarion.Proxy.Capacity;
-using Clarion.Proxy.Capacity.Cpu;
 using Clarion.Proxy.Telemetry;
 using Microsoft.Win32.SafeHandles;
 

@@ -29,7 +29,7 @@ internal sealed class ConnectionLogin
     public Http1Pool ConnectionPool { get; } = new(isPrivate: true);
 
     /// <summary>The memory that the idle connection occupies, in bytes.</summary>
-    public int IdleBytes => MemoryCosts.Request + (Upstream.Scheme == Uri.UriSchemeHttps ? MemoryCosts.Tls : 0);
+    public int IdleBytes => MemoryCosts.Request + (Upstream.Scheme == Uri.UriSchemeHttps ? MemoryCosts.BackendTls : 0);
 
     /// <summary>The endpoint that the client logs in to, or null before the first request.</summary>
     public BackendEndpoint? Endpoint { get; set; }

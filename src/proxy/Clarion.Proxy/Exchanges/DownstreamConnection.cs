@@ -1,7 +1,5 @@
 using Clarion.Proxy.Capacity;
-using Clarion.Proxy.Capacity.Cpu;
 using Clarion.Proxy.Protocols.Http;
-using Clarion.Proxy.Protocols.Tls;
 
 namespace Clarion.Proxy.Exchanges;
 
@@ -21,12 +19,6 @@ internal sealed record DownstreamConnection(int ProxyPort, string Gateway, Clien
     /// <summary>The remote address, or the client address from a trusted PROXY protocol header.</summary>
     public ClientAddress Peer => Connection.Client;
 
-    /// <summary>The CPU time that the client uses on this Gateway, across all its connections.</summary>
-    public CpuAccount CpuAccount { get; init; }
-
-    /// <summary>The TLS ClientHello, or null for a cleartext connection.</summary>
-    public ClientHello? Hello { get; init; }
-
     /// <summary>
     /// The port that the client connected to: the listener's port, or the port from a trusted PROXY protocol header.
     /// </summary>
@@ -39,10 +31,7 @@ internal sealed record DownstreamConnection(int ProxyPort, string Gateway, Clien
     public string Scheme { get; init; } = Uri.UriSchemeHttp;
 
     /// <summary>A token that is canceled when the client disconnects.</summary>
-    public CancellationToken Closed { get; init; }
-
-    /// <summary>Whether an HTTP/1.x request on this connection has had a body.</summary>
-    public bool HasCarriedHttp1Body { get; set; }
+    public CancellationToken Closed => Connection.Socket.Disconnected;
 
     /// <summary>The client's NTLM and Negotiate logins, or null if it has sent no such credentials.</summary>
     public ConnectionLogins? Logins => Volatile.Read(ref logins);

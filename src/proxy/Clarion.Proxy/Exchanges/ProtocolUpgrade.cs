@@ -5,6 +5,7 @@ using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
+using Clarion.Proxy.Transport;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -195,6 +196,8 @@ internal sealed class ProtocolUpgrade
             return await context.Features.GetRequiredFeature<IHttpExtendedConnectFeature>().AcceptAsync();
         }
 
+        // The data before the client's FIN still has to be relayed.
+        context.Features.Get<DownstreamConnection>()?.Connection.Socket.DisconnectEvents = SocketEvents.Failed;
         context.Response.Headers.Upgrade = protocol;
         return await context.Features.GetRequiredFeature<IHttpUpgradeFeature>().UpgradeAsync();
     }

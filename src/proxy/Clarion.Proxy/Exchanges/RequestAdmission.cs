@@ -40,7 +40,7 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
         if (backend.UsesHttp2)
             bytes += MemoryCosts.Http2Response;
         else if (exchange.Snapshot.GetUpstream(backend.Name!, exchange.Port).Scheme == Uri.UriSchemeHttps)
-            bytes += MemoryCosts.Tls;
+            bytes += MemoryCosts.BackendTls;
         var recordsBody = rule.Retry is not null || rule.Mirrors.Count + backend.Mirrors.Count > 0;
         if (recordsBody && exchange.Framing.HasBody)
             bytes += Math.Min(exchange.Framing.Length ?? long.MaxValue, ReplayBuffer.MaxLength);

@@ -4,6 +4,7 @@ using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
+using Clarion.Proxy.Transport;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
@@ -15,6 +16,8 @@ internal sealed class Attempt(Exchange exchange)
     public Exchange Exchange => exchange;
 
     public HttpContext Context => exchange.Context;
+
+    public ClientSocket Client => exchange.Downstream.Connection.Socket;
 
     public RequestFraming Framing => exchange.Framing;
 

@@ -62,7 +62,7 @@ internal sealed class RequestMirrors(ProxyCapacity capacity, FailureLog failures
         var upstream = ConnectionLogins.Resolve(exchange, mirror.Name)?.Upstream
             ?? exchange.Snapshot.GetUpstream(mirror.Name, exchange.Port);
         var bytes = MemoryCosts.Request + exchange.HeaderBytes + (replay?.Bytes.Length ?? 0)
-            + (upstream.Scheme == Uri.UriSchemeHttps ? MemoryCosts.Tls : 0);
+            + (upstream.Scheme == Uri.UriSchemeHttps ? MemoryCosts.BackendTls : 0);
         var message = HttpClientForwarder.CreateRequest(
             exchange, upstream, endpoint, EndpointRequest.GetHttpVersion(mirror.UsesHttp2),
             attempt.Target,

@@ -186,7 +186,7 @@ internal sealed class RetryingForwarder : IDisposable
     {
         attempt.Upstream = attempt.Upstream.CreatePrivateCopy();
         // The admission of an HTTP/2 request assumes a shared connection.
-        var bytes = backend.UsesHttp2 ? MemoryCosts.Request + MemoryCosts.Tls : 0;
+        var bytes = backend.UsesHttp2 ? MemoryCosts.Request + MemoryCosts.BackendTls : 0;
         var connection = attempt.Exchange.Downstream.Connection;
         connection.Charge(bytes);
         try

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using Clarion.Proxy.Capacity;
-using Clarion.Proxy.Capacity.Cpu;
 using Clarion.Proxy.Configuration;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Filters.Access;
@@ -9,6 +8,8 @@ using Clarion.Proxy.Filters.Access.RateLimits;
 using Clarion.Proxy.Protocols.Tcp;
 using Clarion.Proxy.Protocols.Tls;
 using Clarion.Proxy.Streams;
+using Clarion.Proxy.Telemetry;
+using Clarion.Proxy.Transport;
 using Clarion.Routing.Addresses;
 using Clarion.Routing.Snapshots;
 
@@ -26,6 +27,7 @@ internal sealed class ConnectionDispatcher(
     Func<ServedSnapshot> getSnapshot,
     Func<GatewayPort, HttpServer> getHttpServer,
     StreamProxy streams,
+    TlsAcceptor tls,
     ProxyCapacity capacity,
     AccessState access,
     TimeProvider time,
@@ -42,12 +44,14 @@ internal sealed class ConnectionDispatcher(
 
     /// <summary>Serves a connection. Closes it unless the HTTP server has taken ownership.</summary>
     /// <param name="port">The local port that accepted the connection.</param>
-    public async Task DispatchAsync(Socket client, int port)
+    public async Task DispatchAsync(Socket accepted, int port)
     {
         var isHandedOver = false;
+        ClientSocket? client = null;
         ClientConnection? connection = null;
         try
         {
+            client = new ClientSocket(accepted, capacity.Limits.Loop ?? EventLoop.Next());
             connection = capacity.Connections.Add(client);
             ClientConnection.Current = connection;
             isHandedOver = await ServeAsync(connection, port);
@@ -67,7 +71,7 @@ internal sealed class ConnectionDispatcher(
             {
                 if (connection is not null)
                     capacity.Connections.Remove(connection);
-                client.Dispose();
+                client?.Dispose();
             }
         }
     }
@@ -76,8 +80,7 @@ internal sealed class ConnectionDispatcher(
     private async Task<bool> ServeAsync(ClientConnection connection, int port)
     {
         var client = connection.Socket;
-        var snapshot = getSnapshot();
-        if (snapshot.FindPort(port) is not { Port: var gateway, Table: var table })
+        if (getSnapshot().FindPort(port) is not { Port: var gateway })
             return false;
         using var timeoutSource = new CancellationTokenSource(FirstBytesTimeout, time);
         var peer = connection.Client.Value;
@@ -94,62 +97,80 @@ internal sealed class ConnectionDispatcher(
         };
         if (proxyHeader.Client is not null)
             connection.Client = new ClientAddress(proxyHeader.Client);
-        ClientHello? hello = null;
-        var isTls = gateway.Protocol == PortProtocol.Tls;
-        if (isTls || gateway.Listeners.Any(listener => listener.Streams is not null))
-        {
-            if (isTls)
-                hello = await FirstBytes.PeekAsync<ClientHello?>(client, ClientHello.TryRead, timeoutSource.Token);
-            var serverName = isTls ? hello?.ServerName : "";
-            if (serverName is null || TlsListeners.Find(gateway, table, serverName) is not { } listener)
-            {
-                if (isTls)
-                    onClosed("tls_handshake_failed");
-                return false;
-            }
-
-            if (listener.Streams is not null)
-            {
-                if (table.FindStream(serverName) is { } rule
-                    && snapshot.GetPolicy(gateway, listener, rule.Policies) is var policy
-                    && policy.AllowsClient(connection.Client.Value)
-                    && AccessReview.TryGrant(connection, grant with { Stream = (serverName, rule.Route) }, getSnapshot))
-                {
-                    connection.Owner = rule.Route;
-                    await RelayAsync(
-                        connection, policy, () => streams.ServeAsync(client, snapshot, gateway, listener, rule, hello));
-                }
-
-                return false;
-            }
-        }
-
-        if (!AccessReview.TryGrant(connection, grant, getSnapshot))
-            return false;
+        var hello = gateway.Protocol == PortProtocol.Tls
+            ? await FirstBytes.PeekAsync<ClientHello?>(client, ClientHello.TryRead, timeoutSource.Token)
+            : null;
         var downstream = new DownstreamConnection(port, gateway.Gateway, connection)
         {
-            CpuAccount = new CpuAccount(gateway.Gateway, connection.Client.Key, capacity.Lag),
-            Hello = hello,
             DestinationPort = proxyHeader.DestinationPort ?? gateway.Port,
-            Scheme = gateway.Protocol == PortProtocol.Tls ? Uri.UriSchemeHttps : Uri.UriSchemeHttp,
+            Scheme = hello is null ? Uri.UriSchemeHttp : Uri.UriSchemeHttps,
         };
-        await getHttpServer(gateway).HandOverAsync(client, downstream, gateway.Protocol, timeoutSource.Token);
+        if (gateway.Protocol != PortProtocol.Tls && gateway.Listeners.All(listener => listener.Streams is null))
+            return await ServeCleartextHttpAsync(downstream, grant, gateway, timeoutSource.Token);
+
+        // A TLS connection uses the configuration of the moment at which its ClientHello arrives.
+        var snapshot = getSnapshot();
+        var serverName = gateway.Protocol == PortProtocol.Tls ? hello?.ServerName : "";
+        if (serverName is null || snapshot.FindPort(port) is not var (current, table)
+            || TlsListeners.Find(current, table, serverName) is not { } listener)
+        {
+            if (gateway.Protocol == PortProtocol.Tls)
+                onClosed(CloseReason.TlsHandshakeFailed);
+            return false;
+        }
+
+        if (listener.Streams is not null)
+        {
+            if (table.FindStream(serverName) is { } rule)
+                await RelayAsync(connection, grant with { Stream = (serverName, rule.Route) }, rule);
+            return false;
+        }
+
+        if (hello is null)
+            return await ServeCleartextHttpAsync(downstream, grant, current, timeoutSource.Token);
+        if (!AccessReview.TryGrant(connection, grant, getSnapshot)
+            || await tls.AcceptAsync(connection, snapshot, current, listener, hello) is not { } session)
+            return false;
+        await getHttpServer(current).HandOverAsync(downstream, session.IsHttp2, CancellationToken.None);
+        return true;
+
+        async Task RelayAsync(ClientConnection connection, ConnectionGrant grant, StreamRule rule)
+        {
+            var policy = snapshot.GetPolicy(current, listener, rule.Policies);
+            if (!policy.AllowsClient(connection.Client.Value) || !AccessReview.TryGrant(connection, grant, getSnapshot))
+                return;
+            connection.Owner = rule.Route;
+            using var reservation = ConnectionLimits.Create(policy, access)?.Reserve(connection.Client, headers: null);
+            if (reservation?.ReachedLimit is not null)
+                onClosed("connection_limit");
+            else if (hello is null || listener.IsPassthrough
+                || await tls.AcceptAsync(connection, snapshot, current, listener, hello) is not null)
+                await streams.ServeAsync(connection, snapshot, current, listener, rule);
+        }
+    }
+
+    /// <inheritdoc cref="ServeAsync"/>
+    private async Task<bool> ServeCleartextHttpAsync(
+        DownstreamConnection downstream, ConnectionGrant grant, GatewayPort port, CancellationToken timeout)
+    {
+        if (!AccessReview.TryGrant(downstream.Connection, grant, getSnapshot))
+            return false;
+        var isHttp2 = await FirstBytes.PeekAsync<bool>(downstream.Connection.Socket, TryDetectHttp2, timeout);
+        await getHttpServer(port).HandOverAsync(downstream, isHttp2, timeout);
         return true;
     }
 
-    /// <summary>Runs a relay unless its client has reached a connection limit of the policy.</summary>
-    private async Task RelayAsync(ClientConnection connection, EffectivePolicy policy, Func<Task> relay)
+    /// <summary>Recognizes the connection preface for HTTP/2 with prior knowledge (RFC 9113, section 3.4).</summary>
+    private static bool TryDetectHttp2(ReadOnlySpan<byte> received, out bool isHttp2)
     {
-        using var reservation = ConnectionLimits.Create(policy, access)?.Reserve(connection.Client, headers: null);
-        if (reservation?.ReachedLimit is null)
-            await relay();
-        else
-            onClosed("connection_limit");
+        var preface = "PRI * HTTP/2.0\r\n"u8;
+        isHttp2 = received.StartsWith(preface);
+        return isHttp2 || !preface.StartsWith(received);
     }
 
     /// <returns>The PROXY header. If the connection has none, the result contains no client address.</returns>
     /// <exception cref="IOException">The header is malformed, or it is required and missing.</exception>
-    private async Task<ProxyHeader> ReadProxyHeaderAsync(Socket client, GatewayPort port)
+    private async Task<ProxyHeader> ReadProxyHeaderAsync(ClientSocket client, GatewayPort port)
     {
         var isRequired = port.ProxyProtocol == ProxyProtocolMode.Required;
         var canBeSilent = port.Protocol == PortProtocol.Tcp && !isRequired;
@@ -171,10 +192,10 @@ internal sealed class ConnectionDispatcher(
             }
 
             // Consume the header, which has already arrived in full.
-            await client.ReceiveAsync(new byte[header.Length], CancellationToken.None);
+            await client.ReadExactlyAsync(new byte[header.Length], CancellationToken.None);
             return header;
         }
-        catch (OperationCanceledException) when (canBeSilent && client.Available == 0)
+        catch (OperationCanceledException) when (canBeSilent && client.Socket.Available == 0)
         {
             // The header may just be delayed. Use an unspecified address, so that the client does not inherit the
             // permissions of the trusted proxy.

@@ -1,8 +1,8 @@
 using System.Net.Sockets;
 using Clarion.Hosting.Http;
 using Clarion.Proxy.Capacity;
-using Clarion.Proxy.Capacity.Cpu;
 using Clarion.Proxy.Protocols.Tcp;
+using Clarion.Proxy.Transport;
 
 namespace Clarion.Proxy.Listeners;
 
@@ -16,7 +16,7 @@ internal sealed class PortListener : IAsyncDisposable
     private readonly Func<Socket, Task> onAccepted;
     private readonly ClientConnections connections;
     private readonly CancellationTokenSource stopSource = new();
-    private readonly Socket socket = new(SocketType.Stream, ProtocolType.Tcp);
+    private readonly LoopSocket listener;
     private readonly Task acceptLoop;
 
     /// <param name="onAccepted">Called for each accepted connection, and takes ownership of the socket.</param>
@@ -26,6 +26,8 @@ internal sealed class PortListener : IAsyncDisposable
     {
         this.onAccepted = onAccepted;
         this.connections = connections;
+        // Accepted connections inherit the options.
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { Blocking = false, NoDelay = true };
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
         socket.EnableKeepAlive();
         socket.LimitUnsentData();
@@ -41,6 +43,7 @@ internal sealed class PortListener : IAsyncDisposable
             throw;
         }
 
+        listener = new LoopSocket(socket, EventLoop.Next()) { Flow = HashCode.Combine(port) };
         acceptLoop = AcceptAsync();
     }
 
@@ -49,22 +52,20 @@ internal sealed class PortListener : IAsyncDisposable
     {
         await stopSource.CancelAsync();
         await acceptLoop;
-        socket.Dispose();
+        await listener.CloseAndWaitAsync();
         stopSource.Dispose();
     }
 
     private async Task AcceptAsync()
     {
-        var pacer = new ReadPacer();
+        var accept = new SocketOperation<Socket?>(listener, (out client) => (client = listener.TryAccept()) is not null);
         while (!stopSource.IsCancellationRequested)
         {
             try
             {
                 // New connections wait in the kernel's accept queue until eviction has caught up.
                 await connections.Budget.WaitForRoomAsync(stopSource.Token);
-                var client = await pacer.PaceAsync(socket.AcceptAsync(stopSource.Token));
-                client.NoDelay = true;
-                _ = onAccepted(client);
+                _ = onAccepted((await accept.ReadAsync(stopSource.Token))!);
             }
             catch (OperationCanceledException)
             {

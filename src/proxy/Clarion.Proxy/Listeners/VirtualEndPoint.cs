@@ -15,7 +15,7 @@ internal sealed class VirtualEndPoint(string protocol) : EndPoint, IConnectionLi
     private const int MaxQueuedConnections = 1_024;
 
     private readonly Channel<ConnectionContext> connections = Channel.CreateBounded<ConnectionContext>(
-        MaxQueuedConnections);
+        new BoundedChannelOptions(MaxQueuedConnections) { AllowSynchronousContinuations = true });
 
     EndPoint IConnectionListener.EndPoint => this;
 

@@ -1,5 +1,4 @@
 using Clarion.Proxy.Capacity;
-using Clarion.Proxy.Capacity.Cpu;
 using Clarion.Proxy.Configuration;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Filters;
@@ -10,6 +9,7 @@ using Clarion.Proxy.Matching;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Protocols.Tls;
 using Clarion.Proxy.Telemetry;
+using Clarion.Proxy.Transport.Kestrel;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Paths;
 using Clarion.Routing.Snapshots;
@@ -77,6 +77,8 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         var channel = container?.HostContext ?? new RequestChannel(contextFeatures);
         if (container is not null)
             container.HostContext = channel;
+        if (isNewStream && channel.Request.Protocol == "HTTP/2")
+            KestrelThreads.StartStreamsInline(contextFeatures);
         channel.Exchange = new Exchange(channel, time);
         RequestSanitizer.ReadHeaders(channel.Exchange);
         RequestAdmission.Begin(channel.Exchange, isNewStream);
@@ -106,8 +108,12 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
     {
         try
         {
+            // One read can contain hundreds of HTTP/2 requests, which must not all run in one step of the loop.
+            var connection = channel.Exchange!.Downstream.Connection;
+            if (!connection.Socket.Loop.HasTimeLeft)
+                await connection.Socket.NextStep();
             // A request that evicts another one takes its memory before the victim has freed any.
-            var budget = channel.Exchange!.Downstream.Connection.Budget;
+            var budget = connection.Budget;
             if (budget.IsExhausted)
                 await budget.WaitForRoomAsync(channel.Context.RequestAborted);
             await ValidateAndServeAsync(channel.Exchange);
@@ -126,15 +132,8 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         RequestSpans.Begin(exchange);
         if (IsDraining && context.Request.Protocol != "HTTP/2")
             context.Response.Headers.Connection = "close";
-        if (MayBeWithinBody(exchange))
-            return exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest);
-        if (exchange.Framing.HasBody && context.Request.Protocol != "HTTP/2")
-        {
-            exchange.Downstream.HasCarriedHttp1Body = true;
-            if (exchange.ReceivedHeaders.Expect.Count > 0)
-                context.Response.OnStarting(CloseUnlessBodyWasRequested, exchange);
-        }
-
+        if (exchange.Framing.HasBody && context.Request.Protocol != "HTTP/2" && exchange.ReceivedHeaders.Expect.Count > 0)
+            context.Response.OnStarting(CloseUnlessBodyWasRequested, exchange);
         if (HttpMethods.IsConnect(context.Request.Method))
         {
             if (!ProtocolUpgrade.IsExtendedConnect(context))
@@ -156,7 +155,7 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
     private async Task ReviewAndServeAsync(Exchange exchange)
     {
         var connection = exchange.Downstream.Connection;
-        // The review may verify the certificate again, which must not block a socket thread.
+        // The review may verify the certificate again, which must not block the loop.
         if (connection.Grant!.Handshake is { HasClientCertificate: true })
             await FairScheduler.Shared.WaitForTurn(connection);
         exchange.Snapshot = getSnapshot();
@@ -205,15 +204,6 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
     }
 
     /// <summary>
-    /// Returns whether a request may really be a part of an earlier body. After a connection has been aborted, Kestrel
-    /// no longer skips unread bodies, but continues to parse its buffer. Behind a trusted proxy, such a request would
-    /// bypass that proxy's checks and could forge the client IP.
-    /// </summary>
-    /// <remarks>An abort closes the socket first, but cancels <c>RequestAborted</c> later on another thread.</remarks>
-    private static bool MayBeWithinBody(Exchange exchange) =>
-        exchange.Downstream.HasCarriedHttp1Body && !exchange.Downstream.Connection.Socket.Connected;
-
-    /// <summary>
     /// Closes the connection after a response that replaces <c>100 Continue</c>. The client may omit the body, and its
     /// next request would then be read as that body (RFC 9110, section 10.1.1).
     /// </summary>
@@ -241,10 +231,7 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
 
     private Task RouteAsync(Exchange exchange, RouteTable table)
     {
-        var start = RealTime.Clock.GetTimestamp();
         var selection = ruleSelector.SelectAsync(exchange, table);
-        var end = RealTime.Clock.GetTimestamp();
-        exchange.Downstream.CpuAccount.Add(end - start, end);
         return selection.IsCompletedSuccessfully
             ? ApplySelectionAsync(exchange, selection.Result)
             : AwaitSelectionAsync(exchange, selection);

@@ -4,10 +4,10 @@ using System.Net.Sockets;
 using Clarion.Hosting.Http;
 using Clarion.Proxy.Backends;
 using Clarion.Proxy.Capacity;
-using Clarion.Proxy.Capacity.Cpu;
 using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Configuration;
 using Clarion.Proxy.Telemetry;
+using Clarion.Proxy.Transport;
 using Clarion.Routing.Addresses;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
@@ -37,7 +37,7 @@ internal sealed class DatagramProxy : IAsyncDisposable
     private readonly Func<ServedSnapshot> getSnapshot;
     private readonly Action onSessionOpened;
     private readonly CancellationTokenSource stopSource = new();
-    private readonly Socket socket = new(SocketType.Dgram, ProtocolType.Udp);
+    private readonly LoopSocket listener;
     private readonly ConcurrentDictionary<SocketAddress, DatagramSession> sessions = new();
     private readonly Dictionary<IPAddress, int> sessionCountsByClient = [];
     private readonly ProxyCapacity capacity;
@@ -70,6 +70,7 @@ internal sealed class DatagramProxy : IAsyncDisposable
         this.time = time;
         this.logger = logger;
         evictor = new Evictor(() => sessions.Select(entry => ToHolder(entry.Value)), EvictionPolicy.ChooseWaiting);
+        var socket = new Socket(SocketType.Dgram, ProtocolType.Udp) { Blocking = false };
         try
         {
             socket.Bind(WildcardEndPoint.Create(port));
@@ -81,14 +82,15 @@ internal sealed class DatagramProxy : IAsyncDisposable
             throw;
         }
 
+        listener = new LoopSocket(socket, EventLoop.Next()) { Flow = HashCode.Combine(port) };
         loops = Task.WhenAll(ReceiveAsync(), SweepAsync());
     }
 
     public async ValueTask DisposeAsync()
     {
         await stopSource.CancelAsync();
-        socket.Dispose();
         await loops;
+        await listener.CloseAndWaitAsync();
         foreach (var session in sessions.Values)
             session.Dispose();
         stopSource.Dispose();
@@ -118,14 +120,14 @@ internal sealed class DatagramProxy : IAsyncDisposable
     private async Task ReceiveAsync()
     {
         var buffer = new byte[DatagramSession.MaxDatagramLength];
-        var sender = new SocketAddress(socket.AddressFamily);
-        var pacer = new ReadPacer();
+        var sender = new SocketAddress(listener.Socket.AddressFamily);
+        var receive = new SocketOperation<int>(
+            listener, (out length) => (length = listener.TryReceiveFrom(buffer, sender)) != LoopSocket.WouldBlock);
         while (!stopSource.IsCancellationRequested)
         {
             try
             {
-                var length = await pacer.PaceAsync(
-                    socket.ReceiveFromAsync(buffer, SocketFlags.None, sender, stopSource.Token));
+                var length = await receive.ReadAsync(stopSource.Token);
                 var session = GetOrCreateSession(sender, out var resolution);
                 if (resolution is not null)
                 {
@@ -134,15 +136,13 @@ internal sealed class DatagramProxy : IAsyncDisposable
                     session = GetOrCreateSession(sender, out _);
                 }
 
-                if (session is not null)
-                    await session.SendAsync(buffer.AsMemory(0, length));
+                session?.Send(buffer.AsSpan(0, length));
             }
-            catch (SocketException) when (!stopSource.IsCancellationRequested)
+            catch (IOException)
             {
                 // An earlier datagram could not be delivered. The error does not affect the next datagram.
             }
-            catch (Exception exception)
-                when (exception is OperationCanceledException or SocketException or ObjectDisposedException)
+            catch (OperationCanceledException)
             {
                 return;
             }
@@ -181,9 +181,8 @@ internal sealed class DatagramProxy : IAsyncDisposable
         DatagramSession session;
         try
         {
-            var pacer = new ReadPacer { User = (rule.Route, key) };
             session = new DatagramSession(
-                socket, client, backend, endpoint, pacer, logger,
+                listener.Socket, client, backend, endpoint, HashCode.Combine(key), logger,
                 failure => Report(rule.Route, endpoint.Address, failure))
             {
                 Gateway = gateway.Gateway,

@@ -2,8 +2,8 @@ using System.Buffers;
 using System.Net;
 using System.Net.Sockets;
 using Clarion.Proxy.Backends;
-using Clarion.Proxy.Capacity.Cpu;
 using Clarion.Proxy.Telemetry;
+using Clarion.Proxy.Transport;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Proxy.Streams;
@@ -14,13 +14,14 @@ internal sealed partial class DatagramSession : IDisposable
     public const int MaxDatagramLength = 64 * 1024;
 
     private readonly Socket clientSocket;
-    private readonly Socket endpointSocket;
+    private readonly LoopSocket endpointSocket;
     private readonly ILogger logger;
     private readonly Action<Failure> onFailed;
     private bool hasReply;
     private long lastActivity;
     private int isDisposed;
 
+    /// <param name="flow">The <see cref="LoopSocket.Flow"/> for the replies.</param>
     /// <param name="onFailed">Called when the socket to the endpoint fails, typically after an ICMP error.</param>
     /// <exception cref="SocketException">The socket to the endpoint cannot be created or connected.</exception>
     public DatagramSession(
@@ -28,7 +29,7 @@ internal sealed partial class DatagramSession : IDisposable
         SocketAddress client,
         string backend,
         BackendEndpoint endpoint,
-        ReadPacer replyPacer,
+        int flow,
         ILogger logger,
         Action<Failure> onFailed)
     {
@@ -40,20 +41,21 @@ internal sealed partial class DatagramSession : IDisposable
         Endpoint = endpoint;
         lastActivity = endpoint.Time.GetTimestamp();
         var address = IPEndPoint.Parse(endpoint.Address);
-        endpointSocket = new Socket(address.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
+        var socket = new Socket(address.AddressFamily, SocketType.Dgram, ProtocolType.Udp) { Blocking = false };
         try
         {
-            endpointSocket.Connect(address);
+            socket.Connect(address);
         }
         catch
         {
             // Without a route to the endpoint, every datagram would otherwise leak a file descriptor.
-            endpointSocket.Dispose();
+            socket.Dispose();
             throw;
         }
 
+        endpointSocket = new LoopSocket(socket, EventLoop.Next()) { Flow = flow };
         endpoint.BeginRequest();
-        _ = RelayRepliesAsync(replyPacer);
+        endpointSocket.StartRead(RelayReply);
     }
 
     public SocketAddress Client { get; }
@@ -81,15 +83,18 @@ internal sealed partial class DatagramSession : IDisposable
 
     public TimeSpan IdleTime => Endpoint.Time.GetElapsedTime(Volatile.Read(ref lastActivity));
 
-    public async ValueTask SendAsync(ReadOnlyMemory<byte> datagram)
+    /// <summary>Sends a datagram to the endpoint. Like a router, it drops the datagram if the queue is full.</summary>
+    public void Send(ReadOnlySpan<byte> datagram)
     {
         Volatile.Write(ref lastActivity, Endpoint.Time.GetTimestamp());
         IsEstablished |= Volatile.Read(ref hasReply);
         try
         {
-            await endpointSocket.SendAsync(datagram, SocketFlags.None);
+            endpointSocket.Socket.Send(datagram, SocketFlags.None, out var error);
+            if (error is not (SocketError.Success or SocketError.WouldBlock))
+                Fail(new SocketException((int)error));
         }
-        catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
+        catch (ObjectDisposedException exception)
         {
             Fail(exception);
         }
@@ -107,7 +112,7 @@ internal sealed partial class DatagramSession : IDisposable
     [LoggerMessage(1542, LogLevel.Debug, "Cannot send a reply of UDPRoute {Route} to client {Client}")]
     private static partial void LogReplyFailed(ILogger logger, Exception exception, string route, IPAddress client);
 
-    private void Fail(Exception exception)
+    private void Fail(Exception? exception)
     {
         HasFailed = true;
         // Closing a session aborts its pending operations, which is not a failure of the endpoint.
@@ -115,38 +120,38 @@ internal sealed partial class DatagramSession : IDisposable
             onFailed(Failure.FromConnectError(error) with { Detail = $"The UDP session failed: {error.Message}." });
     }
 
-    private async ValueTask ReplyAsync(ReadOnlyMemory<byte> datagram)
+    private void Reply(ReadOnlySpan<byte> datagram)
     {
+        Volatile.Write(ref lastActivity, Endpoint.Time.GetTimestamp());
+        Volatile.Write(ref hasReply, true);
         try
         {
-            await clientSocket.SendToAsync(datagram, SocketFlags.None, Client);
+            clientSocket.SendTo(datagram, SocketFlags.None, Client);
         }
-        catch (SocketException exception)
+        catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
         {
             // The endpoint is not at fault, and the error affects only this datagram.
             LogReplyFailed(logger, exception, Route, Source);
         }
     }
 
-    private async Task RelayRepliesAsync(ReadPacer pacer)
+    /// <summary>Relays one datagram in a step of the loop, and returns true if the session has ended.</summary>
+    private bool RelayReply()
     {
+        using var buffer = MemoryPool<byte>.Shared.Rent(MaxDatagramLength);
         try
         {
-            while (true)
-            {
-                // Wait with a zero-byte read, so that an idle session holds no buffer.
-                await pacer.PaceAsync(endpointSocket.ReceiveAsync(Memory<byte>.Empty, SocketFlags.Peek));
-                var buffer = ArrayPool<byte>.Shared.Rent(MaxDatagramLength);
-                var length = await endpointSocket.ReceiveAsync(buffer, SocketFlags.None);
-                Volatile.Write(ref lastActivity, Endpoint.Time.GetTimestamp());
-                Volatile.Write(ref hasReply, true);
-                await ReplyAsync(buffer.AsMemory(0, length));
-                ArrayPool<byte>.Shared.Return(buffer);
-            }
+            var length = endpointSocket.TryReceiveFrom(buffer.Memory.Span, sender: null);
+            if (length == LoopSocket.WouldBlock)
+                return false;
+            Reply(buffer.Memory.Span[..length]);
+            endpointSocket.WakeReader();
+            return false;
         }
-        catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
+        catch (IOException exception)
         {
-            Fail(exception);
+            Fail(exception.InnerException);
+            return true;
         }
     }
 }

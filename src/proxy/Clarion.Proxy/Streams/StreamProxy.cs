@@ -1,33 +1,19 @@
-using System.Net.Security;
-using System.Net.Sockets;
-using System.Security.Authentication;
 using Clarion.Proxy.Backends;
 using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Capacity;
-using Clarion.Proxy.Capacity.Cpu;
 using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Configuration;
-using Clarion.Proxy.Filters.Access;
-using Clarion.Proxy.Protocols.Tls;
 using Clarion.Proxy.Telemetry;
+using Clarion.Proxy.Transport;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Proxy.Streams;
 
 /// <summary>Proxies TCP connections without inspecting their content (TCPRoute and TLSRoute).</summary>
-/// <param name="getSnapshot">Returns the active snapshot.</param>
-internal sealed partial class StreamProxy(
-    ProxyCapacity capacity,
-    RequestStatistics statistics,
-    TimeProvider time,
-    ILogger logger,
-    Func<ServedSnapshot> getSnapshot)
+internal sealed class StreamProxy(ProxyCapacity capacity, RequestStatistics statistics, ILogger logger)
 {
     private const int MaxConnectAttempts = 3;
-
-    /// <summary>The timeout for the TLS handshake with the client.</summary>
-    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(10);
 
     private static readonly Upstream CleartextUpstream = new(null, null);
 
@@ -37,13 +23,11 @@ internal sealed partial class StreamProxy(
     public int ConnectionCount => Volatile.Read(ref connectionCount);
 
     /// <summary>
-    /// Relays a connection until both sides have closed it. Closes it immediately if no endpoint is available.
+    /// Relays a connection until both sides have closed it. Returns immediately if no endpoint is available.
     /// </summary>
     /// <param name="listener">The listener that matches the client's connection.</param>
-    /// <param name="hello">The client's ClientHello, or null on a TCP port.</param>
     public async Task ServeAsync(
-        Socket client, ServedSnapshot snapshot, GatewayPort port, GatewayListener listener, StreamRule rule,
-        ClientHello? hello)
+        ClientConnection client, ServedSnapshot snapshot, GatewayPort port, GatewayListener listener, StreamRule rule)
     {
         var selected = WeightedPicker.Choose(rule.Backends);
         var pool = selected?.Name is { } name ? snapshot.GetEndpoints(name) : EndpointPool.Empty;
@@ -51,23 +35,11 @@ internal sealed partial class StreamProxy(
         if (selected is not { Name: { } backend } || pool.Choose() is null)
         {
             Report(port, rule, null, pool.Dns?.Failure ?? DescribeMissingEndpoint(rule));
-            client.Dispose();
             return;
         }
 
-        using var timeoutSource = new CancellationTokenSource(HandshakeTimeout, time);
-        var stream = await TerminateTlsAsync(client, snapshot, port, hello, listener, timeoutSource.Token);
-        if (stream is null)
-        {
-            // Kestrel uses the same reason for an HTTPS listener.
-            statistics.CountError("tls_handshake_failed");
-            client.Dispose();
-            return;
-        }
-
-        await using var clientEnd = new StreamEnd(client, stream);
         // Admission follows the handshake, so that a stalled client holds only what can be evicted.
-        using var permit = TryAdmit(rule.Route, backend, terminatesTls: stream is SslStream);
+        using var permit = TryAdmit(client, rule.Route, backend);
         if (permit is null)
             return;
         var settings = UpstreamRule.Merge(snapshot.GetPolicy(port, listener, rule.Policies));
@@ -87,7 +59,7 @@ internal sealed partial class StreamProxy(
                 var (socket, upstreamStream) = await upstream.ConnectAsync(
                     endpoint, null, isLastResort, CancellationToken.None, settings?.ConnectTimeout);
                 statistics.FailingRoutes.RecordSuccess(GetKind(port, rule), rule.Route);
-                if (await RelayAsync(clientEnd, endpoint, socket, upstreamStream) is { } failure)
+                if (await RelayAsync(client.Socket, endpoint, socket, upstreamStream) is { } failure)
                     LogFailure(port, rule, endpoint, failure);
                 return;
             }
@@ -121,12 +93,6 @@ internal sealed partial class StreamProxy(
         return selector;
     }
 
-    // Any client can cause this message, so it is not a warning.
-    [LoggerMessage(1541, LogLevel.Debug,
-        "The TLS handshake of client {Client} failed on Gateway {Gateway}, port {Port}")]
-    private static partial void LogHandshakeFailed(
-        ILogger logger, Exception exception, string client, string gateway, int port);
-
     private static FailureKey CreateKey(GatewayPort port, StreamRule rule, Failure failure) =>
         new FailureKey(GetKind(port, rule), rule.Route, "", failure.Cause);
 
@@ -146,12 +112,11 @@ internal sealed partial class StreamProxy(
     }
 
     /// <returns>The capacity for the current connection, or null if its route or its client has none left.</returns>
-    private Quota.Permit? TryAdmit(string route, string backend, bool terminatesTls)
+    private Quota.Permit? TryAdmit(ClientConnection connection, string route, string backend)
     {
-        var connection = ClientConnection.Current!;
         // If the proxy terminates TLS, it may also use TLS to the backend.
-        var bytes = MemoryCosts.Request + (terminatesTls ? 2 * MemoryCosts.Tls : 0);
-        var charge = Math.Max(MemoryCosts.Request, capacity.Limits.GetMinimumCharge(bytes + MemoryCosts.Connection));
+        var bytes = MemoryCosts.Request + (connection.Grant!.Negotiated is null ? 0 : MemoryCosts.BackendTls);
+        var charge = Math.Max(MemoryCosts.Request, capacity.Limits.GetMinimumCharge(bytes + connection.ChargedBytes));
         var headroom = capacity.Limits.StreamHeadroomBytes;
         if (!capacity.Requests.TryAcquire(route, backend, connection.Client.Key, charge, out var permit, headroom))
             return null;
@@ -161,21 +126,22 @@ internal sealed partial class StreamProxy(
 
     /// <returns>The failure of the endpoint that ended the connection, or null if there was none.</returns>
     private async Task<Failure?> RelayAsync(
-        StreamEnd clientEnd, BackendEndpoint endpoint, UpstreamSocket socket, Stream stream)
+        ClientSocket client, BackendEndpoint endpoint, UpstreamSocket socket, Stream stream)
     {
-        await using var upstreamEnd = new StreamEnd(socket, stream);
+        socket.Flow = client.Flow;
         socket.IsStream = true;
         endpoint.BeginRequest();
         Interlocked.Increment(ref connectionCount);
         try
         {
-            var failure = await StreamRelay.RunAsync(clientEnd, upstreamEnd);
+            var failure = await StreamRelay.RunAsync(client, socket, stream);
             return socket.IsSilent ? Failure.Silent : failure;
         }
         finally
         {
             Interlocked.Decrement(ref connectionCount);
             endpoint.EndRequest();
+            await stream.DisposeAsync();
         }
     }
 
@@ -188,46 +154,4 @@ internal sealed partial class StreamProxy(
 
     private void LogFailure(GatewayPort port, StreamRule rule, BackendEndpoint? endpoint, Failure failure) =>
         statistics.Failures.Record(logger, CreateKey(port, rule, failure), endpoint?.Address, failure.Detail);
-
-    /// <returns>
-    /// The stream to relay, decrypted if the listener terminates TLS, or null if the handshake failed.
-    /// </returns>
-    private async Task<Stream?> TerminateTlsAsync(
-        Socket client,
-        ServedSnapshot snapshot,
-        GatewayPort port,
-        ClientHello? hello,
-        GatewayListener listener,
-        CancellationToken cancellationToken)
-    {
-        var pacer = new ReadPacer();
-        var networkStream = new PacedStream(client, pacer, ownsSocket: false);
-        if (hello is null || listener.IsPassthrough)
-            return networkStream;
-        if (snapshot.CreateTlsOptions(port, listener, hello, time.GetUtcNow()) is not { } options)
-            return null;
-        var encrypted = new SslStream(networkStream);
-        ClientConnection.Current?.Charge(MemoryCosts.TlsHandshake);
-        pacer.IsInTlsHandshake = true;
-        try
-        {
-            await encrypted.AuthenticateAsServerAsync(options, cancellationToken);
-            var connection = ClientConnection.Current!;
-            var negotiated = new NegotiatedTls(encrypted.SslProtocol, encrypted.NegotiatedCipherSuite);
-            if (!AccessReview.TryGrant(connection, connection.Grant! with { Negotiated = negotiated }, getSnapshot))
-                throw new AuthenticationException("The listener changed during the handshake.");
-            return encrypted;
-        }
-        catch (Exception exception) when (exception is AuthenticationException or IOException)
-        {
-            LogHandshakeFailed(logger, exception, ClientConnection.Current!.Client.Text, port.Gateway, port.Port);
-            await encrypted.DisposeAsync();
-            return null;
-        }
-        finally
-        {
-            pacer.IsInTlsHandshake = false;
-            ClientConnection.Current?.Charge(-MemoryCosts.TlsHandshake);
-        }
-    }
 }

@@ -12,6 +12,9 @@ internal static class CloseReason
     /// <summary>The client's certificate chain would be too expensive to verify.</summary>
     public const string ChainTooExpensive = "chain_too_expensive";
 
+    /// <summary>The TLS handshake failed or timed out.</summary>
+    public const string TlsHandshakeFailed = "tls_handshake_failed";
+
     /// <summary>The idle timeout expired.</summary>
     public const string Silence = "silence";
 

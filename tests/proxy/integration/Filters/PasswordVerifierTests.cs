@@ -1,6 +1,6 @@
 using System.Text;
 using Clarion.Proxy.Backends.Dns;
-using Clarion.Proxy.Capacity.Cpu;
+using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Filters.Access;
 using Clarion.Proxy.Filters.Access.BasicAuth;
 using Clarion.Routing.Snapshots;

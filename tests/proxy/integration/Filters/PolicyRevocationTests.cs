@@ -1,5 +1,5 @@
 using Clarion.Api.Gateways;
-using Clarion.Proxy.Capacity.Cpu;
+using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Filters.Access;
 using Clarion.Routing.Snapshots;
 

@@ -51,13 +51,12 @@ public sealed class ConnectFailureTests : IDisposable
     [Fact]
     public async Task Completed_TCP_handshake_is_distinguished_from_a_dropped_SYN()
     {
-        using var connected = new UpstreamSocket(endpoint, listener.AddressFamily);
-        await connected.ConnectAsync(listener.LocalEndPoint!, Cancellation);
+        using var connected = UpstreamSocket.BeginConnect(endpoint);
+        await connected.WaitForConnectAsync(Cancellation);
         Assert.False(connected.IsWaitingForSynAck);
 
         PacketFilter.DropAll(listener);
-        using var waiting = new UpstreamSocket(endpoint, listener.AddressFamily);
-        _ = waiting.ConnectAsync(listener.LocalEndPoint!, Cancellation).AsTask();
+        using var waiting = UpstreamSocket.BeginConnect(endpoint);
         Assert.True(waiting.IsWaitingForSynAck);
     }
 }

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using Clarion.Proxy.Backends;
-using Clarion.Proxy.Capacity.Cpu;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Streams;
 using Clarion.Proxy.Telemetry;
@@ -15,7 +14,7 @@ namespace Clarion.Tests.Integration.Proxy.Upstreams;
 public sealed class RelayFailureTests
 {
     [Fact]
-    public async Task UDP_session_reports_an_error_that_is_not_from_ICMP()
+    public void UDP_session_reports_an_error_that_is_not_from_ICMP()
     {
         using var peer = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
         var address = peer.Client.LocalEndPoint!;
@@ -23,7 +22,7 @@ public sealed class RelayFailureTests
         using var session = new DatagramSession(
             peer.Client, address.Serialize(), "pod",
             new BackendEndpoint($"{address}", EndpointPool.Empty, TimeProvider.System),
-            new ReadPacer(), NullLogger.Instance, failures.Add)
+            flow: 0, NullLogger.Instance, failures.Add)
         {
             Gateway = "a/front",
             Route = "a/www",
@@ -31,7 +30,7 @@ public sealed class RelayFailureTests
             OnClosed = () => { },
         };
 
-        await session.SendAsync(new byte[DatagramSession.MaxDatagramLength]);
+        session.Send(new byte[DatagramSession.MaxDatagramLength]);
 
         var expected = new SocketException((int)SocketError.MessageSize).Message;
         Assert.Contains(expected, Assert.Single(failures).Detail, StringComparison.Ordinal);
@@ -68,6 +67,6 @@ public sealed class RelayFailureTests
 
         public override ValueTask WriteAsync(
             ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
-            ValueTask.FromException(new SocketException((int)error));
+            ValueTask.FromException(new IOException("", new SocketException((int)error)));
     }
 }

@@ -51,7 +51,7 @@ public sealed class SilentEndpointTests
         await Eventually.WaitUntilAsync(
             "the silence is detected", UpstreamRig.WaitTimeout, _ => Task.FromResult(empty.IsSilent), Cancellation);
         unread.CloseIfSilent(onlyIfRemoved: false);
-        Assert.Equal("response".Length, await unread.ReceiveAsync(new byte[100], Cancellation));
+        Assert.Equal("response".Length, await unread.ReadAsync(new byte[100], Cancellation));
     }
 
     [Theory]

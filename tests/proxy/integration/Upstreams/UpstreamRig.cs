@@ -6,6 +6,7 @@ using Clarion.Proxy;
 using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Telemetry;
+using Clarion.Proxy.Transport;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;
 using Clarion.Testing.Waiting;
@@ -32,6 +33,8 @@ internal sealed class UpstreamRig : IAsyncDisposable
         IsHttp2 = protocol is UpstreamProtocol.H2c or UpstreamProtocol.Http2OverTls;
         time ??= TimeProvider.System;
         Statistics = new RequestStatistics(time);
+        // Clients on different loops never share a connection to a backend, which would hide faults.
+        limits = (limits ?? ProxyLimits.CreateForProcess()) with { Loop = EventLoop.Next() };
         proxy = new ProxyServer(Logs, Statistics, time, TestAccessLog.Create(Logs), limits);
         Client = CreateClient();
         Rule = new HttpRule(

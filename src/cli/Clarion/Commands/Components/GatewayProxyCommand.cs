@@ -101,12 +101,6 @@ internal sealed class GatewayProxyCommand : DocumentedCommand
         var logger = loggers.CreateLogger("Clarion");
         ComponentProcess.Initialize(Name, logger);
         var controllerEndpoint = parsed.GetRequiredValue(controller);
-        // Run socket continuations inline to avoid a thread pool hop per request. This is safe because the proxy's
-        // continuations never block.
-        Environment.SetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1");
-        // The HTTP/2 client buffers a response up to its flow-control window, which otherwise grows to 16 MiB.
-        Environment.SetEnvironmentVariable(
-            "DOTNET_SYSTEM_NET_HTTP_SOCKETSHTTPHANDLER_FLOWCONTROL_MAXSTREAMWINDOWSIZE", "262144");
         using var accessLogOutput = parsed.GetValue(accessLog) ? Logging.OpenOutput() : null;
         using var proxy = new GatewayProxy(
             controllerEndpoint, parsed.GetRequiredValue(credentials),

@@ -1,4 +1,3 @@
-using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
@@ -115,12 +114,10 @@ internal static class EndpointConnector
     private static async Task<UpstreamSocket?> SendSynAsync(
         BackendEndpoint endpoint, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var address = IPEndPoint.Parse(endpoint.Address);
-        var socket = new UpstreamSocket(endpoint, address.AddressFamily);
+        var socket = UpstreamSocket.BeginConnect(endpoint);
         try
         {
-            socket.NoDelay = true;
-            var connecting = socket.ConnectAsync(address, cancellationToken).AsTask();
+            var connecting = socket.WaitForConnectAsync(cancellationToken).AsTask();
             await connecting.WaitAsync(timeout, endpoint.Time, CancellationToken.None)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             // If the proxy itself stalled, the timeout can expire although the kernel has completed the handshake.
@@ -134,11 +131,6 @@ internal static class EndpointConnector
             await connecting;
             socket.StartMonitoring();
             return socket;
-        }
-        catch (ObjectDisposedException)
-        {
-            // A canceled connect operation disposes of the socket.
-            throw new OperationCanceledException(cancellationToken);
         }
         catch
         {

@@ -1,9 +1,9 @@
 using System.Net.Security;
-using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
+using Clarion.Proxy.Transport;
 
 namespace Clarion.Proxy.Backends.Connections;
 
@@ -48,6 +48,8 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
 
     public Upstream Upstream => upstream;
 
+    public EventLoop Loop => socket.Loop;
+
     public BackendEndpoint Endpoint => socket.Endpoint;
 
     /// <summary>The timer that measures the reads of the current request, or null.</summary>
@@ -83,16 +85,11 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
     {
         if (IdleUntil <= Endpoint.Time.GetTimestamp())
             return false;
-        // A delayed read would hide unsolicited data from the check below.
-        socket.Pacer.Reset();
         try
         {
-            if (tls is null)
-                return !socket.Poll(0, SelectMode.SelectRead);
-            // Polling the socket would miss data in the buffer of the TLS stream, and would mistake a session ticket
-            // for data.
-            readAhead = tls.ReadAsync(Memory<byte>.Empty).AsTask();
-            return !readAhead.IsCompleted;
+            // The TLS stream can have buffered more than the previous response.
+            readAhead = tls?.ReadAsync(Memory<byte>.Empty).AsTask();
+            return socket.IsQuiet() && readAhead is not { IsCompleted: true };
         }
         catch (ObjectDisposedException)
         {
@@ -103,8 +100,10 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
     /// <summary>Prepares the connection for a request.</summary>
     /// <param name="requestDeadline">The timestamp at which the reaper closes the connection.</param>
     /// <param name="disconnectToken">A token that is canceled when the client disconnects.</param>
-    public void BeginRequest(long requestDeadline, CancellationToken disconnectToken)
+    /// <param name="flow">The <see cref="LoopSocket.Flow"/> of the client.</param>
+    public void BeginRequest(long requestDeadline, int flow, CancellationToken disconnectToken)
     {
+        socket.Flow = flow;
         buffer = initialBuffer;
         unreadStart = 0;
         unreadEnd = 0;
@@ -191,19 +190,9 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
         static void OnDisconnected(object? state) => ((Http1Connection)state!).CloseIfAbandoned();
     }
 
-    /// <exception cref="SocketException">The cleartext connection has failed.</exception>
-    /// <exception cref="IOException">The TLS connection has failed.</exception>
-    public async ValueTask SendAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken = default)
-    {
-        if (tls is not null)
-        {
-            await tls.WriteAsync(bytes, cancellationToken);
-            return;
-        }
-
-        while (bytes.Length > 0)
-            bytes = bytes[await socket.SendAsync(bytes, SocketFlags.None, cancellationToken)..];
-    }
+    /// <exception cref="IOException">The connection has failed.</exception>
+    public ValueTask SendAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken = default) =>
+        (tls ?? (Stream)socket).WriteAsync(bytes, cancellationToken);
 
     /// <summary>Receives directly into the caller's memory.</summary>
     public ValueTask<int> ReceiveAsync(Memory<byte> memory, CancellationToken cancellationToken = default) =>
@@ -271,7 +260,7 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
     private ValueTask<int> StartReceiveAsync(Memory<byte> memory, CancellationToken cancellationToken)
     {
         if (tls is null)
-            return socket.Pacer.PaceAsync(socket.ReceiveAsync(memory, SocketFlags.None, cancellationToken));
+            return socket.ReadAsync(memory, cancellationToken);
         return readAhead is null
             ? tls.ReadAsync(memory, cancellationToken)
             : ReceiveAfterReadAheadAsync(memory, cancellationToken);

@@ -1,10 +1,12 @@
 using Clarion.Proxy.Capacity.Memory;
+using Clarion.Proxy.Transport;
 
 namespace Clarion.Proxy.Backends.Connections;
 
 /// <summary>
 /// A pool of idle HTTP/1.1 connections. A connection is reused only for the endpoint, the TLS settings and the client
-/// certificate that it was opened with. If the pool is full, the connection that has been idle the longest is closed.
+/// certificate that it was opened with, and only on its own loop. If the pool is full, the connection that has been idle
+/// the longest is closed.
 /// </summary>
 /// <param name="isPrivate">
 /// Whether the pool belongs to one client. It then holds one connection, which is charged to that client. Otherwise
@@ -21,9 +23,9 @@ internal sealed class Http1Pool(bool isPrivate = false)
     private bool isTracked;
 
     /// <summary>Returns the most recently used connection that is still usable, or null if there is none.</summary>
-    public Http1Connection? TryRent(BackendEndpoint endpoint, Upstream upstream, ConnectionReaper reaper)
+    public Http1Connection? TryRent(BackendEndpoint endpoint, Upstream upstream, EventLoop loop, ConnectionReaper reaper)
     {
-        while (Take(endpoint, upstream) is { } connection)
+        while (Take(endpoint, upstream, loop) is { } connection)
         {
             if (connection.TryResume())
                 return connection;
@@ -97,14 +99,14 @@ internal sealed class Http1Pool(bool isPrivate = false)
             return idleConnections.Remove(idle);
     }
 
-    private Http1Connection? Take(BackendEndpoint endpoint, Upstream upstream)
+    private Http1Connection? Take(BackendEndpoint endpoint, Upstream upstream, EventLoop loop)
     {
         lock (idleConnections)
         {
             for (var i = idleConnections.Count - 1; i >= 0; i--)
             {
                 var connection = idleConnections[i].Connection;
-                if (connection.Upstream != upstream || connection.Endpoint != endpoint)
+                if (connection.Loop != loop || connection.Upstream != upstream || connection.Endpoint != endpoint)
                     continue;
                 idleConnections.RemoveAt(i);
                 return connection;
@@ -122,5 +124,6 @@ internal sealed class Http1Pool(bool isPrivate = false)
 internal readonly record struct IdleConnection(Http1Connection Connection, long IdleSince)
 {
     /// <summary>The estimated memory that the connection occupies, in bytes.</summary>
-    public int Bytes => MemoryCosts.Request + (Connection.Upstream.Scheme == Uri.UriSchemeHttps ? MemoryCosts.Tls : 0);
+    public int Bytes =>
+        MemoryCosts.Request + (Connection.Upstream.Scheme == Uri.UriSchemeHttps ? MemoryCosts.BackendTls : 0);
 }

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Clarion.Proxy.Capacity.Cpu;
+using Clarion.Proxy.Transport;
 
 namespace Clarion.Proxy.Backends.Connections;
 

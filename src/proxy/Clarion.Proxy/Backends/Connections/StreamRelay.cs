@@ -1,7 +1,8 @@
 using System.Buffers;
-using System.Net.Sockets;
+using System.Net.Security;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Telemetry;
+using Clarion.Proxy.Transport;
 
 namespace Clarion.Proxy.Backends.Connections;
 
@@ -14,42 +15,34 @@ internal static class StreamRelay
     private const int SmallBufferLength = 8 * 1024;
     private const int LargeBufferLength = 64 * 1024;
 
+    /// <param name="stream">The endpoint's socket, or a TLS stream on top of it.</param>
     /// <returns>The error that ended the data from the endpoint, or null if the endpoint caused no error.</returns>
-    public static async Task<Failure?> RunAsync(StreamEnd client, StreamEnd endpoint)
+    public static async Task<Failure?> RunAsync(ClientSocket client, UpstreamSocket endpoint, Stream stream)
     {
-        var isAborted = false;
         Failure? failure = null;
-        ClientConnection.Current?.SetAbortAction(Abort);
-        Task[] copies = [ForwardAsync(client, endpoint), ForwardAsync(endpoint, client)];
-        // After an error in one direction, reset both connections to unblock the other direction.
-        if (await Task.WhenAny(copies) is { IsFaulted: true })
-            Abort();
-        await Task.WhenAll(copies).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (copies.Any(task => task.IsFaulted))
-            Abort();
+        // Nothing uses the client's socket while the relay waits for a stalled endpoint.
+        using var registration = client.Disconnected.Register(endpoint.Reset);
+        await Task.WhenAll(ForwardAsync(client, stream, endpoint), ForwardAsync(stream, client, client));
         return failure;
 
-        async Task ForwardAsync(StreamEnd source, StreamEnd destination)
+        async Task ForwardAsync(Stream source, Stream destination, LoopSocket destinationSocket)
         {
             try
             {
-                await CopyAsync(source.Stream, destination.Stream, endpoint.Stream, null, CancellationToken.None);
+                await CopyAsync(source, destination, stream, null, CancellationToken.None);
+                if (destination is SslStream encrypted)
+                    await encrypted.ShutdownAsync();
+                await destinationSocket.ShutdownSendAsync();
             }
-            // A failed write is not reported, because it also occurs after the endpoint has closed normally.
-            catch (UpstreamException exception) when (source == endpoint && !Volatile.Read(ref isAborted))
+            catch (Exception exception) when (exception is IOException or InvalidOperationException)
             {
-                failure = exception.Failure;
-                throw;
+                // A failed write is not reported, because it also occurs after the endpoint has closed normally.
+                if (exception is UpstreamException upstream && source == stream && !client.IsClosed)
+                    failure = upstream.Failure;
+                // The resets unblock the other direction.
+                client.Reset();
+                endpoint.Reset();
             }
-
-            await destination.ShutdownSendAsync();
-        }
-
-        void Abort()
-        {
-            Volatile.Write(ref isAborted, true);
-            client.Abort();
-            endpoint.Abort();
         }
     }
 
@@ -102,7 +95,7 @@ internal static class StreamRelay
             }
         }
         catch (Exception exception) when (current == endpoint && !cancellationToken.IsCancellationRequested
-            && exception is IOException or SocketException or ObjectDisposedException)
+            && exception is IOException or ObjectDisposedException)
         {
             throw new UpstreamException(Failure.FromException(exception));
         }

@@ -1,25 +1,13 @@
+using Clarion.Proxy.Transport;
+
 namespace Clarion.Proxy.Backends.Connections;
 
 /// <summary>
 /// A stream to an endpoint whose reads and writes a <see cref="TransferTimer"/> measures. It owns neither the stream
 /// nor the timer, so it needs no disposal.
 /// </summary>
-internal sealed class TimedStream(Stream inner, TransferTimer timer) : Stream
+internal sealed class TimedStream(Stream inner, TransferTimer timer) : AsyncStream
 {
-    public override bool CanRead => inner.CanRead;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => inner.CanWrite;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
-
     /// <summary>Returns a measured stream, or the stream itself if the timer is null.</summary>
     public static Stream Wrap(Stream stream, TransferTimer? timer) =>
         timer is null ? stream : new TimedStream(stream, timer);
@@ -32,14 +20,4 @@ internal sealed class TimedStream(Stream inner, TransferTimer timer) : Stream
 
     public override Task FlushAsync(CancellationToken cancellationToken) =>
         timer.MeasureWriteAsync(new ValueTask(inner.FlushAsync(cancellationToken))).AsTask();
-
-    public override void Flush() => throw new NotSupportedException();
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 }

@@ -4,7 +4,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Clarion.Distribution;
 using Clarion.Hosting.Loops;
-using Clarion.Proxy.Capacity.Cpu;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 
@@ -73,24 +72,23 @@ internal sealed class Upstream
         TimeSpan? connectTimeout = null)
     {
         var socket = await EndpointConnector.ConnectAsync(endpoint, isLastResort, cancellationToken, connectTimeout);
-        var stream = new PacedStream(socket, socket.Pacer, ownsSocket: true);
         if (tls is null)
-            return (socket, stream);
+            return (socket, socket);
         using var timeoutSource = new TimeoutSource(TlsHandshakeTimeout, endpoint.Time, cancellationToken);
         Failure? failure = null;
         try
         {
             var options = BackendTlsOptions.Create(tls, clientCertificate, protocol, cause => failure = cause);
             PeerChainLimits.OnRejected.Value = error => failure = new Failure(FailureCause.TlsError, error);
-            socket.Pacer.IsInTlsHandshake = true;
-            var encrypted = await EndpointConnector.StartTlsAsync(stream, options, timeoutSource.Token);
-            socket.Pacer.IsInTlsHandshake = false;
+            socket.IsInTlsHandshake = true;
+            var encrypted = await EndpointConnector.StartTlsAsync(socket, options, timeoutSource.Token);
+            socket.IsInTlsHandshake = false;
             return (socket, encrypted);
         }
         catch (Exception exception) when (exception is AuthenticationException or CryptographicException or IOException
             or ObjectDisposedException or OperationCanceledException)
         {
-            await stream.DisposeAsync();
+            await socket.DisposeAsync();
             cancellationToken.ThrowIfCancellationRequested();
             failure ??= DescribeHandshakeError(exception);
             endpoint.MarkUnreachable(failure, isLastResort);

@@ -1,6 +1,8 @@
+using System.Net;
 using System.Net.Sockets;
-using Clarion.Proxy.Capacity.Cpu;
+using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Protocols.Tcp;
+using Clarion.Proxy.Transport;
 
 namespace Clarion.Proxy.Backends.Connections;
 
@@ -14,8 +16,7 @@ namespace Clarion.Proxy.Backends.Connections;
 /// receive window stays closed.
 /// The kernel does the counting, and <see cref="SilenceRule"/> has the thresholds.
 /// </remarks>
-internal sealed class UpstreamSocket(BackendEndpoint endpoint, AddressFamily family)
-    : Socket(family, SocketType.Stream, ProtocolType.Tcp)
+internal sealed class UpstreamSocket(BackendEndpoint endpoint, Socket socket, EventLoop loop) : LoopSocket(socket, loop)
 {
     /// <summary>The idle time before the first keepalive probe. Further probes follow once per second.</summary>
     private const int KeepAliveIdleSeconds = 3;
@@ -55,8 +56,8 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint, AddressFamily fam
 
     public BackendEndpoint Endpoint => endpoint;
 
-    /// <summary>The pacer that all reads from the socket must pass through.</summary>
-    public ReadPacer Pacer { get; } = new();
+    /// <summary>Whether each read continues in a turn of the <see cref="FairScheduler"/>, instead of on the loop.</summary>
+    public bool IsInTlsHandshake { get; set; }
 
     /// <summary>Whether the connection relays a TCP, TLS or upgraded stream instead of requests.</summary>
     public bool IsStream { get; set; }
@@ -70,31 +71,43 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint, AddressFamily fam
         get
         {
             Span<byte> info = stackalloc byte[UnansweredPackets.InfoLength];
-            GetRawSocketOption((int)SocketOptionLevel.Tcp, TcpInfo, info);
+            Socket.GetRawSocketOption((int)SocketOptionLevel.Tcp, TcpInfo, info);
             return info[StateOffset] == SynSent;
         }
+    }
+
+    /// <summary>Sends the SYN. The socket uses the loop of the current client connection, if there is one.</summary>
+    /// <exception cref="SocketException">The socket cannot be created, or the endpoint has no route.</exception>
+    public static UpstreamSocket BeginConnect(BackendEndpoint endpoint)
+    {
+        var socket = CreateConnecting(IPEndPoint.Parse(endpoint.Address));
+        return new UpstreamSocket(endpoint, socket, ClientConnection.Current?.Socket.Loop ?? EventLoop.Next())
+        {
+            Flow = endpoint.Address.GetHashCode(StringComparison.Ordinal),
+        };
     }
 
     /// <summary>
     /// Releases the local port as soon as the endpoint has acknowledged all data and the FIN. TIME_WAIT would hold the
     /// port for a minute, so a few hundred short connections per second would use up all ports for the endpoint.
     /// </summary>
-    public void SkipTimeWait() => SetRawSocketOption((int)SocketOptionLevel.Tcp, TcpLinger2, BitConverter.GetBytes(-1));
+    public void SkipTimeWait() =>
+        Socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, TcpLinger2, BitConverter.GetBytes(-1));
 
     /// <summary>
     /// Ends the connection with a reset. After <c>Connection: close</c>, both sides close at the same time, which leads
     /// to TIME_WAIT despite <see cref="SkipTimeWait"/>.
     /// </summary>
-    public void ResetOnClose() => LingerState = new LingerOption(enable: true, seconds: 0);
+    public void ResetOnClose() => Socket.LingerState = new LingerOption(enable: true, seconds: 0);
 
     /// <summary>Starts the detection. The socket must be connected.</summary>
     public void StartMonitoring()
     {
-        SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveIdleSeconds);
-        SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, 1);
-        SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, KeepAliveProbeCount);
-        SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-        this.LimitUnsentData();
+        Socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveIdleSeconds);
+        Socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, 1);
+        Socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, KeepAliveProbeCount);
+        Socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+        Socket.LimitUnsentData();
         if (supportsRtoMax)
             LimitRetransmissionInterval();
         SilenceMonitor.Add(this);
@@ -119,7 +132,7 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint, AddressFamily fam
             {
                 // Setting the option sends a probe immediately if the connection has been idle for that long.
                 var idleSeconds = isRemoved ? RemovedKeepAliveIdleSeconds : KeepAliveIdleSeconds;
-                SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, idleSeconds);
+                Socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, idleSeconds);
                 wasRemoved = isRemoved;
             }
 
@@ -127,11 +140,11 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint, AddressFamily fam
             if (!wasSuspect || !isSuspect)
                 return isSuspect || isRemoved;
             // An endpoint can exit after it has sent a response that a slow client has not received yet.
-            if (Available > 0)
+            if (Socket.Available > 0)
                 return true;
             IsSilent = true;
             endpoint.MarkSilent();
-            Close(timeout: 0);
+            Reset();
         }
         catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
         {
@@ -141,16 +154,25 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint, AddressFamily fam
         return false;
     }
 
-    protected override void Dispose(bool disposing)
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        SilenceMonitor.Remove(this);
-        base.Dispose(disposing);
+        var read = base.ReadAsync(buffer, cancellationToken);
+        return IsInTlsHandshake ? ContinueInTurnAsync(read) : read;
+    }
+
+    protected override void OnReleased() => SilenceMonitor.Remove(this);
+
+    private static async ValueTask<int> ContinueInTurnAsync(ValueTask<int> read)
+    {
+        var length = await read;
+        await FairScheduler.Shared.WaitForTurn(ClientConnection.Current);
+        return length;
     }
 
     private UnansweredPackets ReadState()
     {
         Span<byte> info = stackalloc byte[UnansweredPackets.InfoLength];
-        GetRawSocketOption((int)SocketOptionLevel.Tcp, TcpInfo, info);
+        Socket.GetRawSocketOption((int)SocketOptionLevel.Tcp, TcpInfo, info);
         return UnansweredPackets.Parse(info);
     }
 
@@ -158,7 +180,7 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint, AddressFamily fam
     {
         try
         {
-            SetRawSocketOption(
+            Socket.SetRawSocketOption(
                 (int)SocketOptionLevel.Tcp, TcpRtoMaxMillis, BitConverter.GetBytes(MaxRetransmissionIntervalMillis));
         }
         catch (SocketException)

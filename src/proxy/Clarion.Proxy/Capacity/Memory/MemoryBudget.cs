@@ -1,5 +1,5 @@
 using System.Globalization;
-using Clarion.Proxy.Capacity.Cpu;
+using Clarion.Proxy.Transport;
 
 namespace Clarion.Proxy.Capacity.Memory;
 

@@ -9,8 +9,11 @@ internal static class MemoryCosts
     /// <summary>The socket, pipes, protocol state and first decoded headers of a client connection.</summary>
     public const int Connection = 16 * 1024;
 
-    /// <summary>The state and record buffers of a TLS session. OpenSSL allocates most of it natively.</summary>
-    public const int Tls = 48 * 1024;
+    /// <summary>The state of a client's TLS session, and one incomplete record. OpenSSL allocates both.</summary>
+    public const int Tls = 32 * 1024;
+
+    /// <summary>The state and the record buffers of a TLS session with an endpoint, which uses SslStream.</summary>
+    public const int BackendTls = 48 * 1024;
 
     /// <summary>
     /// The additional memory of a TLS handshake in progress. A client can make OpenSSL buffer a message of 128 KiB.

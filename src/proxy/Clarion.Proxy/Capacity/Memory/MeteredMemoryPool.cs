@@ -1,17 +1,13 @@
 using System.Buffers;
-using System.Runtime.CompilerServices;
-using Microsoft.AspNetCore.Connections;
-using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
-using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.ObjectPool;
 
 namespace Clarion.Proxy.Capacity.Memory;
 
 /// <summary>
-/// Rents buffers from pools that all connections share, and charges them to one connection. Kestrel uses a connection's
-/// pool for all its pipes: those of the socket, of TLS and of every HTTP/2 stream.
+/// Rents buffers from pools that all connections share, and charges them to one connection. The socket, TLS and Kestrel's
+/// pipes, such as those of every HTTP/2 stream, take all their buffers from it.
 /// </summary>
-internal sealed class MeteredMemoryPool(ClientConnection connection) : MemoryPool<byte>, IMemoryPoolFactory<byte>
+internal sealed class MeteredMemoryPool(ClientConnection connection) : MemoryPool<byte>
 {
     /// <summary>The size of the buffers that pipes rent unless they are asked for a larger one.</summary>
     private const int BlockLength = 4 * 1024;
@@ -43,27 +39,10 @@ internal sealed class MeteredMemoryPool(ClientConnection connection) : MemoryPoo
         return block;
     }
 
-    /// <summary>Creates a socket transport that uses this pool.</summary>
-    public SocketConnectionContextFactory CreateTransport(SocketConnectionFactoryOptions options)
-    {
-        SetMemoryPoolFactory(options, this);
-        return new SocketConnectionContextFactory(options, NullLogger.Instance);
-    }
-
-    MemoryPool<byte> IMemoryPoolFactory<byte>.Create(MemoryPoolOptions? options) => this;
-
     protected override void Dispose(bool disposing)
     {
         // The leases own the buffers.
     }
-
-    /// <summary>
-    /// Sets a property that ASP.NET Core 10 does not expose. No public setting reaches the socket's pipes (decision
-    /// 1130). <c>KestrelMeteringTests</c> fails if a later version takes their buffers from elsewhere.
-    /// </summary>
-    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "set_MemoryPoolFactory")]
-    private static extern void SetMemoryPoolFactory(
-        SocketConnectionFactoryOptions options, IMemoryPoolFactory<byte> factory);
 
     private sealed class Block : IMemoryOwner<byte>
     {

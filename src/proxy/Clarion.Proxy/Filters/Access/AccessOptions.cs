@@ -1,4 +1,5 @@
-using Clarion.Proxy.Capacity.Cpu;
+using Clarion.Proxy.Capacity;
+
 
 namespace Clarion.Proxy.Filters.Access;
 

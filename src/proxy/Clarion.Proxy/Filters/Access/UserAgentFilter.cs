@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Clarion.Proxy.Capacity;
-using Clarion.Proxy.Capacity.Cpu;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Matching;
 using Clarion.Proxy.Telemetry;
@@ -29,10 +28,7 @@ internal sealed class UserAgentFilter(List<PatternList> lists, string owner, Nam
 
     public async Task InvokeAsync(Exchange exchange, FilterChain next)
     {
-        var start = RealTime.Clock.GetTimestamp();
         bool? isBlocked = IsBlocked(exchange, RuleSelector.MaxInlineSteps);
-        var end = RealTime.Clock.GetTimestamp();
-        exchange.Downstream.CpuAccount.Add(end - start, end);
         if (exchange.MatchMeter.IsExhausted)
         {
             isBlocked = await queue.RunAsync(

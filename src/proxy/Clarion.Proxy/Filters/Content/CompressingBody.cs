@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using Clarion.Proxy.Capacity;
-using Clarion.Proxy.Capacity.Cpu;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Forwarding.Http1;
 using Microsoft.AspNetCore.Http.Features;
@@ -148,9 +147,11 @@ internal sealed class CompressingBody(
         remainingBytes -= pendingBytes;
         if (state == State.Compressing && (pendingBytes > 0 || isFinal))
         {
-            var account = exchange.Downstream.CpuAccount;
-            if (pendingBytes > MaxInlineBytes || account.MustTakeTurns(RealTime.Clock.GetTimestamp()))
+            var socket = exchange.Downstream.Connection.Socket;
+            if (pendingBytes > MaxInlineBytes)
                 await FairScheduler.Shared.WaitForTurn(owner, exchange.Client.Key);
+            else if (!socket.Loop.HasTimeLeft)
+                await socket.NextStep();
             Encode(isFinal || remainingBytes == 0);
         }
 
@@ -159,15 +160,12 @@ internal sealed class CompressingBody(
 
     private void Encode(bool isFinal)
     {
-        var start = RealTime.Clock.GetTimestamp();
         encoder ??= new BodyEncoder(coding);
         encoder.Encode(buffer.AsSpan(0, pendingBytes), isFinal, output);
         ReturnBuffer();
         // Release the encoder before waiting for the client to read the end of the response.
         if (isFinal)
             Dispose();
-        var end = RealTime.Clock.GetTimestamp();
-        exchange.Downstream.CpuAccount.Add(end - start, end);
     }
 
     private void ReturnBuffer()

@@ -130,7 +130,7 @@ internal sealed class ContentSender(Quota pages)
 
         var upstream = exchange.Snapshot.GetUpstream(backend, exchange.Port);
         var requestBytes = MemoryCosts.Request + exchange.HeaderBytes
-            + (upstream.Scheme == Uri.UriSchemeHttps ? MemoryCosts.Tls : 0)
+            + (upstream.Scheme == Uri.UriSchemeHttps ? MemoryCosts.BackendTls : 0)
             + (content.UsesHttp2 ? MemoryCosts.Http2Response : 0);
         if (!pages.TryAcquire(owner, backend, exchange.Client.Key, requestBytes, out var permit))
             return;

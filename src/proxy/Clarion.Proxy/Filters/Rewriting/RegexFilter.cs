@@ -1,5 +1,4 @@
 using Clarion.Proxy.Capacity;
-using Clarion.Proxy.Capacity.Cpu;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Matching;
 using Clarion.Proxy.Telemetry;
@@ -20,10 +19,7 @@ internal abstract class RegexFilter(RegexSubstitution? substitution, string owne
     {
         if (substitution is null)
             return exchange.RejectAsync(StatusCodes.Status500InternalServerError, LocalReplyReason.InvalidPolicy);
-        var start = RealTime.Clock.GetTimestamp();
         var result = Substitute(exchange, RuleSelector.MaxInlineSteps);
-        var end = RealTime.Clock.GetTimestamp();
-        exchange.Downstream.CpuAccount.Add(end - start, end);
         return result.Status == SubstitutionStatus.TooExpensive
             ? SubstituteOnThreadPoolAsync(exchange, next)
             : ContinueAsync(exchange, result, next);

@@ -1,5 +1,4 @@
 using System.Net.Security;
-using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Capacity.Memory;
@@ -25,8 +24,8 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
 
     /// <summary>Makes one attempt, on a pooled connection if one is available.</summary>
     public ValueTask<AttemptResult> ForwardAsync(Attempt attempt) =>
-        attempt.ConnectionPool.TryRent(attempt.Endpoint, attempt.Upstream, reaper) is { } idleConnection
-            ? ForwardAsync(attempt, idleConnection)
+        attempt.ConnectionPool.TryRent(attempt.Endpoint, attempt.Upstream, attempt.Client.Loop, reaper) is { } idle
+            ? ForwardAsync(attempt, idle)
             : ForwardOnNewConnectionAsync(attempt);
 
     /// <summary>Makes one attempt on a new connection.</summary>
@@ -71,7 +70,7 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
         var isReusable = false;
         var bodyUpload = Task.CompletedTask;
         var isLastRequest = IsLastRequest(attempt);
-        connection.BeginRequest(attempt.Deadline, attempt.ClientDisconnected);
+        connection.BeginRequest(attempt.Deadline, attempt.Client.Flow, attempt.ClientDisconnected);
         try
         {
             if (isLastRequest && attempt.Upgrade is null)
@@ -108,7 +107,7 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
             isReusable = areBothMessagesComplete && framing.IsReusable && !IsRefusedUpgrade(attempt, statusLine);
             return AttemptResult.Completed;
         }
-        catch (Exception exception) when (exception is SocketException or IOException or InvalidOperationException
+        catch (Exception exception) when (exception is IOException or InvalidOperationException
             or OperationCanceledException)
         {
             return Fail(attempt, connection, exception, body);

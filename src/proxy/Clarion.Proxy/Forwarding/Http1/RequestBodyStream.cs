@@ -1,13 +1,14 @@
 using System.Buffers;
 using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Transport;
 
 namespace Clarion.Proxy.Forwarding.Http1;
 
 /// <summary>Writes a request body to an HTTP/1.1 connection, with chunked encoding if its length is unknown.</summary>
 /// <param name="pool">The source of the buffer for each chunk.</param>
 internal sealed class RequestBodyStream(Http1Connection connection, RequestFraming framing, MemoryPool<byte> pool)
-    : Stream
+    : AsyncStream
 {
     private const int MaxChunkLength = 16 * 1024;
 
@@ -15,20 +16,6 @@ internal sealed class RequestBodyStream(Http1Connection connection, RequestFrami
     private const int FramingLength = 16;
 
     private static readonly byte[] LastChunk = "0\r\n\r\n"u8.ToArray();
-
-    public override bool CanRead => false;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     public override async ValueTask WriteAsync(
         ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
@@ -52,22 +39,4 @@ internal sealed class RequestBodyStream(Http1Connection connection, RequestFrami
 
     /// <summary>Ends the body. For chunked encoding, this sends the last chunk.</summary>
     public ValueTask FinishAsync() => framing.IsChunked ? connection.SendAsync(LastChunk) : ValueTask.CompletedTask;
-
-    public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        WriteAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    /// <summary>Does nothing, because the stream does not buffer.</summary>
-    public override void Flush()
-    {
-    }
-
-    public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 }

@@ -11,7 +11,8 @@ namespace Clarion.Proxy.Forwarding.Http1;
 /// <summary>Streams an HTTP/1.1 response body to the client.</summary>
 internal static class ResponseBody
 {
-    private const int MaxReceiveLength = 64 * 1024;
+    /// <summary>This length leaves room in a buffer of 64 KiB for the framing of chunks, HTTP/2 and TLS.</summary>
+    private const int MaxReceiveLength = 63 * 1024;
 
     private const int MaxSizeHint = 4 * 1024;
 

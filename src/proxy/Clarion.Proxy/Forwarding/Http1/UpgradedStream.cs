@@ -1,4 +1,5 @@
 using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Transport;
 
 namespace Clarion.Proxy.Forwarding.Http1;
 
@@ -6,22 +7,8 @@ namespace Clarion.Proxy.Forwarding.Http1;
 /// The duplex stream of an HTTP/1.1 connection after a 101 response (RFC 9110, section 7.8). It starts with the data
 /// that arrived together with the response headers. Disposing of the stream does not close the connection.
 /// </summary>
-internal sealed class UpgradedStream(Http1Connection connection) : Stream
+internal sealed class UpgradedStream(Http1Connection connection) : AsyncStream
 {
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
-
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         if (connection.Unread.IsEmpty)
@@ -34,19 +21,4 @@ internal sealed class UpgradedStream(Http1Connection connection) : Stream
 
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
         connection.SendAsync(buffer, cancellationToken);
-
-    /// <summary>Does nothing, because the stream does not buffer.</summary>
-    public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public override void Flush()
-    {
-    }
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 }

@@ -1,4 +1,3 @@
-using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Clarion.Routing.Snapshots;
@@ -15,10 +14,10 @@ internal sealed class HttpsHandshake(string serverName, ClientValidation? valida
     /// <summary>The extended key usage <c>id-kp-clientAuth</c> (RFC 5280, section 4.2.1.12).</summary>
     private const string ClientAuthenticationOid = "1.3.6.1.5.5.7.3.2";
 
-    /// <summary>The certificates are also kept by OpenSSL, by SslStream and in the Client-Cert header.</summary>
+    /// <summary>The certificates are also kept by OpenSSL and in the Client-Cert header.</summary>
     private const int CertificateCopies = 4;
 
-    private byte[][] certificates = [];
+    private List<byte[]> certificates = [];
     private volatile ClientIdentity? lastIdentity;
     private volatile bool hasBeenVerified;
 
@@ -26,15 +25,14 @@ internal sealed class HttpsHandshake(string serverName, ClientValidation? valida
 
     public bool HasClientCertificate => lastIdentity is not null;
 
-    /// <summary>Records the certificates that the client sent, and their verification in the handshake.</summary>
+    /// <summary>Records and verifies the certificates that the client has sent in the handshake.</summary>
+    /// <param name="chain">The certificates in DER format, starting with the client's own.</param>
     /// <returns>The memory that the certificates occupy, in bytes.</returns>
-    public long Record(X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
+    /// <exception cref="CryptographicException">No chain could be built.</exception>
+    public long Record(List<byte[]> chain)
     {
-        if (certificate is not X509Certificate2 leaf)
-            return 0;
-        var intermediates = chain?.ChainPolicy.ExtraStore.Select(intermediate => intermediate.RawData) ?? [];
-        certificates = [leaf.RawData, .. intermediates];
-        var identity = Store(new ClientIdentity(validation!, leaf, chain, errors == SslPolicyErrors.None));
+        certificates = chain;
+        var identity = Store(Verify(validation!));
         return (CertificateCopies * certificates.Sum(encoded => (long)encoded.Length)) + identity.GetSize();
     }
 
@@ -81,10 +79,10 @@ internal sealed class HttpsHandshake(string serverName, ClientValidation? valida
             chain.ChainPolicy.ExtraStore.AddRange(loaded.Skip(1).ToArray());
             return new ClientIdentity(settings, loaded[0], chain, chain.Build(loaded[0]));
         }
-        catch (CryptographicException exception)
+        catch (CryptographicException exception) when (lastIdentity is not null)
         {
-            // A new handshake would fail in the same way, and Kestrel reports that failure.
-            return lastIdentity!.ToUntrusted(settings, exception);
+            // A new handshake would fail in the same way, and would report that failure.
+            return lastIdentity.ToUntrusted(settings, exception);
         }
         finally
         {

@@ -1,4 +1,5 @@
 using System.Net.Security;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
 namespace Clarion.Proxy.Protocols.Tls;
@@ -20,7 +21,10 @@ internal sealed class ServedCertificate
             .ToHashSet(StringComparer.OrdinalIgnoreCase);
         notBefore = new DateTimeOffset(leaf.NotBefore.ToUniversalTime());
         notAfter = new DateTimeOffset(leaf.NotAfter.ToUniversalTime());
-        using var ecdsaKey = leaf.GetECDsaPublicKey();
+        using var ecdsaKey = (ECDsaOpenSsl?)leaf.GetECDsaPrivateKey();
+        using var rsaKey = (RSAOpenSsl?)leaf.GetRSAPrivateKey();
+        Key = ecdsaKey?.DuplicateKeyHandle() ?? rsaKey?.DuplicateKeyHandle()
+            ?? throw new CryptographicException("The key is neither an RSA key nor an ECDSA key.");
         KeyType = ecdsaKey?.KeySize switch
         {
             null => KeyTypes.Rsa,
@@ -32,6 +36,9 @@ internal sealed class ServedCertificate
     }
 
     public SslStreamCertificateContext Context { get; }
+
+    /// <summary>The private key. It is left to the garbage collector, because handshakes may still use it.</summary>
+    public SafeEvpPKeyHandle Key { get; }
 
     public KeyTypes KeyType { get; }
 

@@ -73,7 +73,7 @@ internal ref struct TlsOffer
         _ => KeyTypes.None,
     };
 
-    /// <summary>Maps the TLS 1.2 cipher suites that .NET enables by default on Linux.</summary>
+    /// <summary>Maps the TLS 1.2 cipher suites that the proxy enables by default.</summary>
     private static KeyTypes FromCipherSuite(ushort suite) => (TlsCipherSuite)suite switch
     {
         TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256

@@ -1,16 +1,12 @@
 using System.Net.Security;
 using System.Runtime.CompilerServices;
 using System.Security.Authentication;
+using Clarion.Proxy.Transport.Tls;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Proxy.Protocols.Tls;
 
 /// <summary>The TLS versions and cipher suites that a listener allows. Unusable settings allow no connection.</summary>
-/// <remarks>
-/// .NET keeps TLS sessions in an OpenSSL context that it caches by certificate and enabled versions, so a session is
-/// never resumed under other versions. With a <see cref="CipherSuitesPolicy"/>, it creates a context for each
-/// handshake and resumes no session.
-/// </remarks>
 internal sealed class TlsRequirements
 {
     private static readonly TlsCipherSuite[] Tls13Suites =
@@ -56,13 +52,10 @@ internal sealed class TlsRequirements
     private readonly SslProtocols protocols;
     private readonly bool requiresTls13;
 
-    /// <summary>The allowed suites in order of preference, or null for the defaults of .NET.</summary>
+    /// <summary>The allowed suites in order of preference, or null for the defaults.</summary>
     private readonly List<TlsCipherSuite>? suites;
 
     private readonly string? error;
-
-    /// <summary>The first handshake creates the policy, because thousands of listeners can have a list.</summary>
-    private CipherSuitesPolicy? policy;
 
     private TlsRequirements(ListenerTlsSettings settings)
     {
@@ -82,7 +75,7 @@ internal sealed class TlsRequirements
         Tls12KeyTypes = suites.Aggregate(KeyTypes.None, (keyTypes, suite) => keyTypes | GetTls12KeyTypes(suite));
         if (suites.Count == 0)
             error = "none of its cipher suites is supported. Add an ECDHE suite with AES or ChaCha20.";
-        // .NET disables TLS 1.3 if a policy has none of its suites.
+        // A list of TLS 1.2 suites does not disable TLS 1.3.
         if (!suites.Intersect(Tls13Suites).Any())
             suites.AddRange(Tls13Suites);
     }
@@ -122,24 +115,8 @@ internal sealed class TlsRequirements
     }
 
     /// <returns>The options for a handshake, or null if the settings are unusable.</returns>
-    public SslServerAuthenticationOptions? CreateOptions(SslStreamCertificateContext certificate)
-    {
-        if (error is not null)
-            return null;
-        var options = new SslServerAuthenticationOptions
-        {
-            ServerCertificateContext = certificate,
-            EnabledSslProtocols = protocols,
-        };
-        if (suites is not null && !OperatingSystem.IsWindows())
-        {
-            policy ??= new CipherSuitesPolicy(suites);
-            options.CipherSuitesPolicy = policy;
-            options.AllowTlsResume = false;
-        }
-
-        return options;
-    }
+    public TlsServerOptions? CreateOptions(ServedCertificate certificate) =>
+        error is null ? new TlsServerOptions(certificate.Context, certificate.Key, requiresTls13, suites) : null;
 
     /// <summary>Returns why handshakes fail, as the rest of a sentence about the listener, or null.</summary>
     public string? FindError(List<ServedCertificate> certificates)

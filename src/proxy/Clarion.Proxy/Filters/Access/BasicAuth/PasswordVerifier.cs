@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
-using Clarion.Proxy.Capacity.Cpu;
+using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Filters.Access.RateLimits;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;

@@ -1,4 +1,4 @@
-using Clarion.Proxy.Capacity.Cpu;
+using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;

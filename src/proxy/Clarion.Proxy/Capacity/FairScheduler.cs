@@ -1,29 +1,20 @@
 using System.Net;
 using System.Runtime.CompilerServices;
 
-namespace Clarion.Proxy.Capacity.Cpu;
+namespace Clarion.Proxy.Capacity;
 
 /// <summary>
-/// Runs expensive work in turns on dedicated threads, so that it occupies neither the socket threads nor the thread
-/// pool. Namespaces take turns, and so do the clients within a namespace. It is thread-safe.
+/// Runs expensive work in turns on dedicated threads, so that it occupies neither the event loops nor the thread pool.
+/// Namespaces take turns, and so do the clients within a namespace. It is thread-safe.
 /// </summary>
 /// <remarks>
-/// Ordinary requests run directly on the socket threads. These kinds of work wait for a turn:
-/// <list type="bullet">
-/// <item>Each step of a TLS handshake, because a few bytes of input cause a signature or a certificate check.</item>
-/// <item>The input of a busy client while the proxy lags (<see cref="CpuAccount.MustTakeTurns"/>).</item>
-/// <item>Reads from a peer that sends faster than the proxy reads (<see cref="ReadPacer"/>).</item>
-/// <item>The review of a client certificate under a new snapshot.</item>
-/// </list>
+/// Examples are each step of a TLS handshake, the verification of a certificate or a token, and compression.
 /// A turn lasts until the code awaits an incomplete operation. Each socket or request waits for at most one turn, so
 /// the limits on connections and streams bound the queues.
 /// </remarks>
 /// <param name="maxThreadsPerClient">The limit on the concurrent turns of one client in all namespaces.</param>
 internal sealed class FairScheduler(int maxThreadsPerClient = int.MaxValue)
 {
-    /// <summary>The length of the thread pool's queue above which the next turn waits for the pool.</summary>
-    private const int MaxThreadPoolBacklog = 16;
-
     private readonly object gate = new();
     private readonly RoundRobinQueue<string, RoundRobinQueue<IPAddress, Queue<Action>>> namespaces = new();
 
@@ -117,18 +108,9 @@ internal sealed class FairScheduler(int maxThreadsPerClient = int.MaxValue)
 
     private void Run()
     {
-        using var threadPoolReached = new SemaphoreSlim(0);
         while (true)
         {
             Dequeue(out var client).Invoke();
-            // Kestrel passes HTTP/2 input on to the thread pool. Wait until the pool has started everything that is in
-            // its queue, so that the backlog stays in this scheduler, where it does not delay other clients.
-            if (ThreadPool.PendingWorkItemCount > MaxThreadPoolBacklog)
-            {
-                ThreadPool.UnsafeQueueUserWorkItem(signal => signal.Release(), threadPoolReached, preferLocal: false);
-                threadPoolReached.Wait();
-            }
-
             EndTurn(client);
         }
     }

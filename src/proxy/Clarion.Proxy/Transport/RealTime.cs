@@ -1,4 +1,4 @@
-namespace Clarion.Proxy.Capacity.Cpu;
+namespace Clarion.Proxy.Transport;
 
 /// <summary>
 /// The system clock, for the few tasks that measure the machine rather than implement a timeout: accounting for CPU

@@ -1,0 +1,194 @@
+using System.Buffers;
+using System.Net.Security;
+using System.Security.Authentication;
+using static Clarion.Proxy.Transport.Tls.LibSsl;
+
+namespace Clarion.Proxy.Transport.Tls;
+
+/// <summary>
+/// The server side of one TLS connection. It performs no I/O: the owner appends received records to
+/// <see cref="Input"/>, and sends the records in <see cref="Output"/>.
+/// </summary>
+/// <remarks>
+/// One thread at a time uses a session: the method that performs the handshake, and afterward only the socket's loop.
+/// After its first error, a session makes no further call to OpenSSL. An idle session holds no buffer.
+/// </remarks>
+internal sealed class TlsSession(SslFactory factory, TlsServerOptions options, MemoryPool<byte> pool) : IDisposable
+{
+    /// <summary>The limit on the plaintext of one write, whose records then fit into 64 KiB.</summary>
+    public const int MaxWriteLength = 63 * 1024;
+
+    /// <summary>An upper bound for the headers, the padding and the tags of the records of one write.</summary>
+    private const int WriteOverhead = 512;
+
+    /// <summary>
+    /// The limit on the reads of OpenSSL during one <see cref="Read"/>, which needs two for a record. A buffer full of
+    /// tiny records or key updates would otherwise occupy the loop for many milliseconds.
+    /// </summary>
+    private const int MaxFragmentsPerRead = 64;
+
+    /// <summary>The limit on <see cref="Output"/>, which a client could otherwise fill by provoking alerts.</summary>
+    private const int MaxOutputLength = 128 * 1024;
+
+    /// <summary>The ALPN names in order of preference, each with its length prefix (RFC 7301, section 3.1).</summary>
+    private static readonly byte[][] HttpProtocols =
+        [[2, .. "h2"u8], [8, .. "http/1.1"u8], [8, .. "http/1.0"u8]];
+
+    private readonly SslHandle ssl = factory.Create(options);
+    private int remainingFragments;
+
+    /// <summary>Whether OpenSSL holds the rest of a decrypted record.</summary>
+    private bool hasPlaintext;
+
+    private bool hasReceivedCloseNotify;
+    private bool hasSentCloseNotify;
+    private IOException? failure;
+
+    public TlsServerOptions Options => options;
+
+    public ByteQueue Input { get; } = new(pool);
+
+    public ByteQueue Output { get; } = new(pool);
+
+    /// <summary>Whether <see cref="Read"/> can make progress without more <see cref="Input"/>.</summary>
+    public bool HasInput => Input.Length > 0 || hasPlaintext || hasReceivedCloseNotify || failure is not null;
+
+    /// <summary>Whether the input so far ends within a record.</summary>
+    public bool IsWithinRecord { get; private set; }
+
+    /// <summary>Whether ALPN has selected HTTP/2.</summary>
+    public bool IsHttp2 { get; private set; }
+
+#pragma warning disable CA5397, CA5398 // The property reports a version, and selects none.
+    /// <summary>The negotiated version. The handshake must be complete.</summary>
+    public SslProtocols Protocol => SSL_version(ssl) == TLS1_3_VERSION ? SslProtocols.Tls13 : SslProtocols.Tls12;
+#pragma warning restore CA5397, CA5398
+
+    /// <summary>The negotiated cipher suite. The handshake must be complete.</summary>
+    public TlsCipherSuite CipherSuite => (TlsCipherSuite)SSL_CIPHER_get_protocol_id(SSL_get_current_cipher(ssl));
+
+    /// <summary>The exception of a callback, which is the cause of the next failure.</summary>
+    public Exception? CallbackError { get; set; }
+
+    /// <summary>Continues the handshake, which can take milliseconds. Returns false if it needs more input.</summary>
+    /// <exception cref="IOException">The handshake has failed. <see cref="Output"/> can contain an alert.</exception>
+    public bool TryHandshake()
+    {
+        remainingFragments = int.MaxValue;
+        using var scope = Enter();
+        var result = SSL_accept(ssl);
+        Input.Trim();
+        if (result != 1 && SSL_get_error(ssl, result) != SSL_ERROR_WANT_READ)
+            throw Fail();
+        return result == 1;
+    }
+
+    /// <summary>Decrypts input.</summary>
+    /// <returns>The number of bytes, 0 after the client's close_notify, or <see cref="LoopSocket.WouldBlock"/>.</returns>
+    /// <exception cref="IOException">A record is invalid, or the client has sent a fatal alert.</exception>
+    public int Read(Span<byte> buffer)
+    {
+        remainingFragments = MaxFragmentsPerRead;
+        var length = 0;
+        while (length < buffer.Length && !hasReceivedCloseNotify && TryReadRecord(buffer[length..], out var count))
+            length += count;
+        Input.Trim();
+        hasPlaintext = length == buffer.Length && SSL_pending(ssl) > 0;
+        // The data before an error is valid, so the next call reports the error.
+        if (length > 0 || hasReceivedCloseNotify)
+            return length;
+        return failure is null ? LoopSocket.WouldBlock : throw failure;
+    }
+
+    /// <summary>Encrypts up to <see cref="MaxWriteLength"/> bytes, and returns their number.</summary>
+    /// <exception cref="IOException">The session has failed.</exception>
+    public int Write(ReadOnlySpan<byte> data)
+    {
+        var length = Math.Min(data.Length, MaxWriteLength);
+        Output.GetMemory(length + WriteOverhead);
+        using var scope = Enter();
+        return SSL_write(ssl, data, length) == length ? length : throw Fail();
+    }
+
+    /// <summary>Marks the end of the data (RFC 8446, section 6.1). Later calls do nothing.</summary>
+    /// <exception cref="IOException">The session has failed.</exception>
+    public void WriteCloseNotify()
+    {
+        if (hasSentCloseNotify)
+            return;
+        hasSentCloseNotify = true;
+        using var scope = Enter();
+        if (SSL_shutdown(ssl) < 0)
+            throw Fail();
+    }
+
+    public void Dispose() => ssl.Dispose();
+
+    /// <summary>Passes input to OpenSSL, and returns the number of bytes.</summary>
+    public int OnRead(Span<byte> buffer)
+    {
+        if (remainingFragments-- <= 0)
+            return 0;
+        var length = Math.Min(buffer.Length, Input.Length);
+        Input.Data.Span[..length].CopyTo(buffer);
+        Input.Consume(length);
+        // OpenSSL requests exactly the rest of a record's header or of its body.
+        if (length > 0)
+            IsWithinRecord = length < buffer.Length;
+        return length;
+    }
+
+    /// <summary>Receives records from OpenSSL.</summary>
+    public void OnWrite(ReadOnlySpan<byte> records)
+    {
+        if (Output.Length > MaxOutputLength)
+            throw new IOException("The client provokes TLS alerts, and does not read them.");
+        records.CopyTo(Output.GetMemory(records.Length).Span);
+        Output.Advance(records.Length);
+    }
+
+    /// <summary>Selects a version of HTTP, and returns the offset of its entry, or -1 if there is none.</summary>
+    /// <param name="offer">The client's ALPN names, each with its length prefix.</param>
+    public int OnProtocolsOffered(ReadOnlySpan<byte> offer)
+    {
+        foreach (var protocol in HttpProtocols)
+        {
+            for (var offset = 0; offset < offer.Length; offset += 1 + offer[offset])
+            {
+                if (!offer[offset..].StartsWith(protocol))
+                    continue;
+                IsHttp2 = protocol == HttpProtocols[0];
+                return offset;
+            }
+        }
+
+        return -1;
+    }
+
+    private bool TryReadRecord(Span<byte> buffer, out int length)
+    {
+        length = 0;
+        if (failure is not null || (Input.Length == 0 && !hasPlaintext))
+            return false;
+        hasPlaintext = false;
+        using var scope = Enter();
+        length = SSL_read(ssl, buffer, buffer.Length);
+        if (length > 0)
+            return true;
+        var error = SSL_get_error(ssl, length);
+        hasReceivedCloseNotify = error == SSL_ERROR_ZERO_RETURN;
+        if (CallbackError is not null || error is not (SSL_ERROR_WANT_READ or SSL_ERROR_ZERO_RETURN))
+            Fail();
+        return false;
+    }
+
+    private SslCallbacks.Scope Enter() => failure is null ? SslCallbacks.Enter(this) : throw failure;
+
+    private IOException Fail()
+    {
+        failure = new IOException($"TLS failed: {CallbackError?.Message ?? DescribeError()}", CallbackError);
+        // .NET shares the thread's error queue.
+        ERR_clear_error();
+        return failure;
+    }
+}
