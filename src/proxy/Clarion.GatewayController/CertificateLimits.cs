@@ -5,7 +5,7 @@ namespace Clarion.GatewayController;
 
 /// <summary>
 /// Limits the certificates and keys that tenants supply. The text is checked before it is parsed, because parsing runs
-/// in the translation loop. The key size is limited because each TLS handshake signs with the key on a socket thread.
+/// in the translation loop. The key size is limited because each TLS handshake signs with the key.
 /// </summary>
 internal static class CertificateLimits
 {

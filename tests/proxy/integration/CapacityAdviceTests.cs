@@ -23,4 +23,15 @@ public sealed class CapacityAdviceTests
 
         Assert.Contains($"raise {limit}", Assert.Single(logs.Warnings), StringComparison.Ordinal);
     }
+
+    /// <summary>With 15,000 files, the size of the streams decides which limit they reach.</summary>
+    [Theory]
+    [InlineData(2_000, 340, "the proxy's memory limit")]
+    [InlineData(3_600, 130, "the proxy's open file limit")]
+    public void Streams_are_refused_because_of_the_fuller_limit(int connections, long usedMebibytes, string limit) =>
+        Assert.StartsWith(
+            limit,
+            ProxyLimits.Create(480 << 20, 15_000)
+                .DescribeLimitToRaise("too_many_requests", usedMebibytes << 20, connections),
+            StringComparison.Ordinal);
 }

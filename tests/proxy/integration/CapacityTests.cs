@@ -62,12 +62,13 @@ public sealed class CapacityTests
     public void One_address_gets_almost_as_much_capacity_as_sixteen()
     {
         Assert.InRange(CountAdmitted(addresses: 1), CountAdmitted(addresses: 16) * 0.85, Capacity);
+        Assert.InRange(CountAdmitted(addresses: 1, isTrustedProxy: true), CountAdmitted(addresses: 16), Capacity);
 
-        static int CountAdmitted(int addresses)
+        static int CountAdmitted(int addresses, bool isTrustedProxy = false)
         {
             var quota = new Quota(Capacity);
-            return Enumerable.Range(0, Capacity)
-                .Count(i => quota.TryAcquire("a/www", "web", new IPAddress(i % addresses), 1, out _));
+            return Enumerable.Range(0, Capacity).Count(i => quota.TryAcquire(
+                "a/www", "web", new IPAddress(i % addresses), 1, out _, isTrustedProxy: isTrustedProxy));
         }
     }
 

@@ -32,8 +32,9 @@ public sealed class EvictionPolicyTests
         var hung = Create(100, HolderState.Busy, "a/www", delaySeconds: 50);
         var working = Create(45, HolderState.WaitingForClient, "b/www");
         var stalled = Create(15, HolderState.WaitingForClient, "b/www", delaySeconds: 9);
+        var newcomer = new Newcomer("a/www", NamespaceShare: 0.6, ClientShare: 0);
 
-        AssertVictims(5, stalled, EvictionPolicy.ChooseForLargeUser([.. hung, .. working, .. stalled], 50, "a/www"));
+        AssertVictims(5, stalled, EvictionPolicy.ChooseFor(newcomer, [.. hung, .. working, .. stalled], 50));
     }
 
     [Fact]
@@ -57,23 +58,26 @@ public sealed class EvictionPolicyTests
     }
 
     [Fact]
-    public void Heaviest_client_is_evicted_before_a_larger_site_with_many_clients()
+    public void Visitor_of_a_full_site_displaces_the_idlest_streams_of_its_largest_client()
     {
-        var site = Create(60, HolderState.Busy, "quiet/www");
-        var heavy = Create(40, HolderState.Busy, "other/www", client: 999);
+        var users = Create(300, HolderState.Established, "a/www", delaySeconds: 900);
+        var active = Create(100, HolderState.Established, "a/www", client: 999);
+        var idle = Create(100, HolderState.Established, "a/www", client: 999, delaySeconds: 60);
+        var visitor = new Newcomer("a/www", NamespaceShare: 0.8, ClientShare: 0);
 
-        AssertVictims(10, heavy, EvictionPolicy.Choose([.. site, .. heavy], 10));
+        AssertVictims(3, idle, EvictionPolicy.ChooseFor(visitor, [.. users, .. active, .. idle], 16));
     }
 
-    [Theory]
-    [InlineData(45, false)]
-    [InlineData(70, true)]
-    public void Streams_of_a_client_are_evicted_only_if_it_holds_most_of_the_budget(int percent, bool areEvicted)
+    [Fact]
+    public void Streams_are_safe_from_large_clients_and_other_namespaces_and_behind_a_trusted_proxy()
     {
-        var streams = Create(percent, HolderState.Established, "a/www", client: 999);
-        var busy = Create(100 - percent, HolderState.Busy, "b/www");
+        var streams = Create(500, HolderState.Established, "a/www", client: 999);
+        var visitor = new Newcomer("a/www", NamespaceShare: 0.8, ClientShare: 0);
 
-        AssertVictims(10, areEvicted ? streams : busy, EvictionPolicy.Choose([.. streams, .. busy], 10));
+        Assert.Empty(EvictionPolicy.ChooseFor(visitor with { ClientShare = 0.1 }, streams, 16));
+        Assert.Empty(EvictionPolicy.ChooseFor(visitor with { Owner = "b/www" }, streams, 16));
+        Assert.Empty(EvictionPolicy.ChooseFor(visitor, streams.ConvertAll(s => s with { IsTrustedProxy = true }), 16));
+        Assert.Empty(EvictionPolicy.ChooseFor(visitor, Create(500, HolderState.Established, "a/www"), 16));
     }
 
     [Fact]

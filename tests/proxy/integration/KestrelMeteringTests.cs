@@ -1,6 +1,5 @@
 using System.Net.Security;
 using System.Net.Sockets;
-using System.Text;
 using Clarion.Api.Gateways;
 using Clarion.Proxy.Capacity.Memory;
 using Clarion.Routing.Snapshots;
@@ -18,7 +17,7 @@ namespace Clarion.Tests.Integration.Proxy;
 public sealed class KestrelMeteringTests() : ProxyTest(new ManualTime())
 {
     private const int MaxPayloadBytes = 2 << 20;
-    private const int RequestBytes = MemoryCosts.Stream + MemoryCosts.Request;
+    private const int RequestBytes = MemoryCosts.Request;
 
     [Theory]
     [InlineData(Attack.IncompleteRequestLine, 60_000)]
@@ -42,25 +41,8 @@ public sealed class KestrelMeteringTests() : ProxyTest(new ManualTime())
         }
     }
 
-    [Theory]
-    [InlineData(PortProtocol.Http)]
-    [InlineData(PortProtocol.Tls)]
-    public async Task Upload_in_the_input_pipe_of_the_socket_is_charged(PortProtocol protocol)
-    {
-        const int Length = 100_000;
-        using var stalled = new StalledBackend();
-        await ServeAsync(protocol, stalled.Endpoint);
-        await using var client = await ConnectAsync(protocol, isHttp1: true);
-
-        var request = $"POST / HTTP/1.1\r\nHost: a.example\r\nContent-Length: {Length}\r\n\r\n";
-        await client.WriteAsync(Encoding.ASCII.GetBytes(request + new string('a', Length)), Cancellation);
-
-        // The TLS stream can hold two records, which the estimate for TLS includes.
-        await WaitForChargeAsync(protocol, RequestBytes + Length - (32 * 1024));
-    }
-
     [Fact]
-    public async Task Response_in_the_output_pipe_of_the_socket_is_charged()
+    public async Task Response_that_the_client_does_not_accept_is_charged()
     {
         const int Length = 16 << 20;
         using var backend = new TcpBackend(
@@ -70,7 +52,6 @@ public sealed class KestrelMeteringTests() : ProxyTest(new ManualTime())
 
         await client.WriteAsync("GET / HTTP/1.1\r\nHost: a.example\r\n\r\n"u8.ToArray(), Cancellation);
 
-        // A full pipe accepts more data only after it has fallen below 32 KiB.
         await WaitForChargeAsync(PortProtocol.Http, RequestBytes + (32 * 1024));
     }
 

@@ -194,6 +194,33 @@ public sealed class OverloadTests() : ProxyTest(memoryBytes: MemoryBytes)
     }
 
     [Fact]
+    public async Task Idle_streams_of_a_few_addresses_make_room_for_the_visitors_of_their_site()
+    {
+        await ServeAsync(CreateRule());
+        var sockets = new List<ClientWebSocket>();
+        for (var i = 0; await TryOpenAsync($"127.0.2.{1 + (i % 3)}"); i++)
+            continue;
+
+        // These visitors need half of what the three addresses hold.
+        var visitors = sockets.Count / 2;
+        for (var i = 1; i <= visitors; i++)
+        {
+            await Eventually.WaitUntilAsync(
+                $"visitor {i} is admitted", TimeSpan.FromSeconds(30), _ => TryOpenAsync($"127.0.1.{i}"), Cancellation);
+        }
+
+        sockets.ForEach(socket => socket.Dispose());
+
+        async Task<bool> TryOpenAsync(string source)
+        {
+            using var client = LoopbackClient.CreateHttpClient(source, Port);
+            sockets.Add(new ClientWebSocket());
+            var connecting = sockets[^1].ConnectAsync(new Uri("ws://a/"), client, Cancellation);
+            return await Record.ExceptionAsync(() => connecting) is null;
+        }
+    }
+
+    [Fact]
     public async Task Relayed_connections_leave_the_reserve_for_uploads()
     {
         await ApplyAsync(StalledRule, PortProtocol.Tcp);

@@ -10,7 +10,7 @@ namespace Clarion.Proxy.Backends;
 /// </summary>
 internal sealed class EndpointPool : IEndpointSelector
 {
-    /// <summary>The number of endpoints above which building a hash ring is too slow for a socket thread.</summary>
+    /// <summary>The number of endpoints above which building a hash ring is too slow for the loop.</summary>
     private const int MaxInlineRingEndpoints = 64;
 
     public static readonly EndpointPool Empty = new();

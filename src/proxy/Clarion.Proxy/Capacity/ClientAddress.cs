@@ -9,6 +9,9 @@ internal sealed class ClientAddress(IPAddress address)
     /// <summary>The address. An IPv4-mapped address from a dual-mode socket is converted to IPv4.</summary>
     public IPAddress Value { get; } = address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
 
+    /// <summary>Whether the address is that of a trusted proxy, which stands for any number of clients.</summary>
+    public bool IsTrustedProxy { get; set; }
+
     public string Text => field ??= Value.ToString();
 
     /// <summary>

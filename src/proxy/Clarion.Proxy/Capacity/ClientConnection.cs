@@ -293,6 +293,6 @@ internal sealed class ClientConnection
     }
 
     /// <summary>Makes the connection share its CPU time with the client's other connections in the namespace.</summary>
-    private void UpdateFlow() =>
-        Socket.Flow = HashCode.Combine(Client.Key, string.GetHashCode(Quota.GetNamespace(Owner), StringComparison.Ordinal));
+    private void UpdateFlow() => Socket.Flow =
+        HashCode.Combine(Client.Key, string.GetHashCode(Quota.GetNamespace(Owner), StringComparison.Ordinal));
 }

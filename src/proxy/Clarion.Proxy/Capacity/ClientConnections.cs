@@ -44,7 +44,7 @@ internal sealed class ClientConnections : IDisposable
         this.onRequestEvicted = onRequestEvicted;
         evictor = new Evictor(
             () => Open.Select(connection => connection.ToHolder(1, CloseReason.TooManyConnections, time)),
-            EvictionPolicy.Choose);
+            (holders, amount, _) => EvictionPolicy.Choose(holders, amount));
         limit = limits.MaxConnections;
         this.onClosed = (connection, reason) =>
         {
@@ -57,6 +57,9 @@ internal sealed class ClientConnections : IDisposable
     }
 
     public MemoryBudget Budget { get; }
+
+    /// <inheritdoc cref="openCount"/>
+    public int Count => Volatile.Read(ref openCount);
 
     /// <summary>All connections, including those that the proxy has closed and that are still ending.</summary>
     public IEnumerable<ClientConnection> All => connections.Select(entry => entry.Key);
@@ -77,7 +80,7 @@ internal sealed class ClientConnections : IDisposable
         connection.Charge(MemoryCosts.Connection);
         connections[connection] = true;
         if (Interlocked.Increment(ref openCount) > limit)
-            evictor.TryMakeRoom(() => Volatile.Read(ref openCount) <= limit);
+            evictor.TryMakeRoom(() => Count <= limit);
         return connection;
     }
 
@@ -103,7 +106,10 @@ internal sealed class ClientConnections : IDisposable
         where connection.IsRelayed
         select new Holder(
             connection.Client.Key, connection.Owner, HolderState.Established, connection.RelayBytes, TimeSpan.Zero,
-            () => connection.Close(reason));
+            () => connection.Close(reason))
+        {
+            IsTrustedProxy = connection.Client.IsTrustedProxy,
+        };
 
     private static void AbortIfIdle(IRequestInFlight request)
     {
@@ -125,7 +131,10 @@ internal sealed class ClientConnections : IDisposable
         foreach (var request in connection.GetRequests())
         {
             yield return new Holder(
-                request.Client.Key, request.Owner, request.State, request.AdmittedBytes, request.Transfer.Delay, Evict);
+                request.Client.Key, request.Owner, request.State, request.AdmittedBytes, request.Transfer.Delay, Evict)
+            {
+                IsTrustedProxy = request.Client.IsTrustedProxy,
+            };
 
             void Evict()
             {

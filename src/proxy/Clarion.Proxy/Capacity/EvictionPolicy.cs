@@ -2,9 +2,9 @@ namespace Clarion.Proxy.Capacity;
 
 /// <summary>Chooses the holders to evict from a full budget. It has no side effects.</summary>
 /// <remarks>
-/// The cause can be a client that attacks many sites, or a stalled backend that many innocent clients wait for. Among
-/// holders in the same state, the policy therefore starts with the client, namespace or route that holds the most, and
-/// there with the largest and slowest holders.
+/// The order is that of <see cref="HolderState"/>: work that waits for its client, work that waits for a server, and
+/// established streams. The cause can be a client that attacks many sites, or a stalled backend that many innocent
+/// clients wait for. Within a state, the policy therefore starts with the largest client, namespace or route.
 /// </remarks>
 internal static class EvictionPolicy
 {
@@ -14,82 +14,86 @@ internal static class EvictionPolicy
     /// </summary>
     private const int ReserveDivisor = 16;
 
-    /// <summary>Chooses only holders that wait for their client, so the result can be less than the amount.</summary>
-    public static List<Holder> ChooseWaiting(IReadOnlyList<Holder> holders, long amount) =>
-        Take(holders.Where(holder => holder.State == HolderState.WaitingForClient), amount, GetReserve(holders));
+    /// <summary>A client's streams are protected from newcomers up to this fraction of all holders.</summary>
+    private const int ClientDivisor = 64;
 
-    /// <summary>Chooses waiting holders, and then busy holders.</summary>
-    public static List<Holder> ChooseUnlessEstablished(IReadOnlyList<Holder> holders, long amount)
-    {
-        var waiting = ChooseWaiting(holders, amount);
-        var busy = holders.Where(holder => holder.State == HolderState.Busy);
-        return [.. waiting, .. Take(busy, amount - Sum(waiting), GetReserve(holders))];
-    }
+    /// <summary>Ending a stream does more harm, so a batch of streams is smaller by this factor.</summary>
+    private const int StreamBatchDivisor = 8;
 
     /// <summary>
-    /// Chooses for a newcomer whose namespace already holds a large share, for example because of a hung backend. It
-    /// must not displace the working transfers of other namespaces.
-    /// </summary>
-    public static List<Holder> ChooseForLargeUser(IReadOnlyList<Holder> holders, long amount, string owner)
-    {
-        var candidates = holders
-            .Where(holder => holder.State == HolderState.WaitingForClient)
-            .Where(holder => holder.IsStalled
-                || Quota.GetNamespace(holder.Owner).SequenceEqual(Quota.GetNamespace(owner)));
-        return Take(candidates, amount, GetReserve(holders));
-    }
-
-    /// <summary>
-    /// Chooses holders in any state, for a budget that is already exceeded. <see cref="ProxyLimits.GetMinimumCharge"/>
-    /// leaves room for both reserves, so the last step is reached only if streams have grown since their admission.
+    /// Chooses for a budget that is already exceeded. <see cref="ProxyLimits.GetMinimumCharge"/> leaves room for both
+    /// reserves, so streams are reached only if they have grown since their admission.
     /// </summary>
     public static List<Holder> Choose(IReadOnlyList<Holder> holders, long amount)
     {
-        var heaviestClient = holders.GroupBy(holder => holder.Client).MaxBy(Sum)?.Key;
-        var reserve = GetReserve(holders);
-        var half = Sum(holders) / 2;
-        var victims = ChooseWaiting(holders, amount);
-        Add(holder => holder.State == HolderState.Busy && holder.Client.Equals(heaviestClient), reserve);
-        Add(holder => holder.State == HolderState.Established && holder.Client.Equals(heaviestClient), half);
-        Add(holder => holder.State == HolderState.Busy, reserve);
-        Add(holder => holder.State == HolderState.Established, 0);
-        return victims;
-
-        void Add(Func<Holder, bool> isCandidate, long protectedAmount)
-        {
-            if (amount - Sum(victims) is > 0 and var missing)
-                victims.AddRange(Take(holders.Where(isCandidate).Except(victims), missing, protectedAmount));
-        }
+        var victims = ChooseUnlessEstablished(holders, amount);
+        // Silence is normal for a stream, and so is a site with many streams. Only a large stream is suspect.
+        var streams = In(HolderState.Established, holders).OrderByDescending(holder => holder.Size);
+        return [.. victims, .. TakeFirst(streams, amount - Sum(victims))];
     }
+
+    /// <summary>Chooses the holders that a newcomer may displace, which can be less than the amount.</summary>
+    public static List<Holder> ChooseFor(Newcomer newcomer, IReadOnlyList<Holder> holders, long amount)
+    {
+        if (!newcomer.HasLargeNamespace)
+            return ChooseUnlessEstablished(holders, amount);
+
+        // A namespace that is full, for example because of a hung backend, displaces no working transfer of another.
+        var waiting = In(HolderState.WaitingForClient, holders).Where(holder => holder.IsStalled || IsOwn(holder));
+        var victims = Take(waiting, amount, GetReserve(holders));
+        if (victims.Count > 0 || newcomer.HasLargeClient)
+            return victims;
+
+        // The streams of a few clients must not keep all other clients from a site.
+        var largestClient = In(HolderState.Established, holders)
+            .Where(holder => IsOwn(holder) && !holder.IsTrustedProxy)
+            .GroupBy(holder => holder.Client).MaxBy(Sum)?.ToList() ?? [];
+        var excess = Sum(largestClient) - (Sum(holders) / ClientDivisor);
+        var idlestFirst = largestClient.OrderByDescending(holder => holder.Delay).SkipLast(1);
+        return TakeFirst(idlestFirst, Math.Min(excess, 1 + (amount / StreamBatchDivisor)));
+
+        bool IsOwn(Holder holder) => Quota.GetNamespace(holder.Owner).SequenceEqual(Quota.GetNamespace(newcomer.Owner));
+    }
+
+    /// <summary>Chooses only holders that wait for their client, so the result can be less than the amount.</summary>
+    public static List<Holder> ChooseWaiting(IReadOnlyList<Holder> holders, long amount) =>
+        Take(In(HolderState.WaitingForClient, holders), amount, GetReserve(holders));
 
     public static long Sum(IEnumerable<Holder> holders) => holders.Sum(holder => holder.Size);
 
     private static long GetReserve(IEnumerable<Holder> holders) => Sum(holders) / ReserveDivisor;
 
+    private static IEnumerable<Holder> In(HolderState state, IEnumerable<Holder> holders) =>
+        holders.Where(holder => holder.State == state && holder.Size > 0);
+
+    private static List<Holder> ChooseUnlessEstablished(IReadOnlyList<Holder> holders, long amount)
+    {
+        var waiting = ChooseWaiting(holders, amount);
+        return [.. waiting, .. Take(In(HolderState.Busy, holders), amount - Sum(waiting), GetReserve(holders))];
+    }
+
+    /// <summary>Chooses the largest and slowest holders of the largest group, but leaves a protected amount.</summary>
     private static List<Holder> Take(IEnumerable<Holder> candidates, long amount, long protectedAmount)
     {
-        var group = candidates.Where(holder => holder.Size > 0).ToList();
+        var group = candidates.ToList();
         var missing = Math.Min(amount, Sum(group) - protectedAmount);
-        var victims = new List<Holder>();
         if (missing <= 0)
-            return victims;
-        foreach (var holder in Order(group, missing).TakeWhile(_ => missing > 0))
+            return [];
+        var suspects = Narrow(GetSlowerHalf(group, missing), missing)
+            .OrderByDescending(holder => holder.Size * (1 + holder.Delay.TotalMilliseconds));
+        return TakeFirst(suspects, missing);
+    }
+
+    private static List<Holder> TakeFirst(IEnumerable<Holder> ordered, long amount)
+    {
+        var victims = new List<Holder>();
+        foreach (var holder in ordered.TakeWhile(_ => amount > 0))
         {
             victims.Add(holder);
-            missing -= holder.Size;
+            amount -= holder.Size;
         }
 
         return victims;
-    }
-
-    /// <param name="candidates">Holders in one state. The list is not empty.</param>
-    private static IEnumerable<Holder> Order(List<Holder> candidates, long amount)
-    {
-        // Silence is normal for a stream, and so is a site with many streams. Only a large stream is suspect.
-        if (candidates[0].State == HolderState.Established)
-            return candidates.OrderByDescending(holder => holder.Size);
-        return Narrow(GetSlowerHalf(candidates, amount), amount)
-            .OrderByDescending(holder => holder.Size * (1 + holder.Delay.TotalMilliseconds));
     }
 
     /// <summary>

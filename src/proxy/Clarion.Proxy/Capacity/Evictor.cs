@@ -7,7 +7,7 @@ namespace Clarion.Proxy.Capacity;
 /// <param name="getHolders">Lists the holders. Evicting one must return its part of the budget immediately.</param>
 /// <param name="choose">A method of <see cref="EvictionPolicy"/>.</param>
 internal sealed class Evictor(
-    Func<IEnumerable<Holder>> getHolders, Func<IReadOnlyList<Holder>, long, List<Holder>> choose)
+    Func<IEnumerable<Holder>> getHolders, Func<IReadOnlyList<Holder>, long, Newcomer?, List<Holder>> choose)
 {
     /// <summary>Listing all holders is expensive, so each scan evicts this fraction of them.</summary>
     private const int BatchDivisor = 32;
@@ -19,12 +19,12 @@ internal sealed class Evictor(
     private static readonly TimeSpan LockTimeout = TimeSpan.FromSeconds(1);
 
     private readonly Lock gate = new();
-    private long pausedUntil;
-    private long pausedForLargeUsersUntil;
+
+    /// <summary>The end of the pause for each kind of newcomer, because the kinds have different candidates.</summary>
+    private readonly long[,] pauseEnds = new long[2, 2];
 
     /// <summary>Evicts holders until a condition is met, and returns false if that is not possible.</summary>
-    /// <param name="ownerWithLargeShare">The newcomer's owner if its namespace holds a large share, or null.</param>
-    public bool TryMakeRoom(Func<bool> hasRoom, string? ownerWithLargeShare = null)
+    public bool TryMakeRoom(Func<bool> hasRoom, Newcomer? newcomer = null)
     {
         if (!gate.TryEnter(LockTimeout))
             return false;
@@ -32,7 +32,7 @@ internal sealed class Evictor(
         {
             while (!hasRoom())
             {
-                if (!TryEvictBatch(ownerWithLargeShare))
+                if (!TryEvictBatch(newcomer))
                     return false;
             }
 
@@ -45,17 +45,16 @@ internal sealed class Evictor(
     }
 
     /// <returns>False if no holder can be evicted.</returns>
-    public bool TryEvictBatch(string? ownerWithLargeShare = null)
+    public bool TryEvictBatch(Newcomer? newcomer = null)
     {
-        ref var pauseEnd = ref ownerWithLargeShare is null ? ref pausedUntil : ref pausedForLargeUsersUntil;
+        ref var pauseEnd =
+            ref pauseEnds[newcomer?.HasLargeNamespace == true ? 1 : 0, newcomer?.HasLargeClient == true ? 1 : 0];
         var start = RealTime.Clock.GetTimestamp();
         if (start < pauseEnd)
             return false;
         var holders = getHolders().ToList();
         var batch = Math.Max(1, EvictionPolicy.Sum(holders) / BatchDivisor);
-        var victims = ownerWithLargeShare is null
-            ? choose(holders, batch)
-            : EvictionPolicy.ChooseForLargeUser(holders, batch, ownerWithLargeShare);
+        var victims = choose(holders, batch, newcomer);
         victims.ForEach(victim => victim.Evict());
         if (EvictionPolicy.Sum(victims) < batch)
             pauseEnd = start + (PauseFactor * (RealTime.Clock.GetTimestamp() - start));

@@ -12,6 +12,21 @@ internal sealed record Holder(
     IPAddress Client, string Owner, HolderState State, long Size, TimeSpan Delay, Action Evict)
 {
     public bool IsStalled => Delay >= TimeSpan.FromSeconds(2);
+
+    /// <inheritdoc cref="ClientAddress.IsTrustedProxy"/>
+    public bool IsTrustedProxy { get; init; }
+}
+
+/// <summary>Work that does not fit into a <see cref="Quota"/>.</summary>
+/// <param name="Owner">The NAMESPACE/NAME of the route or Gateway.</param>
+/// <param name="NamespaceShare">The fraction of the quota that the owner's namespace already holds.</param>
+/// <param name="ClientShare">The fraction of the quota that the client already holds.</param>
+internal sealed record Newcomer(string Owner, double NamespaceShare, double ClientShare)
+{
+    public bool HasLargeNamespace => NamespaceShare > 1.0 / 8;
+
+    /// <summary>The threshold is half of what eviction leaves a client, so no two clients trade places.</summary>
+    public bool HasLargeClient => ClientShare > 1.0 / 128;
 }
 
 /// <summary>The states of a <see cref="Holder"/>, from the least protected to the most protected.</summary>

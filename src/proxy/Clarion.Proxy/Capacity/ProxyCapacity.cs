@@ -35,7 +35,7 @@ internal sealed partial class ProxyCapacity : IDisposable
             new Evictor(
                 () => Connections.GetRequestHolders(TooManyRequests)
                     .Concat(Connections.GetRelayHolders(TooManyRequests)),
-                EvictionPolicy.ChooseUnlessEstablished));
+                (holders, amount, newcomer) => EvictionPolicy.ChooseFor(newcomer!, holders, amount)));
         Mirrors = CreateQuota(limits.RequestBytes / 8, "too_many_mirrored_requests");
         Encoders = CreateQuota(limits.RequestBytes / 4, "too_many_encoders");
         Pages = CreateQuota(limits.RequestBytes / 8, "too_many_page_requests");
@@ -72,6 +72,14 @@ internal sealed partial class ProxyCapacity : IDisposable
     /// </summary>
     public Quota UdpSessions { get; }
 
+    /// <summary>Acquires a part of <see cref="Requests"/>. See <see cref="Quota.TryAcquire"/>.</summary>
+    /// <param name="isStream">Whether the work is a relayed connection or an upgraded request.</param>
+    public bool TryAdmit(
+        string owner, string? backend, ClientAddress client, long bytes, bool isStream, out Quota.Permit permit) =>
+        Requests.TryAcquire(
+            owner, backend, client.Key, bytes, out permit, isStream ? Limits.StreamHeadroomBytes : 0,
+            client.IsTrustedProxy);
+
     public void Dispose() => Connections.Dispose();
 
     [LoggerMessage(1530, LogLevel.Warning,
@@ -98,7 +106,10 @@ internal sealed partial class ProxyCapacity : IDisposable
     {
         statistics.Capacity.CountShedding(reason);
         if (IsLogDue(reason))
-            LogShedding(logger, reason, client, owner, Limits.DescribeLimitToRaise(reason));
+        {
+            var limit = Limits.DescribeLimitToRaise(reason, Connections.Budget.UsedBytes, Connections.Count);
+            LogShedding(logger, reason, client, owner, limit);
+        }
     }
 
     /// <summary>Counts a body that did not fit on the disk, and logs it unless one was logged recently.</summary>

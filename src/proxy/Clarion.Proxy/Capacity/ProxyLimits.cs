@@ -16,18 +16,22 @@ internal sealed record ProxyLimits(int MaxConnections, long MemoryBytes, long Re
     /// <summary>The upper bound for the default connection limit.</summary>
     private const int MaxDefaultConnections = 100_000;
 
-    /// <summary>The divisor that derives the largest request budget from <see cref="MemoryBytes"/>.</summary>
-    private const int RequestDivisor = 2;
+    /// <summary>The largest part of <see cref="MemoryBytes"/> that is for requests.</summary>
+    private const double RequestFraction = 0.4;
+
+    /// <summary>The memory of a proxy without traffic, in bytes.</summary>
+    private const long BaseBytes = 64 << 20;
 
     /// <summary>The divisor that derives <see cref="IdleUpstreamBytes"/> from <see cref="RequestBytes"/>.</summary>
     private const int IdleUpstreamDivisor = 4;
 
     /// <summary>The part of the memory and of the connections that a full request budget corresponds to.</summary>
-    private const double AdmittedFraction = 0.85;
+    /// <remarks>The rest is for the two reserves of <see cref="EvictionPolicy"/>.</remarks>
+    private const double AdmittedFraction = 0.875;
 
     /// <summary>
     /// The part of the request budget that a new WebSocket or relayed connection must leave free, in bytes. Such
-    /// streams are not evicted, so they could otherwise lock out all ordinary requests.
+    /// streams are rarely evicted, so they could otherwise lock out all ordinary requests.
     /// </summary>
     public long StreamHeadroomBytes => RequestBytes / 16;
 
@@ -52,9 +56,10 @@ internal sealed record ProxyLimits(int MaxConnections, long MemoryBytes, long Re
     /// <summary>Derives the limits from the container's memory limit and the file descriptor limit.</summary>
     public static ProxyLimits CreateForProcess()
     {
-        // The runtime reports 75% of the cgroup's memory limit, or the node's memory if there is no limit. Half of
-        // that is for the configuration and for garbage that has not been collected yet.
-        var memoryBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2;
+        // The runtime reports 75% of the cgroup's memory limit, or the node's memory if there is no limit.
+        var containerBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 3 * 4;
+        // The other half is for the configuration, the additional quotas, and garbage that has not been collected yet.
+        var memoryBytes = Math.Max(containerBytes - BaseBytes, containerBytes / 2) / 2;
         return Create(memoryBytes, GetFileDescriptorLimit()) with { CgroupStatisticsFile = FindCgroupStatisticsFile() };
     }
 
@@ -66,7 +71,7 @@ internal sealed record ProxyLimits(int MaxConnections, long MemoryBytes, long Re
     public static ProxyLimits Create(long memoryBytes, int fileDescriptors) => new(
         Math.Min(MaxDefaultConnections, fileDescriptors / 3),
         memoryBytes,
-        Math.Min(memoryBytes / RequestDivisor, (long)fileDescriptors / 3 * MemoryCosts.Request));
+        Math.Min((long)(memoryBytes * RequestFraction), (long)fileDescriptors / 3 * MemoryCosts.Request));
 
     /// <summary>
     /// Returns the least part of the request budget for work that keeps a connection open. With this charge, the
@@ -78,18 +83,25 @@ internal sealed record ProxyLimits(int MaxConnections, long MemoryBytes, long Re
         (long)(RequestBytes * Math.Max((double)memoryBytes / MemoryBytes, 1.0 / MaxConnections) / AdmittedFraction);
 
     /// <summary>Returns what an operator has to raise if the proxy sheds load for a reason.</summary>
-    public string DescribeLimitToRaise(string sheddingReason)
+    /// <param name="usedBytes">The part of <see cref="MemoryBytes"/> that is in use.</param>
+    /// <param name="connectionCount">The number of client connections.</param>
+    public string DescribeLimitToRaise(string sheddingReason, long usedBytes, int connectionCount)
     {
-        const string Memory = "the proxy's memory limit";
-        const string OpenFiles = "the proxy's open file limit (RLIMIT_NOFILE) in the container runtime";
-        return sheddingReason switch
+        var memoryUse = (double)usedBytes / MemoryBytes;
+        var connectionUse = (double)connectionCount / MaxConnections;
+        var hasFilesForRequests = RequestBytes >= (long)(MemoryBytes * RequestFraction);
+        var lacksMemory = sheddingReason switch
         {
-            CloseReason.OutOfMemory => Memory,
-            CloseReason.TooManyConnections =>
-                MaxConnections < MaxDefaultConnections ? OpenFiles : "the number of proxies",
-            // All other quotas are fractions of the request budget.
-            _ => RequestBytes < MemoryBytes / RequestDivisor ? OpenFiles : Memory,
+            CloseReason.OutOfMemory => true,
+            CloseReason.TooManyConnections => false,
+            // The other quotas derive from both limits. See Create and GetMinimumCharge.
+            _ => Math.Max(memoryUse, connectionUse) > 0.5 ? memoryUse > connectionUse : hasFilesForRequests,
         };
+        if (lacksMemory)
+            return "the proxy's memory limit";
+        return MaxConnections < MaxDefaultConnections
+            ? "the proxy's open file limit (RLIMIT_NOFILE) in the container runtime"
+            : "the number of proxies";
     }
 
     private static string? FindCgroupStatisticsFile()

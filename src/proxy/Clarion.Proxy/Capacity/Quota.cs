@@ -22,9 +22,6 @@ internal sealed class Quota(long capacity, Action<IPAddress, string>? onRejected
 
     private const int ShareDivisor = 8;
 
-    /// <summary>Above this fraction, <see cref="EvictionPolicy.ChooseForLargeUser"/> applies to a namespace.</summary>
-    private const int LargeUserDivisor = 8;
-
     /// <summary>
     /// The weight of the client's share. It equals that of the namespace and the backend together, so that a client
     /// always leaves room for the other clients of a backend, however it spreads its work.
@@ -57,9 +54,11 @@ internal sealed class Quota(long capacity, Action<IPAddress, string>? onRejected
     /// <param name="client">The client's key. See <see cref="ClientAddress.Key"/>.</param>
     /// <param name="bytes">The memory that the work needs.</param>
     /// <param name="permit">The permit, which must be disposed exactly once.</param>
-    /// <param name="headroom">Additional memory that must stay free.</param>
+    /// <param name="headroom">The memory that must stay free even if the shares are small.</param>
+    /// <param name="isTrustedProxy">Whether the client is exempt from its share, because it stands for many.</param>
     public bool TryAcquire(
-        string owner, string? backend, IPAddress client, long bytes, out Permit permit, long headroom = 0)
+        string owner, string? backend, IPAddress client, long bytes, out Permit permit, long headroom = 0,
+        bool isTrustedProxy = false)
     {
         int[] shares = [];
         if (used.Estimate + bytes > capacity / UncontendedDivisor)
@@ -67,15 +66,17 @@ internal sealed class Quota(long capacity, Action<IPAddress, string>? onRejected
             var namespaceShare = GetShare(GetNamespace(owner));
             var backendShare = ToIndex(HashCode.Combine(namespaceShare, backend));
             var clientShare = ToIndex(HashCode.Combine(client));
-            var needed = bytes + headroom;
             bool Fits()
             {
-                var held = counters[namespaceShare] + counters[backendShare] + (ClientWeight * counters[clientShare]);
-                return HasRoom(needed + (held / ShareDivisor));
+                var clientBytes = isTrustedProxy ? 0 : counters[clientShare];
+                var held = counters[namespaceShare] + counters[backendShare] + (ClientWeight * clientBytes);
+                return HasRoom(bytes + Math.Max(headroom, held / ShareDivisor));
             }
 
-            var ownerWithLargeShare = counters[namespaceShare] > capacity / LargeUserDivisor ? owner : null;
-            if (!Fits() && evictor?.TryMakeRoom(Fits, ownerWithLargeShare) != true)
+            Newcomer Describe() => new Newcomer(
+                owner, (double)counters[namespaceShare] / capacity, (double)counters[clientShare] / capacity);
+
+            if (!Fits() && evictor?.TryMakeRoom(Fits, Describe()) != true)
             {
                 onRejected?.Invoke(client, owner);
                 permit = default;

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Clarion.Proxy.Backends;
+using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Configuration;
@@ -33,6 +34,8 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
 
     /// <summary>The request target as the client sent it, with one character per byte (Latin-1).</summary>
     public string RawTarget => channel.Request.RawTarget;
+
+    public bool IsHttp2 => channel.IsHttp2;
 
     /// <summary>The headers as the client sent them. Rules and filters must use <see cref="Headers"/>.</summary>
     public IHeaderDictionary ReceivedHeaders { get; } = channel.Request.Headers;
@@ -188,6 +191,12 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// <summary>The key of the selected backend, or null if none was selected.</summary>
     public string? Backend { get; set; }
 
+    /// <summary>The endpoints of the selected backend.</summary>
+    public EndpointPool Endpoints { get; set; } = EndpointPool.Empty;
+
+    /// <summary>The shared client of the selected backend. It is set together with <see cref="Backend"/>.</summary>
+    public Upstream Upstream { get; set; } = null!;
+
     /// <summary>The upstream settings of the request's policies, or null if there are none.</summary>
     public UpstreamRule? UpstreamSettings { get; set; }
 
@@ -301,7 +310,7 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
         Context.Response.StatusCode = status;
         Reason = reason;
         // RFC 9110, section 15.5.9.
-        if (reason == LocalReplyReason.BodyTimeout && Context.Request.Protocol != "HTTP/2")
+        if (reason == LocalReplyReason.BodyTimeout && !IsHttp2)
             Context.Response.Headers.Connection = "close";
         IsLocalError = status >= StatusCodes.Status400BadRequest && reason != LocalReplyReason.DirectResponse;
         if (IsLocalError)

@@ -1,4 +1,5 @@
 using System.Numerics;
+using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Protocols.Http;
@@ -35,11 +36,12 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
     {
         // The upstream connection copies the headers, with one byte per character, to a buffer that grows by doubling.
         var copyBytes = BitOperations.RoundUpToPowerOf2((uint)exchange.HeaderBytes / sizeof(char));
-        var bytes = MemoryCosts.Request + copyBytes + GetAuthBytes(exchange, rule.AuthServers)
-            + GetAuthBytes(exchange, backend.AuthServers);
+        var bytes = (exchange.Upgrade is null ? MemoryCosts.Request : MemoryCosts.UpgradedRequest)
+            + (copyBytes > Http1Connection.InitialBufferLength ? copyBytes : 0)
+            + GetAuthBytes(exchange, rule.AuthServers) + GetAuthBytes(exchange, backend.AuthServers);
         if (backend.UsesHttp2)
             bytes += MemoryCosts.Http2Response;
-        else if (exchange.Snapshot.GetUpstream(backend.Name!, exchange.Port).Scheme == Uri.UriSchemeHttps)
+        else if (exchange.Upstream.Scheme == Uri.UriSchemeHttps)
             bytes += MemoryCosts.BackendTls;
         var recordsBody = rule.Retry is not null || rule.Mirrors.Count + backend.Mirrors.Count > 0;
         if (recordsBody && exchange.Framing.HasBody)
@@ -56,7 +58,7 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
     {
         exchange.ReleaseCapacity();
         exchange.Downstream.Connection.RemoveRequest(exchange);
-        if (exchange.Context.Request.Protocol == "HTTP/2")
+        if (exchange.IsHttp2)
         {
             exchange.Downstream.Connection.Headers.OnResponseEnded(
                 HeaderMeter.MeasureHeaders(exchange.Context.Response.Headers) + exchange.TrailerBytes);
@@ -82,9 +84,9 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
     }
 
     /// <summary>Returns the memory that a request's connection occupies while the request waits.</summary>
-    private static long GetConnectionBytes(Exchange exchange) =>
-        MemoryCosts.Connection + MemoryCosts.Stream + MemoryCosts.IdleBuffers
-        + (exchange.Downstream.Scheme == Uri.UriSchemeHttps ? MemoryCosts.Tls : 0);
+    private static long GetConnectionBytes(Exchange exchange) => MemoryCosts.Connection
+        + (exchange.IsHttp2 ? MemoryCosts.Http2Connection : 0)
+        + (exchange.Downstream.Connection.Grant!.Negotiated is null ? 0 : MemoryCosts.Tls);
 
     private bool TryAdmit(Exchange exchange, string? backend, long bytes)
     {
@@ -97,8 +99,7 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
         // A WebSocket outlives the other requests on its connection.
         if (!exchange.SharesConnection || exchange.Upgrade is not null)
             charge = Math.Max(charge, limits.GetMinimumCharge(charge + GetConnectionBytes(exchange)));
-        var headroom = exchange.Upgrade is null ? 0 : limits.StreamHeadroomBytes;
-        if (!capacity.Requests.TryAcquire(owner, backend, exchange.Client.Key, charge, out var permit, headroom))
+        if (!capacity.TryAdmit(owner, backend, exchange.Client, charge, exchange.Upgrade is not null, out var permit))
         {
             exchange.SetLocalReply(StatusCodes.Status503ServiceUnavailable, LocalReplyReason.Overloaded);
             return false;

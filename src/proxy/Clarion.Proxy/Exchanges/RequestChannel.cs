@@ -13,6 +13,8 @@ internal sealed class RequestChannel(IFeatureCollection features)
 
     public IHttpRequestFeature Request { get; } = features.GetRequiredFeature<IHttpRequestFeature>();
 
+    public bool IsHttp2 { get; } = features.GetRequiredFeature<IHttpRequestFeature>().Protocol == "HTTP/2";
+
     public IHttpRequestBodyDetectionFeature? BodyDetection { get; } = features.Get<IHttpRequestBodyDetectionFeature>();
 
     public DownstreamConnection Downstream => field ??= features.GetRequiredFeature<DownstreamConnection>();

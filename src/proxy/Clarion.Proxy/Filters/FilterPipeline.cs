@@ -76,7 +76,7 @@ internal sealed class FilterPipeline : IDisposable
             NginxHeaderFilter.Create(scope.Rule),
             .. CreateAccessFilters(scope, policy),
             RegexRedirectFilter.Create(policy, scope, matchQueue),
-            .. scope.Rule is null ? CreateNoRouteFilters(scope, policy) : CreateRuleFilters(scope, scope.Rule, policy),
+            .. scope.Rule is null ? CreateNoRouteFilters(scope, policy) : CreateRuleFilters(scope, snapshot, policy),
         ]);
     }
 
@@ -115,8 +115,9 @@ internal sealed class FilterPipeline : IDisposable
         BodyLimitFilter.Create(policy),
     ];
 
-    private IFilter?[] CreateRuleFilters(FilterScope scope, HttpRule rule, EffectivePolicy policy)
+    private IFilter?[] CreateRuleFilters(FilterScope scope, ServedSnapshot snapshot, EffectivePolicy policy)
     {
+        var rule = scope.Rule!;
         // A route's ExternalAuth depends on the selected backend, and a direct response must not bypass it.
         var routeAuth = ExternalAuthFilter.Create(rule, admission);
         var directResponse = DirectResponseFilter.Create(policy, scope, content);
@@ -124,7 +125,7 @@ internal sealed class FilterPipeline : IDisposable
         [
             RedirectFilter.Create(rule),
             routeAuth is null ? directResponse : null,
-            new BackendSelectionFilter(rule, admission),
+            new BackendSelectionFilter(scope, snapshot, admission),
             routeAuth,
             routeAuth is null ? null : directResponse,
             ForwardedHostFilter.Create(scope.Port),

@@ -70,7 +70,7 @@ internal sealed class Attempt(Exchange exchange)
     /// creating one per request.
     /// </summary>
     public CancellationToken ClientDisconnected =>
-        Context.Request.Protocol == "HTTP/2" ? Context.RequestAborted : exchange.Downstream.Closed;
+        exchange.IsHttp2 ? Context.RequestAborted : exchange.Downstream.Closed;
 
     /// <summary>Returns the request body as HTTP content, or null if the request has no body.</summary>
     /// <param name="timer">The timer that measures the writes, or null.</param>

@@ -54,8 +54,8 @@ internal sealed class RetryingForwarder : IDisposable
     {
         var attempt = new Attempt(exchange) { Target = target };
         attempt.Login = ConnectionLogins.Resolve(exchange, backend.Name!);
-        attempt.Upstream = attempt.Login?.Upstream ?? exchange.Snapshot.GetUpstream(backend.Name!, exchange.Port);
-        var pool = exchange.Snapshot.GetEndpoints(backend.Name!);
+        attempt.Upstream = attempt.Login?.Upstream ?? exchange.Upstream;
+        var pool = exchange.Endpoints;
         return pool.Dns is null && exchange.EndpointSelector is null
             ? RunAttemptsAsync(attempt, rule, backend, pool)
             : PrepareAndRunAttemptsAsync(attempt, rule, backend, pool);
@@ -157,7 +157,7 @@ internal sealed class RetryingForwarder : IDisposable
         {
             exchange.SetFailure(
                 StatusCodes.Status503ServiceUnavailable, LocalReplyReason.NoReadyPod,
-                exchange.Snapshot.GetEndpoints(exchange.Backend!).DescribeEmpty(exchange.Backend!));
+                exchange.Endpoints.DescribeEmpty(exchange.Backend!));
             return false;
         }
 

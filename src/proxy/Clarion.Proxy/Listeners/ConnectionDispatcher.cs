@@ -97,6 +97,8 @@ internal sealed class ConnectionDispatcher(
         };
         if (proxyHeader.Client is not null)
             connection.Client = new ClientAddress(proxyHeader.Client);
+        connection.Client.IsTrustedProxy =
+            SourceRanges.IsAllowed(gateway.TrustedProxies ?? [], connection.Client.Value);
         var hello = gateway.Protocol == PortProtocol.Tls
             ? await FirstBytes.PeekAsync<ClientHello?>(client, ClientHello.TryRead, timeoutSource.Token)
             : null;

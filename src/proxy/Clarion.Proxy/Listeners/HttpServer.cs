@@ -40,7 +40,7 @@ internal sealed class HttpServer : IDisposable
 
     private static readonly TimeSpan LingerPollInterval = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>The time that a client has to accept the end of the output. It is nginx's <c>send_timeout</c>.</summary>
+    /// <summary>The time for a client to accept the end of the output. It is nginx's <c>send_timeout</c>.</summary>
     private static readonly TimeSpan FinishTimeout = TimeSpan.FromSeconds(60);
 
     private readonly VirtualEndPoint http1 = new("HTTP/1.1");
@@ -78,6 +78,8 @@ internal sealed class HttpServer : IDisposable
     public ValueTask HandOverAsync(DownstreamConnection downstream, bool isHttp2, CancellationToken cancellationToken)
     {
         var client = downstream.Connection;
+        if (isHttp2)
+            client.Charge(MemoryCosts.Http2Connection);
         var connection = new SocketConnection(client.Socket, new MeteredMemoryPool(client), isHttp2);
         connection.Features.Set(downstream);
         return (isHttp2 ? http2 : http1).HandOverAsync(connection, cancellationToken);

@@ -58,7 +58,8 @@ internal sealed class PortListener : IAsyncDisposable
 
     private async Task AcceptAsync()
     {
-        var accept = new SocketOperation<Socket?>(listener, (out client) => (client = listener.TryAccept()) is not null);
+        var accept =
+            new SocketOperation<Socket?>(listener, (out client) => (client = listener.TryAccept()) is not null);
         while (!stopSource.IsCancellationRequested)
         {
             try

@@ -24,14 +24,15 @@ internal sealed partial class TlsAcceptor(
 
     public void Dispose() => factory.Dispose();
 
-    /// <summary>Starts TLS on a connection that has a grant, and adds the result of the handshake to the grant.</summary>
+    /// <summary>Starts TLS on a connection that has a grant, and adds the handshake to the grant.</summary>
     /// <param name="listener">The listener of <paramref name="snapshot"/> that matches the server name.</param>
     /// <returns>The session, which the socket owns, or null if the connection must be closed.</returns>
     public async Task<TlsSession?> AcceptAsync(
         ClientConnection connection, ServedSnapshot snapshot, GatewayPort port, GatewayListener listener,
         ClientHello hello)
     {
-        var handshake = listener.Streams is null ? new HttpsHandshake(hello.ServerName, listener.ClientValidation) : null;
+        var handshake =
+            listener.Streams is null ? new HttpsHandshake(hello.ServerName, listener.ClientValidation) : null;
         TlsSession? session = null;
         connection.Charge(MemoryCosts.Tls + MemoryCosts.TlsHandshake);
         try

@@ -6,17 +6,17 @@ using Clarion.Routing.Patterns;
 namespace Clarion.Proxy.Matching;
 
 /// <summary>
-/// Selects the rule for a request without blocking a socket thread. The cost of matching depends on the tenant's routes
+/// Selects the rule for a request without blocking the loop. The cost of matching depends on the tenant's routes
 /// and on the length of the client's path, query and headers.
 /// </summary>
 /// <remarks>
-/// Matching starts on the socket thread with a small limit, which ordinary requests do not reach. At that limit, it
+/// Matching starts on the loop with a small limit, which ordinary requests do not reach. At that limit, it
 /// starts again on the thread pool with a larger limit. Each namespace matches one such request at a time, so it cannot
 /// occupy more than one thread.
 /// </remarks>
 internal sealed class RuleSelector(NamespaceQueue queue)
 {
-    /// <summary>The limit on a socket thread, in <see cref="MatchMeter"/> steps.</summary>
+    /// <summary>The limit on the loop, in <see cref="MatchMeter"/> steps.</summary>
     internal const int MaxInlineSteps = 50_000;
 
     /// <summary>The limit on the thread pool, in <see cref="MatchMeter"/> steps.</summary>

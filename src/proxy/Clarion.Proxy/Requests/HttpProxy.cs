@@ -77,7 +77,7 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         var channel = container?.HostContext ?? new RequestChannel(contextFeatures);
         if (container is not null)
             container.HostContext = channel;
-        if (isNewStream && channel.Request.Protocol == "HTTP/2")
+        if (isNewStream && channel.IsHttp2)
             KestrelThreads.StartStreamsInline(contextFeatures);
         channel.Exchange = new Exchange(channel, time);
         RequestSanitizer.ReadHeaders(channel.Exchange);
@@ -130,9 +130,9 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
     {
         var context = exchange.Context;
         RequestSpans.Begin(exchange);
-        if (IsDraining && context.Request.Protocol != "HTTP/2")
+        if (IsDraining && !exchange.IsHttp2)
             context.Response.Headers.Connection = "close";
-        if (exchange.Framing.HasBody && context.Request.Protocol != "HTTP/2" && exchange.ReceivedHeaders.Expect.Count > 0)
+        if (exchange.Framing.HasBody && !exchange.IsHttp2 && exchange.ReceivedHeaders.Expect.Count > 0)
             context.Response.OnStarting(CloseUnlessBodyWasRequested, exchange);
         if (HttpMethods.IsConnect(context.Request.Method))
         {

@@ -69,7 +69,9 @@ internal sealed class DatagramProxy : IAsyncDisposable
         this.statistics = statistics;
         this.time = time;
         this.logger = logger;
-        evictor = new Evictor(() => sessions.Select(entry => ToHolder(entry.Value)), EvictionPolicy.ChooseWaiting);
+        evictor = new Evictor(
+            () => sessions.Select(entry => ToHolder(entry.Value)),
+            (holders, amount, _) => EvictionPolicy.ChooseWaiting(holders, amount));
         var socket = new Socket(SocketType.Dgram, ProtocolType.Udp) { Blocking = false };
         try
         {

@@ -138,9 +138,9 @@ internal sealed partial class DatagramSession : IDisposable
     /// <summary>Relays one datagram in a step of the loop, and returns true if the session has ended.</summary>
     private bool RelayReply()
     {
-        using var buffer = MemoryPool<byte>.Shared.Rent(MaxDatagramLength);
         try
         {
+            using var buffer = MemoryPool<byte>.Shared.Rent(MaxDatagramLength);
             var length = endpointSocket.TryReceiveFrom(buffer.Memory.Span, sender: null);
             if (length == LoopSocket.WouldBlock)
                 return false;
@@ -148,7 +148,7 @@ internal sealed partial class DatagramSession : IDisposable
             endpointSocket.WakeReader();
             return false;
         }
-        catch (IOException exception)
+        catch (Exception exception) when (exception is IOException or OutOfMemoryException)
         {
             Fail(exception.InnerException);
             return true;

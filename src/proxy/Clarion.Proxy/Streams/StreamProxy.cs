@@ -117,8 +117,7 @@ internal sealed class StreamProxy(ProxyCapacity capacity, RequestStatistics stat
         // If the proxy terminates TLS, it may also use TLS to the backend.
         var bytes = MemoryCosts.Request + (connection.Grant!.Negotiated is null ? 0 : MemoryCosts.BackendTls);
         var charge = Math.Max(MemoryCosts.Request, capacity.Limits.GetMinimumCharge(bytes + connection.ChargedBytes));
-        var headroom = capacity.Limits.StreamHeadroomBytes;
-        if (!capacity.Requests.TryAcquire(route, backend, connection.Client.Key, charge, out var permit, headroom))
+        if (!capacity.TryAdmit(route, backend, connection.Client, charge, isStream: true, out var permit))
             return null;
         connection.RelayBytes = charge;
         return permit.ChargeTo(connection, bytes);

@@ -1,6 +1,6 @@
 namespace Clarion.Proxy.Transport;
 
-/// <summary>A duplex stream that does not buffer, cannot seek, and never blocks a thread.</summary>
+/// <summary>A stream that does not buffer, cannot seek, and never blocks a thread.</summary>
 internal abstract class AsyncStream : Stream
 {
     public override bool CanRead => true;
@@ -16,6 +16,18 @@ internal abstract class AsyncStream : Stream
         get => throw new NotSupportedException();
         set => throw new NotSupportedException();
     }
+
+    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
+        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
+
+    public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
+        WriteAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
+
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
+
+    public abstract override ValueTask WriteAsync(
+        ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default);
 
     public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

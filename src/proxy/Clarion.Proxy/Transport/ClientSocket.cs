@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Net.Sockets;
 using Clarion.Proxy.Transport.Tls;
 
@@ -6,6 +7,8 @@ namespace Clarion.Proxy.Transport;
 /// <summary>The socket of a client connection. After <see cref="StartTls"/>, it reads and writes plaintext.</summary>
 internal sealed class ClientSocket(Socket socket, EventLoop loop) : LoopSocket(socket, loop)
 {
+    private const int MaxDiscardedLength = 128 * 1024;
+
     private readonly CancellationTokenSource disconnectedSource = new();
 
     // Only the loop's thread uses these fields.
@@ -29,7 +32,7 @@ internal sealed class ClientSocket(Socket socket, EventLoop loop) : LoopSocket(s
 
     public override bool HasInput => base.HasInput || tls is { HasInput: true };
 
-    /// <summary>Takes over a session whose handshake is complete. Only the loop's thread can call this method.</summary>
+    /// <summary>Takes over a session whose handshake is complete. Only the loop's thread can call it.</summary>
     /// <exception cref="IOException">The socket is closed. The caller still owns the session.</exception>
     public void StartTls(TlsSession session)
     {
@@ -37,6 +40,12 @@ internal sealed class ClientSocket(Socket socket, EventLoop loop) : LoopSocket(s
         tls = session;
         receiveRecords = base.TryReceive;
     }
+
+    /// <summary>
+    /// Sends the end of the data, and discards input that has arrived. Closing a socket with unread input would reset
+    /// the connection, and the client could lose the last response.
+    /// </summary>
+    public ValueTask FinishAsync() => RunAsWriteAsync(TryFinish, CancellationToken.None);
 
     public override int TryReceive(Span<byte> buffer)
     {
@@ -46,7 +55,7 @@ internal sealed class ClientSocket(Socket socket, EventLoop loop) : LoopSocket(s
         if (!tls.HasInput)
         {
             var received = base.HasInput ? tls.Input.Receive(receiveRecords!) : WouldBlock;
-            if (received == 0 && tls.IsWithinRecord)
+            if (received == 0 && tls.Input.Length > 0)
                 throw new IOException("The client closed the connection within a TLS record.");
             if (received <= 0)
                 return received;
@@ -98,6 +107,15 @@ internal sealed class ClientSocket(Socket socket, EventLoop loop) : LoopSocket(s
         // The base class now fails every operation.
         tls = null;
         _ = disconnectedSource.CancelAsync();
+    }
+
+    private bool TryFinish()
+    {
+        if (!TryShutdownSend())
+            return false;
+        using var buffer = MemoryPool<byte>.Shared.Rent(MaxDiscardedLength);
+        base.TryReceive(buffer.Memory.Span);
+        return true;
     }
 
     /// <returns>True if no record is left.</returns>

@@ -42,7 +42,8 @@ internal sealed class Epoll
 
     /// <summary>Fetches events for <see cref="GetEvent"/>, and returns their number.</summary>
     /// <param name="canBlock">Whether to wait for the first event.</param>
-    public int Wait(bool canBlock) => Math.Max(0, SystemCalls.WaitForEpoll(epoll, events, MaxEvents, canBlock ? -1 : 0));
+    public int Wait(bool canBlock) =>
+        Math.Max(0, SystemCalls.WaitForEpoll(epoll, events, MaxEvents, canBlock ? -1 : 0));
 
     public (long Id, SocketEvents Events) GetEvent(int index)
     {

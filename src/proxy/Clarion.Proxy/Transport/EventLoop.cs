@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 
 namespace Clarion.Proxy.Transport;
 
-/// <summary>A thread that performs all reads and writes of its sockets, and runs the code that waits for them.</summary>
+/// <summary>A thread that performs the I/O of its sockets, and runs the code that waits for it.</summary>
 /// <remarks>
 /// The loop repeats turns of three phases:
 /// <list type="number">
@@ -12,7 +12,10 @@ namespace Clarion.Proxy.Transport;
 /// Run steps in the order of a <see cref="FairQueue"/>. A step is one read, or the code that follows one. A read queues
 /// that code behind the other reads, so the kernel's code and the proxy's code each run in a batch.
 /// </item>
-/// <item>Perform the writes that the steps have queued, so that several responses can share a system call.</item>
+/// <item>
+/// Perform the writes that the steps have queued, so that several responses can share a system call, and close sockets.
+/// The code that waits for a write runs here as well, and must do no more than start the next operation.
+/// </item>
 /// </list>
 /// A step must neither block nor throw. Expensive work runs on other threads, and returns to the loop with its next
 /// read or write. Any thread can call the public members. See decision 1430.
@@ -27,7 +30,7 @@ internal sealed class EventLoop
     /// <summary>The time after which a step should yield: 100 microseconds.</summary>
     private static readonly long StepTicks = RealTime.Clock.TimestampFrequency / 10_000;
 
-    /// <summary>The highest charge for a step, 1 ms, because a garbage collection is not the fault of its flow.</summary>
+    /// <summary>The highest charge for a step: 1 ms. A garbage collection is not the fault of the flow.</summary>
     private static readonly long MaxChargedTicks = RealTime.Clock.TimestampFrequency / 1_000;
 
     /// <summary>The loops of the process, one for each core. They run until the process ends.</summary>

@@ -42,7 +42,7 @@ internal sealed class FairQueue
         waiting.Enqueue(bucket, bucket.UsedTicks);
     }
 
-    /// <summary>Removes the next step of the flow that has used the least time. Call <see cref="EndStep"/> next.</summary>
+    /// <summary>Removes the next step of the flow that has used the least time.</summary>
     public Action BeginStep()
     {
         running = waiting.Dequeue();

@@ -8,8 +8,8 @@ namespace Clarion.Proxy.Transport;
 /// <remarks>
 /// The class has no lock. Only the loop's thread receives, sends, tracks readiness and closes the file descriptor, so
 /// the methods whose names start with <c>Try</c> are for a <see cref="SocketAttempt{T}"/> only. Any thread can start an
-/// operation or request the close. Every failure is an <see cref="IOException"/> around a
-/// <see cref="SocketException"/>.
+/// operation or request the close. A read always completes in a later step, even if data has arrived. A failed read or
+/// write throws an <see cref="IOException"/> around a <see cref="SocketException"/>.
 /// </remarks>
 internal class LoopSocket : AsyncStream
 {
@@ -85,6 +85,8 @@ internal class LoopSocket : AsyncStream
     /// <summary>Whether a receive may return something. Only the loop's thread can read it.</summary>
     public virtual bool HasInput => isReadable || IsClosed;
 
+    public static IOException CreateException(SocketException cause) => new IOException(cause.Message, cause);
+
     /// <summary>Creates a TCP socket that has sent its SYN. See <see cref="WaitForConnectAsync"/>.</summary>
     /// <exception cref="SocketException">The socket cannot be created, or the address has no route.</exception>
     public static Socket CreateConnecting(IPEndPoint remote)
@@ -115,16 +117,19 @@ internal class LoopSocket : AsyncStream
     /// <summary>Waits for data. With an empty buffer, it waits until a read may succeed, and returns 0.</summary>
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
+        streamRead ??= new SocketOperation<int>(this, TryRead);
+        streamRead.ThrowIfPending();
         destination = buffer;
-        return (streamRead ??= new SocketOperation<int>(this, TryRead)).ReadAsync(cancellationToken);
+        return streamRead.ReadAsync(cancellationToken);
     }
 
     /// <summary>Waits until the kernel has accepted all the data.</summary>
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        unsent = buffer;
         streamWrite ??= new SocketOperation<int>(this, TryWrite);
-        return streamWrite.WriteAsync(canWait: buffer.Length < LargeWriteLength, cancellationToken);
+        streamWrite.ThrowIfPending();
+        unsent = buffer;
+        return streamWrite.WriteAsync(isDeferred: buffer.Length < LargeWriteLength, cancellationToken);
     }
 
     /// <summary>Returns an awaitable that continues in a new step of the socket's flow.</summary>
@@ -182,7 +187,7 @@ internal class LoopSocket : AsyncStream
         return isReadable ? Socket.Accept() : null;
     }
 
-    /// <summary>Sends the start of the data. After <see cref="WouldBlock"/>, the next call must repeat that data.</summary>
+    /// <summary>Sends the start of the data. After <see cref="WouldBlock"/>, the next call must repeat it.</summary>
     /// <returns>The number of bytes, or <see cref="WouldBlock"/>.</returns>
     public virtual int TrySend(ReadOnlySpan<byte> data)
     {
@@ -201,7 +206,7 @@ internal class LoopSocket : AsyncStream
             WakeReader();
     }
 
-    /// <summary>Makes the loop call a function at the end of a turn whenever it can send, until it returns true.</summary>
+    /// <summary>Makes the loop call a function whenever the socket can send, until it returns true.</summary>
     public void StartWrite(Func<bool> tryWrite)
     {
         pendingWrite = tryWrite;
@@ -253,11 +258,9 @@ internal class LoopSocket : AsyncStream
             throw CreateException(new SocketException((int)SocketError.OperationAborted));
     }
 
-    protected static IOException CreateException(SocketException cause) => new IOException(cause.Message, cause);
-
     /// <summary>Waits until a function that runs like a write returns true.</summary>
-    protected ValueTask RunAsWriteAsync(Func<bool> tryRun, CancellationToken cancellationToken) =>
-        new SocketOperation<bool>(this, (out isDone) => isDone = tryRun()).WriteAsync(false, cancellationToken);
+    protected ValueTask RunAsWriteAsync(Func<bool> tryRun, CancellationToken token) =>
+        new SocketOperation<bool>(this, (out isDone) => isDone = tryRun()).WriteAsync(isDeferred: false, token);
 
     protected virtual bool TryShutdownSend()
     {
@@ -283,7 +286,7 @@ internal class LoopSocket : AsyncStream
         base.Dispose(disposing);
     }
 
-    /// <summary>Interprets the result of a system call, and clears the readiness of its direction if it would block.</summary>
+    /// <summary>Interprets the result of a system call, and clears the readiness if the call would block.</summary>
     private static int Check(nint result, ref bool isReady)
     {
         if (result >= 0)

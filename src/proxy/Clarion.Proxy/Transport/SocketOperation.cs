@@ -16,10 +16,9 @@ internal sealed class SocketOperation<T> : IValueTaskSource<T>, IValueTaskSource
     private ManualResetValueTaskSourceCore<T> core;
     private CancellationToken cancellationToken;
     private CancellationTokenRegistration registration;
-
-    /// <summary>The step that follows a read, or null if the operation is a write.</summary>
     private Action? completeRead;
-
+    private bool isRead;
+    private volatile bool isPending;
     private T result = default!;
     private Exception? error;
 
@@ -33,20 +32,28 @@ internal sealed class SocketOperation<T> : IValueTaskSource<T>, IValueTaskSource
     /// <summary>Starts the operation as the socket's only pending read.</summary>
     public ValueTask<T> ReadAsync(CancellationToken token)
     {
-        completeRead ??= Complete;
         var version = Begin(token);
+        isRead = true;
         socket.StartRead(tryRun);
         return new ValueTask<T>(this, version);
     }
 
     /// <summary>Starts the operation as the socket's only pending write.</summary>
-    /// <param name="canWait">Whether the first attempt waits for the end of the turn.</param>
-    public ValueTask WriteAsync(bool canWait, CancellationToken token)
+    /// <param name="isDeferred">Whether the first attempt waits for the end of the turn.</param>
+    public ValueTask WriteAsync(bool isDeferred, CancellationToken token)
     {
         var version = Begin(token);
-        if (canWait || !socket.Loop.IsCurrent || !TryRun())
+        isRead = false;
+        if (isDeferred || !socket.Loop.IsCurrent || !TryRun())
             socket.StartWrite(tryRun);
         return new ValueTask(this, version);
+    }
+
+    /// <exception cref="InvalidOperationException">The operation has been started, and has not ended.</exception>
+    public void ThrowIfPending()
+    {
+        if (isPending)
+            throw new InvalidOperationException("The socket already has an operation in this direction.");
     }
 
     public T GetResult(short token) => core.GetResult(token);
@@ -61,6 +68,8 @@ internal sealed class SocketOperation<T> : IValueTaskSource<T>, IValueTaskSource
 
     private short Begin(CancellationToken token)
     {
+        ThrowIfPending();
+        isPending = true;
         core.Reset();
         error = null;
         cancellationToken = token;
@@ -83,15 +92,16 @@ internal sealed class SocketOperation<T> : IValueTaskSource<T>, IValueTaskSource
         }
 
         registration.Unregister();
-        if (completeRead is null)
-            Complete();
+        if (isRead)
+            socket.Loop.Post(socket.Flow, completeRead ??= Complete);
         else
-            socket.Loop.Post(socket.Flow, completeRead);
+            Complete();
         return true;
     }
 
     private void Complete()
     {
+        isPending = false;
         if (error is null)
             core.SetResult(result);
         else

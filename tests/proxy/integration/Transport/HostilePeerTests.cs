@@ -117,6 +117,15 @@ public sealed class HostilePeerTests : ProxyTest
         await WaitUntilAllIsReleasedAsync();
     }
 
+    [Fact]
+    public async Task Error_response_with_unread_input_does_not_end_in_a_reset()
+    {
+        await ServeAsync(PortProtocol.Http, Backend.Endpoint);
+        var response = await SendRawAsync($"GET / HTTP/1.1\r\nInvalid\r\n{new string('x', 20_000)}");
+
+        Assert.StartsWith("HTTP/1.1 400", response, StringComparison.Ordinal);
+    }
+
     /// <summary>A read stops at urgent data although the socket is not empty, and no further event follows.</summary>
     [Fact]
     public async Task Urgent_data_does_not_stall_a_connection()
@@ -148,7 +157,7 @@ public sealed class HostilePeerTests : ProxyTest
         });
         await ServeAsync(PortProtocol.Http, backend.Endpoint);
         using var client = await LoopbackClient.ConnectAsync("127.0.0.1", Port);
-        await client.SendAsync(Encoding.ASCII.GetBytes($"GET / HTTP/1.1\r\nHost: a.example\r\n{Upgrade}"), Cancellation);
+        await client.SendAsync(Encoding.ASCII.GetBytes($"GET / HTTP/1.1\r\nHost: a\r\n{Upgrade}"), Cancellation);
         await client.ReceiveAsync(new byte[4_096], Cancellation);
 
         await client.SendAsync(new byte[100_000], Cancellation);

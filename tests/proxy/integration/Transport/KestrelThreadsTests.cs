@@ -38,7 +38,8 @@ public sealed class KestrelThreadsTests
         });
         await server.StartAsync(cancellation);
         using var listener = new LoopbackListener(socket => endpoint.HandOverAsync(
-            new SocketConnection(new ClientSocket(socket, EventLoop.Next()), pool, isHttp2: true), cancellation).AsTask());
+            new SocketConnection(new ClientSocket(socket, EventLoop.Next()), pool, isHttp2: true),
+            cancellation).AsTask());
         using var client = new HttpClient
         {
             DefaultRequestVersion = HttpVersion.Version20,

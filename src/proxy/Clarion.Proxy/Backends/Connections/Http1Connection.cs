@@ -20,7 +20,7 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
     /// The size of the connection's dedicated buffer, in bytes. It is not rented, because the shared pool holds too few
     /// buffers for all active connections.
     /// </summary>
-    private const int InitialBufferLength = 4 * 1024;
+    public const int InitialBufferLength = 4 * 1024;
 
     /// <summary>
     /// The size limit for the status line and headers of a response, in bytes. Kestrel enforces the limit for requests.
@@ -31,7 +31,7 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
     private const int BytesPerHeaderByte = 1 + sizeof(char);
 
     private readonly Lock gate = new();
-    private readonly byte[] initialBuffer = new byte[InitialBufferLength];
+    private byte[] initialBuffer = new byte[InitialBufferLength];
     private byte[] buffer = [];
     private volatile bool isDisposed;
     private int unreadStart;
@@ -87,9 +87,11 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
             return false;
         try
         {
+            if (!socket.IsQuiet())
+                return false;
             // The TLS stream can have buffered more than the previous response.
             readAhead = tls?.ReadAsync(Memory<byte>.Empty).AsTask();
-            return socket.IsQuiet() && readAhead is not { IsCompleted: true };
+            return readAhead is not { IsCompleted: true };
         }
         catch (ObjectDisposedException)
         {
@@ -115,15 +117,20 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
         reaper.Wake();
     }
 
-    /// <summary>Removes the deadline. The timeouts of a rule do not apply to an upgraded connection.</summary>
-    public void ClearDeadline()
+    /// <summary>
+    /// Turns the connection into a stream after an upgrade. The timeouts of a rule no longer apply, and the silence
+    /// thresholds are those of <see cref="UpstreamSocket.IsStream"/>. Only <see cref="Unread"/> keeps a buffer.
+    /// </summary>
+    public void BecomeStream()
     {
         lock (gate)
             deadline = long.MaxValue;
+        socket.IsStream = true;
+        buffer = Unread.ToArray();
+        initialBuffer = [];
+        unreadStart = 0;
+        unreadEnd = buffer.Length;
     }
-
-    /// <summary>Applies the silence thresholds for streams. See <see cref="UpstreamSocket.IsStream"/>.</summary>
-    public void MarkAsStream() => socket.IsStream = true;
 
     /// <inheritdoc cref="UpstreamSocket.ResetOnClose"/>
     public void ResetOnClose() => socket.ResetOnClose();

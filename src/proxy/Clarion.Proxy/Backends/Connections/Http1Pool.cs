@@ -5,8 +5,8 @@ namespace Clarion.Proxy.Backends.Connections;
 
 /// <summary>
 /// A pool of idle HTTP/1.1 connections. A connection is reused only for the endpoint, the TLS settings and the client
-/// certificate that it was opened with, and only on its own loop. If the pool is full, the connection that has been idle
-/// the longest is closed.
+/// certificate that it was opened with, and only on its own loop. If the pool is full, the connection that has been
+/// idle the longest is closed.
 /// </summary>
 /// <param name="isPrivate">
 /// Whether the pool belongs to one client. It then holds one connection, which is charged to that client. Otherwise
@@ -23,7 +23,8 @@ internal sealed class Http1Pool(bool isPrivate = false)
     private bool isTracked;
 
     /// <summary>Returns the most recently used connection that is still usable, or null if there is none.</summary>
-    public Http1Connection? TryRent(BackendEndpoint endpoint, Upstream upstream, EventLoop loop, ConnectionReaper reaper)
+    public Http1Connection? TryRent(
+        BackendEndpoint endpoint, Upstream upstream, EventLoop loop, ConnectionReaper reaper)
     {
         while (Take(endpoint, upstream, loop) is { } connection)
         {

@@ -1,5 +1,5 @@
 using System.Globalization;
-using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 
@@ -86,6 +86,7 @@ internal sealed class TransferTimer : IDisposable
 
     /// <summary>Measures a read from the endpoint that has just started.</summary>
     /// <exception cref="UpstreamException">A timeout has expired.</exception>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<int> MeasureReadAsync(ValueTask<int> read)
     {
         Resume();
@@ -130,7 +131,7 @@ internal sealed class TransferTimer : IDisposable
     }
 
     private bool IsCausedByTimeout(Exception exception) => Failure is not null
-        && exception is IOException or SocketException or ObjectDisposedException or OperationCanceledException;
+        && exception is IOException or ObjectDisposedException or OperationCanceledException;
 
     private void Check()
     {

@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Clarion.Distribution;
 using Clarion.Hosting.Loops;
+using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 
@@ -74,15 +75,17 @@ internal sealed class Upstream
         var socket = await EndpointConnector.ConnectAsync(endpoint, isLastResort, cancellationToken, connectTimeout);
         if (tls is null)
             return (socket, socket);
+        var stream = new LibraryStream(socket) { IsInTlsHandshake = true };
         using var timeoutSource = new TimeoutSource(TlsHandshakeTimeout, endpoint.Time, cancellationToken);
         Failure? failure = null;
         try
         {
+            // The ClientHello needs a new key pair.
+            await FairScheduler.Shared.WaitForTurn(ClientConnection.Current);
             var options = BackendTlsOptions.Create(tls, clientCertificate, protocol, cause => failure = cause);
             PeerChainLimits.OnRejected.Value = error => failure = new Failure(FailureCause.TlsError, error);
-            socket.IsInTlsHandshake = true;
-            var encrypted = await EndpointConnector.StartTlsAsync(socket, options, timeoutSource.Token);
-            socket.IsInTlsHandshake = false;
+            var encrypted = await EndpointConnector.StartTlsAsync(stream, options, timeoutSource.Token);
+            stream.IsInTlsHandshake = false;
             return (socket, encrypted);
         }
         catch (Exception exception) when (exception is AuthenticationException or CryptographicException or IOException
@@ -141,6 +144,6 @@ internal sealed class Upstream
         socket.SkipTimeWait();
         if (request.IsLastOnConnection)
             socket.ResetOnClose();
-        return stream;
+        return stream as SslStream ?? (Stream)new LibraryStream(socket);
     }
 }

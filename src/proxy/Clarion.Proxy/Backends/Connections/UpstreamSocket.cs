@@ -56,9 +56,6 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint, Socket socket, Ev
 
     public BackendEndpoint Endpoint => endpoint;
 
-    /// <summary>Whether each read continues in a turn of the <see cref="FairScheduler"/>, instead of on the loop.</summary>
-    public bool IsInTlsHandshake { get; set; }
-
     /// <summary>Whether the connection relays a TCP, TLS or upgraded stream instead of requests.</summary>
     public bool IsStream { get; set; }
 
@@ -154,20 +151,7 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint, Socket socket, Ev
         return false;
     }
 
-    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
-    {
-        var read = base.ReadAsync(buffer, cancellationToken);
-        return IsInTlsHandshake ? ContinueInTurnAsync(read) : read;
-    }
-
     protected override void OnReleased() => SilenceMonitor.Remove(this);
-
-    private static async ValueTask<int> ContinueInTurnAsync(ValueTask<int> read)
-    {
-        var length = await read;
-        await FairScheduler.Shared.WaitForTurn(ClientConnection.Current);
-        return length;
-    }
 
     private UnansweredPackets ReadState()
     {

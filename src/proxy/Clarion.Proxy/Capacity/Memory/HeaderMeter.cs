@@ -35,11 +35,11 @@ internal sealed class HeaderMeter
     /// <summary>The pending bytes that a connection can have even while the proxy is out of memory.</summary>
     private const int GuaranteedBytes = 32 * 1024;
 
-    /// <summary>
-    /// The pending bytes that <see cref="MemoryCosts.Connection"/> includes. An ordinary request stays below them, so
-    /// decoding its headers causes no charge.
-    /// </summary>
-    private const int PrepaidBytes = 4 * 1024;
+    /// <summary>The pending bytes that are not charged, so that an ordinary request needs no lock.</summary>
+    private const int FreeBytes = 4 * 1024;
+
+    /// <summary>The buffers of a connection above which it may have streams that wait to be sent.</summary>
+    private const int MaxIdleBufferBytes = 8 * 1024;
 
     private readonly ClientConnection connection;
     private readonly Lock gate;
@@ -94,7 +94,7 @@ internal sealed class HeaderMeter
     public void OnHeaderDecoded(int length)
     {
         var pending = Interlocked.Add(ref pendingBytes, BytesPerHeader + (length * sizeof(char)));
-        if (pending > PrepaidBytes)
+        if (pending > FreeBytes)
         {
             lock (gate)
                 UpdateCharge();
@@ -139,7 +139,7 @@ internal sealed class HeaderMeter
     /// <param name="hasOldRequest">Whether a request has been in flight for the whole period.</param>
     public void Expire(bool hasOldRequest)
     {
-        var hasUnsentResponses = connection.BufferBytes > 2 * MemoryCosts.IdleBuffers;
+        var hasUnsentResponses = connection.BufferBytes > MaxIdleBufferBytes;
         if (hasUnsentResponses)
             return;
         newStreams = 0;
@@ -155,8 +155,9 @@ internal sealed class HeaderMeter
     private void UpdateCharge()
     {
         var streamBytes = MemoryCosts.Stream + largestRequestBytes + largestResponseBytes;
-        var retainedBytes = Math.Max(peakStreams, olderPeakStreams) * streamBytes;
-        var bytes = Math.Max(0, Volatile.Read(ref pendingBytes) - PrepaidBytes) + olderPendingBytes + retainedBytes;
+        var streams = Math.Max(1, Math.Max(peakStreams, olderPeakStreams));
+        var retainedBytes = (streams * streamBytes) - MemoryCosts.Stream;
+        var bytes = Math.Max(0, Volatile.Read(ref pendingBytes) - FreeBytes) + olderPendingBytes + retainedBytes;
         if (bytes != chargedBytes)
             connection.Charge(bytes - chargedBytes);
         chargedBytes = bytes;

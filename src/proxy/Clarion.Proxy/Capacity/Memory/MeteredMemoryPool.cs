@@ -4,8 +4,8 @@ using Microsoft.Extensions.ObjectPool;
 namespace Clarion.Proxy.Capacity.Memory;
 
 /// <summary>
-/// Rents buffers from pools that all connections share, and charges them to one connection. The socket, TLS and Kestrel's
-/// pipes, such as those of every HTTP/2 stream, take all their buffers from it.
+/// Rents buffers from pools that all connections share, and charges them to one connection. The socket, TLS and
+/// Kestrel's pipes, such as those of every HTTP/2 stream, take all their buffers from it.
 /// </summary>
 internal sealed class MeteredMemoryPool(ClientConnection connection) : MemoryPool<byte>
 {

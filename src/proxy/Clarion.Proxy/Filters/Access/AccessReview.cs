@@ -70,7 +70,7 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
 
     /// <summary>
     /// Returns whether the snapshot allows a request that an older snapshot has allowed. The cost depends on the size
-    /// of the request's route, so a socket thread must not call this method.
+    /// of the request's route, so the loop must not call this method.
     /// </summary>
     public bool IsAllowed(Exchange exchange)
     {

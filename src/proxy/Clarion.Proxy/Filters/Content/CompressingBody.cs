@@ -20,7 +20,7 @@ internal sealed class CompressingBody(
     Exchange exchange, IHttpResponseBodyFeature original, string coding, string owner, Quota encoders)
     : PipeWriter, IHttpResponseBodyFeature, IDisposable
 {
-    /// <summary>The largest input that is compressed on a socket thread. It takes less than 0.1 ms.</summary>
+    /// <summary>The largest input that is compressed on the loop. It takes less than 0.1 ms.</summary>
     private const int MaxInlineBytes = 4 * 1024;
 
     private const int MinBufferBytes = 4 * 1024;

@@ -1,4 +1,6 @@
 using Clarion.Proxy.Backends;
+using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Configuration;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
@@ -10,8 +12,19 @@ namespace Clarion.Proxy.Filters.Selection;
 /// Selects one of the rule's backends by session or by weight, and acquires capacity for it. Later filters find the
 /// result in <see cref="Exchange.SelectedBackend"/>.
 /// </summary>
-internal sealed class BackendSelectionFilter(HttpRule rule, RequestAdmission admission) : IFilter
+internal sealed class BackendSelectionFilter(FilterScope scope, ServedSnapshot snapshot, RequestAdmission admission)
+    : IFilter
 {
+    private readonly HttpRule rule = scope.Rule!;
+
+    /// <summary>The rule's backends, which are looked up once for the snapshot.</summary>
+    private readonly (WeightedBackend Backend, EndpointPool Endpoints, Upstream Upstream)[] resolved =
+    [
+        .. from backend in scope.Rule!.Backends.Append(scope.Rule.FallbackBackend)
+           where backend?.Name is not null
+           select (backend, snapshot.GetEndpoints(backend.Name!), snapshot.GetUpstream(backend.Name!, scope.Port)),
+    ];
+
     public Task InvokeAsync(Exchange exchange, FilterChain next)
     {
         var sessionBackend = rule.Session is null ? null
@@ -31,6 +44,10 @@ internal sealed class BackendSelectionFilter(HttpRule rule, RequestAdmission adm
 
         exchange.SelectedBackend = backend;
         exchange.Backend = backend.Name;
+        var index = 0;
+        while (resolved[index].Backend.Name != backend.Name)
+            index++;
+        (_, exchange.Endpoints, exchange.Upstream) = resolved[index];
         return admission.TryAdmit(exchange, rule, backend) ? next.RunAsync(exchange) : Task.CompletedTask;
     }
 

@@ -23,7 +23,7 @@ internal sealed class ForwardFilter(RetryingForwarder forwarder, Func<ServedSnap
     private async Task ReviewAndSendAsync(Exchange exchange)
     {
         const int Unavailable = StatusCodes.Status503ServiceUnavailable;
-        var pool = exchange.Snapshot.GetEndpoints(exchange.Backend!);
+        var pool = exchange.Endpoints;
         if (!pool.TryCatchUp(getSnapshot().GetEndpoints(exchange.Backend!), exchange.Time))
             exchange.SetFailure(Unavailable, LocalReplyReason.NoReadyPod, Failure.BackendRemoved);
         else if (await Task.Run(() => new AccessReview(getSnapshot()).IsAllowed(exchange)))

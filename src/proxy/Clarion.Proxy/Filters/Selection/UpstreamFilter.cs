@@ -21,14 +21,13 @@ internal sealed class UpstreamFilter(UpstreamRule settings, FilterScope scope) :
             return exchange.RejectAsync(StatusCodes.Status403Forbidden, LocalReplyReason.UpgradeNotAllowed);
         exchange.UpstreamSettings = settings;
         var backend = exchange.SelectedBackend!;
-        var pool = exchange.Snapshot.GetEndpoints(backend.Name!);
         var health = settings.HealthCheck is { } check
             ? exchange.Snapshot.FindHealth(
                 HealthCheckTarget.Create(scope.Port, scope.Listener, scope.Rule!.Route, backend, check))
             : null;
         var hashKey = ComputeHashKey(exchange);
         if (health is not null || hashKey is not null)
-            exchange.EndpointSelector = new PolicySelector(pool, health, hashKey);
+            exchange.EndpointSelector = new PolicySelector(exchange.Endpoints, health, hashKey);
         return next.RunAsync(exchange);
     }
 

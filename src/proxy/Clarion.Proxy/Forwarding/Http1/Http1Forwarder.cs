@@ -161,8 +161,7 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
 
     private static async Task<AttemptResult> RelayUpgradeAsync(ProtocolUpgrade upgrade, Http1Connection connection)
     {
-        connection.ClearDeadline();
-        connection.MarkAsStream();
+        connection.BecomeStream();
         await using var endpoint = new UpgradedStream(connection);
         // The stream measures both directions, so the connection must not measure the reads again.
         var timer = connection.Timer;

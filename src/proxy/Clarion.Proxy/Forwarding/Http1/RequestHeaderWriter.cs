@@ -70,10 +70,11 @@ internal static class RequestHeaderWriter
 
         public void Add(RequestHeader header)
         {
+            if (!header.Name.IsValid)
+                throw new IOException("A header name is invalid.");
             foreach (var value in header.Values)
             {
-                Add(header.Name.Text);
-                Add(": "u8);
+                Add(header.Name.LineStart);
                 Add(value ?? "");
                 Add("\r\n"u8);
             }

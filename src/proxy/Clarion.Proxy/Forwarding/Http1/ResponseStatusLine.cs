@@ -11,7 +11,7 @@ internal readonly record struct ResponseStatusLine(int Status, bool IsHttp10)
 {
     /// <summary>
     /// The limit on the number of headers, and separately of trailers. Copying the values of a repeated name takes
-    /// quadratic time, and runs on a socket thread.
+    /// quadratic time, and runs on the loop.
     /// </summary>
     public const int MaxHeaderCount = 1_000;
 

@@ -38,6 +38,9 @@ internal sealed class HeaderName
     /// <summary>The case-insensitive hash of <see cref="Canonical"/>. Its seed is random.</summary>
     public int Hash { get; }
 
+    /// <summary>The start of an HTTP/1.1 header line: the name, a colon and a space. The name must be valid.</summary>
+    public byte[] LineStart => field ??= Encoding.Latin1.GetBytes($"{Text}: ");
+
     /// <summary>Whether the spelling has only letters, digits and hyphens.</summary>
     public bool IsCanonical => ReferenceEquals(Text, Canonical);
 

@@ -19,7 +19,7 @@ internal static class TrustedCas
         certificates is null ? null : ParsedBundles.GetValue(certificates, Parse));
 
     /// <summary>
-    /// Parses the bundles that are not cached yet, so that no handshake has to do so on a socket thread. Bundles with
+    /// Parses the bundles that are not cached yet, so that no handshake has to do so on the loop. Bundles with
     /// the same text are parsed once.
     /// </summary>
     public static void Preload(IEnumerable<string?> bundles)

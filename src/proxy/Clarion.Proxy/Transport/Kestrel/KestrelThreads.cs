@@ -9,8 +9,8 @@ namespace Clarion.Proxy.Transport.Kestrel;
 /// <summary>Keeps the work on the event loop that Kestrel would pass to the thread pool, mainly for HTTP/2.</summary>
 /// <remarks>
 /// Kestrel has no public setting for this. Its internal inline mode is unsafe: a stream then runs the frame writer
-/// under its own lock, and deadlocks with a WINDOW_UPDATE on another thread. The measures here run no code under a lock,
-/// so they change only the cost and the fairness. <c>KestrelThreadsTests</c> fails if a new version escapes one.
+/// under its own lock, and deadlocks with a WINDOW_UPDATE on another thread. The measures here run no code under a
+/// lock, so they change only the cost and the fairness. <c>KestrelThreadsTests</c> fails if a new version escapes one.
 /// </remarks>
 internal static class KestrelThreads
 {
@@ -24,10 +24,10 @@ internal static class KestrelThreads
     private static readonly FieldInfo StartsStreamsInline =
         Type.GetType($"{Core}.Internal.Http2.Http2Connection, {Core}")!.GetField("_scheduleInline", Private)!;
 
-    /// <summary>Makes the pipes of a server that has not started continue their readers in a step of the loop.</summary>
+    /// <summary>Makes the pipes of a new server continue their readers in a step of the loop.</summary>
     public static void SchedulePipesOnLoops(IServer server) => SetScheduler(GetServices(server), new LoopScheduler());
 
-    /// <summary>Makes the connection of an HTTP/2 stream start its later streams on the thread that parses them.</summary>
+    /// <summary>Makes the connection of an HTTP/2 stream start its later streams where it parses them.</summary>
     public static void StartStreamsInline(IFeatureCollection stream) =>
         StartsStreamsInline.SetValue(GetConnection(StreamContext.GetValue(stream)!), true);
 
@@ -35,7 +35,10 @@ internal static class KestrelThreads
     /// Makes the awaits of an HTTP/2 connection's frame writer continue on the loop from now on. That asynchronous
     /// method starts on the thread pool, and the runtime removes the context from the thread when the method yields.
     /// </summary>
-    /// <param name="frames">The data that the caller flushes. Response headers identify the frame writer.</param>
+    /// <param name="frames">
+    /// The data that the caller flushes. Only the frame writer flushes headers, apart from a request that sends
+    /// 100 Continue and can also continue on the loop.
+    /// </param>
     public static void MoveFrameWriterToLoop(LoopSocket socket, ReadOnlySpan<byte> frames)
     {
         // The type follows three bytes of length (RFC 9113, section 4.1).

@@ -48,7 +48,7 @@ internal sealed class SocketConnection : ConnectionContext, IDuplexPipe, IMemory
         try
         {
             if (!(await output.DrainAsync()).IsCompleted)
-                await socket.ShutdownSendAsync();
+                await socket.FinishAsync();
         }
         catch (IOException)
         {

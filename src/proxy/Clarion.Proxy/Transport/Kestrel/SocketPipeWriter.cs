@@ -151,9 +151,9 @@ internal sealed class SocketPipeWriter : PipeWriter
                 flushedLength -= length;
             }
         }
-        catch (IOException)
+        catch (Exception exception) when (exception is IOException or OutOfMemoryException)
         {
-            // The client has disconnected. Kestrel learns that from the result of the flush and from the socket's token.
+            // Kestrel learns of the end from the result of the flush and from the socket's token.
             socket.Reset();
         }
 

@@ -53,18 +53,18 @@ internal static unsafe partial class LibSsl
 
     [LibraryImport(Library)] public static partial nint TLS_server_method();
     [LibraryImport(Library)] public static partial nint SSL_CTX_new(nint method);
-    [LibraryImport(Library)] public static partial void SSL_CTX_free(nint context);
-    [LibraryImport(Library)] public static partial nint SSL_CTX_ctrl(nint context, int command, nint number, byte* text);
-    [LibraryImport(Library)] public static partial ulong SSL_CTX_set_options(nint context, ulong options);
-    [LibraryImport(Library)] public static partial int SSL_CTX_set_cipher_list(nint context, byte* names);
-    [LibraryImport(Library)] public static partial int SSL_CTX_set_num_tickets(nint context, nuint count);
-    [LibraryImport(Library)] public static partial void SSL_CTX_set_alpn_select_cb(nint context, void* call, nint data);
-    [LibraryImport(Library)] public static partial void SSL_CTX_set_client_hello_cb(nint context, void* call, nint data);
+    [LibraryImport(Library)] public static partial void SSL_CTX_free(nint ctx);
+    [LibraryImport(Library)] public static partial nint SSL_CTX_ctrl(nint ctx, int command, nint number, byte* text);
+    [LibraryImport(Library)] public static partial ulong SSL_CTX_set_options(nint ctx, ulong options);
+    [LibraryImport(Library)] public static partial int SSL_CTX_set_cipher_list(nint ctx, byte* names);
+    [LibraryImport(Library)] public static partial int SSL_CTX_set_num_tickets(nint ctx, nuint count);
+    [LibraryImport(Library)] public static partial void SSL_CTX_set_alpn_select_cb(nint ctx, void* call, nint data);
+    [LibraryImport(Library)] public static partial void SSL_CTX_set_client_hello_cb(nint ctx, void* call, nint data);
 
     [LibraryImport(Library)]
-    public static partial void SSL_CTX_set_cert_verify_callback(nint context, void* call, nint data);
+    public static partial void SSL_CTX_set_cert_verify_callback(nint ctx, void* call, nint data);
 
-    [LibraryImport(Library)] public static partial SslHandle SSL_new(nint context);
+    [LibraryImport(Library)] public static partial SslHandle SSL_new(nint ctx);
     [LibraryImport(Library)] public static partial void SSL_free(nint ssl);
     [LibraryImport(Library)] public static partial nint SSL_ctrl(SslHandle ssl, int command, nint number, nint pointer);
     [LibraryImport(Library)] public static partial void SSL_set_bio(SslHandle ssl, nint input, nint output);

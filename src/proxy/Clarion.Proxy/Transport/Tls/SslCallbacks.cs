@@ -85,7 +85,10 @@ internal static unsafe class SslCallbacks
     {
         try
         {
-            if (caller!.Options.AcceptsClientChain!(X509_STORE_CTX_get0_untrusted(store)))
+            var isAccepted = caller!.Options.AcceptsClientChain!(X509_STORE_CTX_get0_untrusted(store));
+            // An error from the calls of .NET would fail the handshake later.
+            ERR_clear_error();
+            if (isAccepted)
                 return 1;
         }
         catch (Exception exception)

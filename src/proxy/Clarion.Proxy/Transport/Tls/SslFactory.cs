@@ -128,7 +128,7 @@ internal sealed unsafe class SslFactory(TimeProvider time) : IDisposable
         Check(SSL_set_num_tickets(ssl, 0));
     }
 
-    /// <summary>Returns the value that a ticket contains, and that OpenSSL compares before it resumes a session.</summary>
+    /// <summary>Returns the value in a ticket that OpenSSL compares before it resumes a session.</summary>
     private static byte[] GetSessionIdContext(TlsServerOptions options)
     {
         var suites = string.Join(':', options.CipherSuites ?? []);

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Buffers.Binary;
 using System.Net.Security;
 using System.Security.Authentication;
 using static Clarion.Proxy.Transport.Tls.LibSsl;
@@ -11,7 +12,8 @@ namespace Clarion.Proxy.Transport.Tls;
 /// </summary>
 /// <remarks>
 /// One thread at a time uses a session: the method that performs the handshake, and afterward only the socket's loop.
-/// After its first error, a session makes no further call to OpenSSL. An idle session holds no buffer.
+/// After its first error, a session makes no further call to OpenSSL. OpenSSL receives only complete records, so
+/// it holds no buffer while the session waits, and a partial record stays in metered memory.
 /// </remarks>
 internal sealed class TlsSession(SslFactory factory, TlsServerOptions options, MemoryPool<byte> pool) : IDisposable
 {
@@ -22,10 +24,13 @@ internal sealed class TlsSession(SslFactory factory, TlsServerOptions options, M
     private const int WriteOverhead = 512;
 
     /// <summary>
-    /// The limit on the reads of OpenSSL during one <see cref="Read"/>, which needs two for a record. A buffer full of
-    /// tiny records or key updates would otherwise occupy the loop for many milliseconds.
+    /// The limit on the records of one <see cref="Read"/>. A buffer full of tiny records or key updates would otherwise
+    /// occupy the loop for many milliseconds.
     /// </summary>
-    private const int MaxFragmentsPerRead = 64;
+    private const int MaxRecordsPerRead = 32;
+
+    /// <summary>The header of a record, which ends with the length of its body (RFC 8446, section 5.1).</summary>
+    private const int RecordHeaderLength = 5;
 
     /// <summary>The limit on <see cref="Output"/>, which a client could otherwise fill by provoking alerts.</summary>
     private const int MaxOutputLength = 128 * 1024;
@@ -35,7 +40,9 @@ internal sealed class TlsSession(SslFactory factory, TlsServerOptions options, M
         [[2, .. "h2"u8], [8, .. "http/1.1"u8], [8, .. "http/1.0"u8]];
 
     private readonly SslHandle ssl = factory.Create(options);
-    private int remainingFragments;
+
+    /// <summary>The number of bytes of <see cref="Input"/> that OpenSSL may read.</summary>
+    private int offeredLength;
 
     /// <summary>Whether OpenSSL holds the rest of a decrypted record.</summary>
     private bool hasPlaintext;
@@ -51,10 +58,7 @@ internal sealed class TlsSession(SslFactory factory, TlsServerOptions options, M
     public ByteQueue Output { get; } = new(pool);
 
     /// <summary>Whether <see cref="Read"/> can make progress without more <see cref="Input"/>.</summary>
-    public bool HasInput => Input.Length > 0 || hasPlaintext || hasReceivedCloseNotify || failure is not null;
-
-    /// <summary>Whether the input so far ends within a record.</summary>
-    public bool IsWithinRecord { get; private set; }
+    public bool HasInput => GetRecordLength() > 0 || hasPlaintext || hasReceivedCloseNotify || failure is not null;
 
     /// <summary>Whether ALPN has selected HTTP/2.</summary>
     public bool IsHttp2 { get; private set; }
@@ -74,26 +78,28 @@ internal sealed class TlsSession(SslFactory factory, TlsServerOptions options, M
     /// <exception cref="IOException">The handshake has failed. <see cref="Output"/> can contain an alert.</exception>
     public bool TryHandshake()
     {
-        remainingFragments = int.MaxValue;
-        using var scope = Enter();
-        var result = SSL_accept(ssl);
+        var result = 0;
+        while (result != 1 && (offeredLength = GetRecordLength()) > 0)
+        {
+            using var scope = Enter();
+            result = SSL_accept(ssl);
+            if (result != 1 && (CallbackError is not null || SSL_get_error(ssl, result) != SSL_ERROR_WANT_READ))
+                throw Fail();
+        }
+
         Input.Trim();
-        if (result != 1 && SSL_get_error(ssl, result) != SSL_ERROR_WANT_READ)
-            throw Fail();
         return result == 1;
     }
 
     /// <summary>Decrypts input.</summary>
-    /// <returns>The number of bytes, 0 after the client's close_notify, or <see cref="LoopSocket.WouldBlock"/>.</returns>
+    /// <returns>The number of bytes, 0 after close_notify, or <see cref="LoopSocket.WouldBlock"/>.</returns>
     /// <exception cref="IOException">A record is invalid, or the client has sent a fatal alert.</exception>
     public int Read(Span<byte> buffer)
     {
-        remainingFragments = MaxFragmentsPerRead;
         var length = 0;
-        while (length < buffer.Length && !hasReceivedCloseNotify && TryReadRecord(buffer[length..], out var count))
-            length += count;
+        for (var i = 0; i < MaxRecordsPerRead && length < buffer.Length && CanReadRecord(); i++)
+            length += ReadRecord(buffer[length..]);
         Input.Trim();
-        hasPlaintext = length == buffer.Length && SSL_pending(ssl) > 0;
         // The data before an error is valid, so the next call reports the error.
         if (length > 0 || hasReceivedCloseNotify)
             return length;
@@ -127,14 +133,10 @@ internal sealed class TlsSession(SslFactory factory, TlsServerOptions options, M
     /// <summary>Passes input to OpenSSL, and returns the number of bytes.</summary>
     public int OnRead(Span<byte> buffer)
     {
-        if (remainingFragments-- <= 0)
-            return 0;
-        var length = Math.Min(buffer.Length, Input.Length);
+        var length = Math.Min(buffer.Length, offeredLength);
         Input.Data.Span[..length].CopyTo(buffer);
         Input.Consume(length);
-        // OpenSSL requests exactly the rest of a record's header or of its body.
-        if (length > 0)
-            IsWithinRecord = length < buffer.Length;
+        offeredLength -= length;
         return length;
     }
 
@@ -165,21 +167,31 @@ internal sealed class TlsSession(SslFactory factory, TlsServerOptions options, M
         return -1;
     }
 
-    private bool TryReadRecord(Span<byte> buffer, out int length)
+    /// <summary>Returns the length of the next record, or 0 if it has not arrived in full.</summary>
+    private int GetRecordLength()
     {
-        length = 0;
-        if (failure is not null || (Input.Length == 0 && !hasPlaintext))
-            return false;
-        hasPlaintext = false;
+        if (Input.Length < RecordHeaderLength)
+            return 0;
+        var length = RecordHeaderLength + BinaryPrimitives.ReadUInt16BigEndian(Input.Data.Span[3..]);
+        return length <= Input.Length ? length : 0;
+    }
+
+    private bool CanReadRecord() => failure is null && !hasReceivedCloseNotify && HasInput;
+
+    /// <summary>Reads the rest of the current record or the next one. Not every record contains plaintext.</summary>
+    private int ReadRecord(Span<byte> buffer)
+    {
+        offeredLength = hasPlaintext ? 0 : GetRecordLength();
         using var scope = Enter();
-        length = SSL_read(ssl, buffer, buffer.Length);
+        var length = SSL_read(ssl, buffer, buffer.Length);
+        hasPlaintext = length == buffer.Length && SSL_pending(ssl) > 0;
         if (length > 0)
-            return true;
+            return length;
         var error = SSL_get_error(ssl, length);
         hasReceivedCloseNotify = error == SSL_ERROR_ZERO_RETURN;
         if (CallbackError is not null || error is not (SSL_ERROR_WANT_READ or SSL_ERROR_ZERO_RETURN))
             Fail();
-        return false;
+        return 0;
     }
 
     private SslCallbacks.Scope Enter() => failure is null ? SslCallbacks.Enter(this) : throw failure;

@@ -39,7 +39,7 @@ internal sealed class JwksClient(AccessOptions options, DnsBackends dns, TimePro
             if (response.StatusCode != HttpStatusCode.OK)
                 return SigningKeySet.CreateFailure($"The server responded with status {(int)response.StatusCode}.");
             var content = await response.Content.ReadAsByteArrayAsync(timeoutSource.Token);
-            // The response can complete on a socket thread.
+            // The response can complete on the loop.
             return await Task.Run(() => SigningKeySet.Parse(Encoding.UTF8.GetString(content)));
         }
         catch (OperationCanceledException)

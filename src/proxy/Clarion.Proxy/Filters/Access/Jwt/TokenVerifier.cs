@@ -9,7 +9,7 @@ namespace Clarion.Proxy.Filters.Access.Jwt;
 /// <summary>Verifies the JSON Web Tokens of one policy with a bounded cost. It is thread-safe.</summary>
 /// <remarks>
 /// A token with a cached signature is checked on the calling thread. Any other token waits for a turn of a
-/// <see cref="FairScheduler"/>, so forged tokens delay neither the socket threads nor known tokens.
+/// <see cref="FairScheduler"/>, so forged tokens delay neither the loops nor known tokens.
 /// </remarks>
 /// <param name="policy">The key in <see cref="RoutingSnapshot.Policies"/>.</param>
 internal sealed class TokenVerifier(string policy, JwksSource source, AccessState state) : IPolicyState
@@ -30,7 +30,7 @@ internal sealed class TokenVerifier(string policy, JwksSource source, AccessStat
 
     public JwksSource Source => source;
 
-    /// <summary>Checks a token as far as a socket thread can.</summary>
+    /// <summary>Checks a token as far as the loop can.</summary>
     /// <returns>The result, or null if the caller must continue with <see cref="VerifyAsync"/>.</returns>
     public TokenResult? TryVerifyFromCache(JwtRule rule, string text)
     {

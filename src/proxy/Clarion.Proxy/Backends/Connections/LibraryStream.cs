@@ -1,0 +1,78 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Net.Sockets;
+using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Transport;
+
+namespace Clarion.Proxy.Backends.Connections;
+
+/// <summary>Gives a socket the behavior that SslStream and the HTTP client expect, and owns it.</summary>
+/// <remarks>
+/// <list type="bullet">
+/// <item>Writes can overlap, because SslStream writes during a read if the endpoint renegotiates.</item>
+/// <item>
+/// A read completes at once if data has arrived. That is how the HTTP client detects an unsolicited response or the end
+/// of an idle connection. After several such reads, it continues in a turn of the <see cref="FairScheduler"/>.
+/// </item>
+/// </list>
+/// </remarks>
+[SuppressMessage("Usage", "CA2213", Justification = "A semaphore whose wait handle is unused needs no disposal.")]
+internal sealed class LibraryStream(UpstreamSocket socket) : AsyncStream
+{
+    private const int MaxImmediateReads = 8;
+
+    private readonly SemaphoreSlim writeSlot = new(1);
+    private int immediateReads;
+
+    /// <summary>Whether every read continues in a turn, because its data is a step of a TLS handshake.</summary>
+    public bool IsInTlsHandshake { get; set; }
+
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        var needsTurn = IsInTlsHandshake || immediateReads == MaxImmediateReads;
+        if (needsTurn || socket.IsClosed || socket.IsQuiet())
+        {
+            immediateReads = 0;
+            var read = socket.ReadAsync(buffer, cancellationToken);
+            return needsTurn ? ContinueInTurnAsync(read) : read;
+        }
+
+        if (buffer.IsEmpty)
+            return ValueTask.FromResult(0);
+        immediateReads++;
+        // The loop has no pending read, and tolerates finding the socket empty.
+        var length = socket.Socket.Receive(buffer.Span, SocketFlags.None, out var error);
+        return error switch
+        {
+            SocketError.Success => ValueTask.FromResult(length),
+            SocketError.WouldBlock => socket.ReadAsync(buffer, cancellationToken),
+            _ => ValueTask.FromException<int>(LoopSocket.CreateException(new SocketException((int)error))),
+        };
+    }
+
+    public override async ValueTask WriteAsync(
+        ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        await writeSlot.WaitAsync(cancellationToken);
+        try
+        {
+            await socket.WriteAsync(buffer, cancellationToken);
+        }
+        finally
+        {
+            writeSlot.Release();
+        }
+    }
+
+    protected override void Dispose(bool disposing)
+    {
+        socket.Dispose();
+        base.Dispose(disposing);
+    }
+
+    private static async ValueTask<int> ContinueInTurnAsync(ValueTask<int> read)
+    {
+        var length = await read;
+        await FairScheduler.Shared.WaitForTurn(ClientConnection.Current);
+        return length;
+    }
+}
