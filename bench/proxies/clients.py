@@ -3,6 +3,8 @@
 import contextlib
 import http.client
 import re
+import resource
+import selectors
 import socket
 import ssl
 import statistics
@@ -101,24 +103,30 @@ def run_handshakes(count):
 
 @contextlib.contextmanager
 def open_websockets(count):
-    """Holds idle WebSockets over TLS. This process is also their backend."""
+    """Holds idle WebSockets over TLS, and yields their number. It stops at a refusal, and is also their backend."""
     context = ssl.create_default_context(cafile=CERTIFICATE)
     upgrade = "Connection: Upgrade\r\nUpgrade: websocket\r\n"
-    with contextlib.ExitStack() as sockets:
+    _, max_files = resource.getrlimit(resource.RLIMIT_NOFILE)
+    resource.setrlimit(resource.RLIMIT_NOFILE, (max_files, max_files))
+    with contextlib.ExitStack() as sockets, selectors.DefaultSelector() as selector:
         server = sockets.enter_context(socket.create_server(("127.0.0.1", WEBSOCKET_PORT)))
-        server.settimeout(30)
-        for _ in range(count):
+        selector.register(server, selectors.EVENT_READ)
+
+        def try_open(index):
+            connection = _connect(HTTPS_PORT, source=f"127.1.0.{index % 250 + 1}")
+            client = sockets.enter_context(context.wrap_socket(connection, server_hostname=SITE))
             # The key and its digest are the example of RFC 6455, section 1.3.
-            client = sockets.enter_context(context.wrap_socket(_connect(HTTPS_PORT), server_hostname=SITE))
             client.sendall(f"GET /socket HTTP/1.1\r\nHost: {SITE}\r\n{upgrade}Sec-WebSocket-Version: 13\r\n"
                            "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n".encode())
+            if not selector.select(timeout=5):
+                return False
             backend = sockets.enter_context(server.accept()[0])
             backend.recv(4096)
             backend.sendall(f"HTTP/1.1 101 Switching Protocols\r\n{upgrade}"
                             "Sec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=\r\n\r\n".encode())
-            if not client.recv(4096).startswith(b"HTTP/1.1 101"):
-                raise ClusterError("A WebSocket was refused, so the result is invalid. Check proxy.log.")
-        yield
+            return client.recv(4096).startswith(b"HTTP/1.1 101")
+
+        yield next((index for index in range(count) if not try_open(index)), count)
 
 
 def is_served(host):
@@ -127,8 +135,8 @@ def is_served(host):
     return False
 
 
-def _connect(port):
-    connection = socket.create_connection(("127.0.0.1", port), timeout=30)
+def _connect(port, source="127.0.0.1"):
+    connection = socket.create_connection(("127.0.0.1", port), timeout=30, source_address=(source, 0))
     connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     return connection
 

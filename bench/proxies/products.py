@@ -71,7 +71,7 @@ def start_nginx_backend(name, port):
                 proxy_set_header Content-Length "";
             }}
             location = /socket {{ proxy_pass http://127.0.0.1:{WEBSOCKET_PORT}; {_UPGRADE} }}
-        }}"""))
+        }}""", connection_count=10_000))
 
 
 def configure_clarion(api):
@@ -192,14 +192,14 @@ def _create_ingress_class(api, controller):
                {"metadata": {"name": "bench"}, "spec": {"controller": controller}})
 
 
-def _write_nginx_configuration(name, servers):
+def _write_nginx_configuration(name, servers, connection_count=2_048):
     """Returns the command that starts nginx as a single process."""
     write_file(STATE / f"{name}.conf", f"""
         daemon off;
         master_process off;
         pid {STATE}/{name}.pid;
         error_log stderr;
-        events {{ worker_connections 2048; }}
+        events {{ worker_connections {connection_count}; }}
         http {{
             access_log off;
             keepalive_requests 1000000000;

@@ -23,6 +23,8 @@ LOAD_SECONDS = 0.5
 SETTLE_SECONDS = 15
 IDLE_SECONDS = 10
 WEBSOCKET_COUNT = 800
+# With more memory, the proxy would first reach a limit of 20,000 open files.
+CAPACITY_MEBIBYTES = 384
 
 
 def run_proxy(recorder):
@@ -33,7 +35,8 @@ def run_proxy(recorder):
     os.sched_setaffinity(0, other_cores)
     with open_cluster(recorder, "all") as api:
         ingress = _create_ingress(products.SITE)
-        ingress["metadata"]["annotations"] = {"nginx.ingress.kubernetes.io/ssl-redirect": "false"}
+        ingress["metadata"]["annotations"] = {"nginx.ingress.kubernetes.io/ssl-redirect": "false",
+                                              "nginx.ingress.kubernetes.io/proxy-request-buffering": "off"}
         ingress["spec"]["tls"] = [{"hosts": [products.SITE], "secretName": "site"}]
         api.create(INGRESSES, ingress)
         clarion = products.configure_clarion(api)
@@ -103,11 +106,17 @@ def _compare_products(recorder, commands, core):
     logging = {"without": commands["Clarion"], "with": [*commands["Clarion"], "--access-log"]}
     for ratio in _measure_ratios(logging, core, 2 * rounds, clients.SMALL_LOAD):
         recorder.add(f"{clients.SMALL_LOAD}: added by the access log", "Clarion", (ratio - 1) * 100, "%")
+    two_cores = f"{max(os.sched_getaffinity(0))},{core}"
+    for product in _alternate({"Clarion": commands["Clarion"]}, two_cores, rounds):
+        load = clients.LOADS[clients.SMALL_LOAD]
+        count, cpu_seconds = clients.measure_load(load, LOAD_SECONDS, find_process("proxy"))
+        recorder.add(f"{clients.SMALL_LOAD}, on two cores: CPU time", product, cpu_seconds / count * 1e6, "µs")
     for product in _alternate(commands, core, rounds):
         _measure_handshakes(recorder, product)
     for measure, count in {_measure_latency: 5, _measure_memory: 3, _measure_websockets: 3, _measure_idle: 2}.items():
         for product in _alternate(commands, core, recorder.choose(count, quick=1)):
             measure(recorder, product)
+    _measure_capacity(recorder, commands["Clarion"], core)
 
 
 def _compare_builds(recorder, commands, core):
@@ -170,9 +179,21 @@ def _measure_websockets(recorder, product):
     clients.run_handshakes(10)
     before = read_private_megabytes(pid)
     count = recorder.choose(WEBSOCKET_COUNT, quick=10)
-    with clients.open_websockets(count):
+    with clients.open_websockets(count) as opened_count:
+        if opened_count < count:
+            raise ClusterError("A WebSocket was refused, so the result is invalid. Check proxy.log.")
         kilobytes = (read_private_megabytes(pid) - before) * 1000 / count
     recorder.add("Memory per idle WebSocket over TLS", product, kilobytes, "KB")
+
+
+def _measure_capacity(recorder, command, core):
+    """Gives the runtime the heap limit that it would derive from the memory limit of a container."""
+    heap_bytes = CAPACITY_MEBIBYTES * 2**20 * 3 // 4
+    for product in _alternate({"Clarion": ["env", f"DOTNET_GCHeapHardLimit={heap_bytes:x}", *command]}, core, 1):
+        with clients.open_websockets(recorder.choose(10_000, quick=10)) as count:
+            name = f"WebSockets over TLS for one site in {CAPACITY_MEBIBYTES} MiB"
+            recorder.add(name, product, count)
+            recorder.add(f"{name}: memory", product, read_private_megabytes(find_process("proxy")), "MB")
 
 
 def _measure_idle(recorder, product):
