@@ -90,8 +90,7 @@ internal sealed class ProxyServer : IAsyncDisposable
         var recorder = new RequestRecorder(statistics, logger, accessLog);
         proxy = new HttpProxy(GetSnapshot, Capacity, mirrors, access, time, recorder);
         dispatcher = new ConnectionDispatcher(
-            GetSnapshot, port => servers[GetMaxHeaderBytes(port)], streams, tls, Capacity, access, time,
-            statistics.CountError);
+            GetSnapshot, port => servers[GetMaxHeaderBytes(port)], streams, tls, Capacity, access, time);
     }
 
     public DnsBackends DnsBackends { get; }

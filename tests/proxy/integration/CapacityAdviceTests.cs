@@ -24,7 +24,7 @@ public sealed class CapacityAdviceTests
         Assert.Contains($"raise {limit}", Assert.Single(logs.Warnings), StringComparison.Ordinal);
     }
 
-    /// <summary>With 15,000 files, the size of the streams decides which limit they reach.</summary>
+    /// <summary>The size of the streams decides which limit they reach first.</summary>
     [Theory]
     [InlineData(2_000, 340, "the proxy's memory limit")]
     [InlineData(3_600, 130, "the proxy's open file limit")]

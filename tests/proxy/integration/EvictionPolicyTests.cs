@@ -65,7 +65,7 @@ public sealed class EvictionPolicyTests
         var idle = Create(100, HolderState.Established, "a/www", client: 999, delaySeconds: 60);
         var visitor = new Newcomer("a/www", NamespaceShare: 0.8, ClientShare: 0);
 
-        AssertVictims(3, idle, EvictionPolicy.ChooseFor(visitor, [.. users, .. active, .. idle], 16));
+        AssertVictims(16, idle, EvictionPolicy.ChooseFor(visitor, [.. users, .. active, .. idle], 16));
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Clarion.Routing.Snapshots;
 
 namespace Clarion.Tests.Integration.Proxy;
 
@@ -190,6 +191,49 @@ public sealed class HostileClientTests : ProxyTest
 
         Assert.Equal(HttpStatusCode.OK, (await GetAsync("/")).StatusCode);
         await Proxy.StopAsync(Cancellation).WaitAsync(TimeSpan.FromSeconds(60), TimeProvider.System, Cancellation);
+    }
+
+    /// <summary>The resets follow in a later read, so each request has already started.</summary>
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(10, true)]
+    public async Task Connection_is_closed_only_if_it_resets_most_of_its_streams(int completedPerBatch, bool staysOpen)
+    {
+        const int ResetsPerBatch = 10;
+        const byte Ping = 6;
+        using var stalled = new StalledBackend();
+        var local = CreateRule() with { Hostnames = ["b"], Backends = [] };
+        await Proxy.ApplySnapshotAsync(new RoutingSnapshot(
+            [CreatePort(CreateRule(), local)],
+            new Dictionary<string, IReadOnlyList<string>> { ["pod"] = [stalled.Endpoint] }));
+        await using var stream = new NetworkStream(await LoopbackClient.ConnectAsync("127.0.0.1", Port), true);
+        stream.Socket.NoDelay = true;
+        await stream.WriteAsync(Http2Frames.Preface, Cancellation);
+        var lastId = -1;
+
+        var error = await Record.ExceptionAsync(async () =>
+        {
+            for (var batch = 0; batch < 150; batch++)
+            {
+                var ids = Enumerable.Range(0, ResetsPerBatch).Select(_ => lastId += 2).ToList();
+                await SendAsync(ids.Select(id => Http2Frames.Encode(1, 5, id, RequestHeaderBlock)));
+                await SendAsync(ids.Select(id => Http2Frames.Encode(3, 0, id, [0, 0, 0, 8])));
+                byte[] head = [.. EncodeField(":method", "HEAD"), 0x86, 0x84, .. EncodeField(":authority", "b")];
+                await SendAsync(Enumerable.Range(0, completedPerBatch)
+                    .Select(_ => Http2Frames.Encode(1, 5, lastId += 2, head)));
+            }
+        });
+
+        Assert.Equal(staysOpen, error is null);
+        Assert.Equal(staysOpen, !Statistics.Errors.ContainsKey("stream_reset_limit_exceeded"));
+
+        async Task SendAsync(IEnumerable<byte[]> frames)
+        {
+            byte[] data = [.. frames.SelectMany(frame => frame), .. Http2Frames.Encode(Ping, 0, 0, new byte[8])];
+            await stream.WriteAsync(data, Cancellation);
+            while ((await Http2Frames.ReadAsync(stream, Cancellation)).Type != Ping)
+                continue;
+        }
     }
 
     /// <summary>

@@ -23,6 +23,9 @@ internal sealed class ClientTransfer(TimeProvider time, long startTimestamp)
     /// <summary>Whether response data is waiting for the client to accept it.</summary>
     public bool IsBlocked { get; private set; }
 
+    /// <summary>Whether a flush has found that the client has disconnected. Kestrel's token follows later.</summary>
+    public bool HasClientLeft { get; private set; }
+
     /// <summary>The longest time for which the request may be blocked. The default is that of nginx.</summary>
     public TimeSpan SendTimeout { get; set; } = TimeSpan.FromSeconds(60);
 
@@ -62,7 +65,8 @@ internal sealed class ClientTransfer(TimeProvider time, long startTimestamp)
         var result = await output.FlushAsync(cancellationToken);
         IsBlocked = false;
         OnTransferred(bytes);
-        if (result.IsCompleted)
+        HasClientLeft = result.IsCompleted;
+        if (HasClientLeft)
             throw new OperationCanceledException("The client disconnected.");
     }
 }

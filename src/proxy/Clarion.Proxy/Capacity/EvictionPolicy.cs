@@ -17,9 +17,6 @@ internal static class EvictionPolicy
     /// <summary>A client's streams are protected from newcomers up to this fraction of all holders.</summary>
     private const int ClientDivisor = 64;
 
-    /// <summary>Ending a stream does more harm, so a batch of streams is smaller by this factor.</summary>
-    private const int StreamBatchDivisor = 8;
-
     /// <summary>
     /// Chooses for a budget that is already exceeded. <see cref="ProxyLimits.GetMinimumCharge"/> leaves room for both
     /// reserves, so streams are reached only if they have grown since their admission.
@@ -50,7 +47,7 @@ internal static class EvictionPolicy
             .GroupBy(holder => holder.Client).MaxBy(Sum)?.ToList() ?? [];
         var excess = Sum(largestClient) - (Sum(holders) / ClientDivisor);
         var idlestFirst = largestClient.OrderByDescending(holder => holder.Delay).SkipLast(1);
-        return TakeFirst(idlestFirst, Math.Min(excess, 1 + (amount / StreamBatchDivisor)));
+        return TakeFirst(idlestFirst, Math.Min(excess, amount));
 
         bool IsOwn(Holder holder) => Quota.GetNamespace(holder.Owner).SequenceEqual(Quota.GetNamespace(newcomer.Owner));
     }

@@ -80,6 +80,9 @@ internal sealed partial class ProxyCapacity : IDisposable
             owner, backend, client.Key, bytes, out permit, isStream ? Limits.StreamHeadroomBytes : 0,
             client.IsTrustedProxy);
 
+    /// <summary>Counts a connection that was closed before it was served.</summary>
+    public void CountClosed(string reason) => statistics.CountError(reason);
+
     public void Dispose() => Connections.Dispose();
 
     [LoggerMessage(1530, LogLevel.Warning,

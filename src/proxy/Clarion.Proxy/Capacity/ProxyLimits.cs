@@ -19,8 +19,11 @@ internal sealed record ProxyLimits(int MaxConnections, long MemoryBytes, long Re
     /// <summary>The largest part of <see cref="MemoryBytes"/> that is for requests.</summary>
     private const double RequestFraction = 0.4;
 
-    /// <summary>The memory of a proxy without traffic, in bytes.</summary>
-    private const long BaseBytes = 64 << 20;
+    /// <summary>The memory for the runtime, the configuration and the pools of idle buffers, in bytes.</summary>
+    private const long BaseBytes = 128 << 20;
+
+    /// <summary>The budget's part of the remaining memory. The rest is for garbage and the additional quotas.</summary>
+    private const double BudgetFraction = 0.55;
 
     /// <summary>The divisor that derives <see cref="IdleUpstreamBytes"/> from <see cref="RequestBytes"/>.</summary>
     private const int IdleUpstreamDivisor = 4;
@@ -58,8 +61,7 @@ internal sealed record ProxyLimits(int MaxConnections, long MemoryBytes, long Re
     {
         // The runtime reports 75% of the cgroup's memory limit, or the node's memory if there is no limit.
         var containerBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 3 * 4;
-        // The other half is for the configuration, the additional quotas, and garbage that has not been collected yet.
-        var memoryBytes = Math.Max(containerBytes - BaseBytes, containerBytes / 2) / 2;
+        var memoryBytes = (long)(Math.Max(containerBytes - BaseBytes, containerBytes / 2) * BudgetFraction);
         return Create(memoryBytes, GetFileDescriptorLimit()) with { CgroupStatisticsFile = FindCgroupStatisticsFile() };
     }
 

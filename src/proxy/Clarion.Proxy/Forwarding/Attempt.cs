@@ -102,8 +102,8 @@ internal sealed class Attempt(Exchange exchange)
     public AttemptResult Fail(Failure failure, RequestBody? body, bool isConnectFailure = false)
     {
         // The client's body also fails when the client disconnects, which can happen before the token is canceled.
-        var isClientGone =
-            exchange.IsAborted || ClientDisconnected.IsCancellationRequested || body?.IsAbandoned == true;
+        var isClientGone = exchange.IsAborted || exchange.Transfer.HasClientLeft
+            || ClientDisconnected.IsCancellationRequested || body?.IsAbandoned == true;
         if (exchange.IsResponseCommitted || isClientGone)
         {
             Failure = isClientGone || body?.Fault is not null ? body?.FileFailure : failure;

@@ -11,6 +11,7 @@ using Clarion.Proxy.Streams;
 using Clarion.Proxy.Telemetry;
 using Clarion.Proxy.Transport;
 using Clarion.Routing.Addresses;
+using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Proxy.Listeners;
@@ -22,7 +23,6 @@ namespace Clarion.Proxy.Listeners;
 /// <param name="getSnapshot">Returns the active snapshot.</param>
 /// <param name="getHttpServer">Returns the HTTP server for a port.</param>
 /// <param name="capacity">The limits on connections and on the work in flight.</param>
-/// <param name="onClosed">Called with the reason when a connection is closed before it is dispatched.</param>
 internal sealed class ConnectionDispatcher(
     Func<ServedSnapshot> getSnapshot,
     Func<GatewayPort, HttpServer> getHttpServer,
@@ -30,8 +30,7 @@ internal sealed class ConnectionDispatcher(
     TlsAcceptor tls,
     ProxyCapacity capacity,
     AccessState access,
-    TimeProvider time,
-    Action<string> onClosed)
+    TimeProvider time)
 {
     /// <summary>
     /// The timeout for the PROXY header on a TCP port. It is short, because a client that sends no header may be
@@ -58,7 +57,7 @@ internal sealed class ConnectionDispatcher(
         }
         catch (OperationCanceledException)
         {
-            onClosed("first_bytes_timeout");
+            capacity.CountClosed("first_bytes_timeout");
         }
         catch (Exception exception) when (exception is IOException or SocketException or ObjectDisposedException
             or System.Threading.Channels.ChannelClosedException)
@@ -99,67 +98,82 @@ internal sealed class ConnectionDispatcher(
             connection.Client = new ClientAddress(proxyHeader.Client);
         connection.Client.IsTrustedProxy =
             SourceRanges.IsAllowed(gateway.TrustedProxies ?? [], connection.Client.Value);
-        var hello = gateway.Protocol == PortProtocol.Tls
-            ? await FirstBytes.PeekAsync<ClientHello?>(client, ClientHello.TryRead, timeoutSource.Token)
-            : null;
+        var isTls = gateway.Protocol == PortProtocol.Tls;
         var downstream = new DownstreamConnection(port, gateway.Gateway, connection)
         {
             DestinationPort = proxyHeader.DestinationPort ?? gateway.Port,
-            Scheme = hello is null ? Uri.UriSchemeHttp : Uri.UriSchemeHttps,
+            Scheme = isTls ? Uri.UriSchemeHttps : Uri.UriSchemeHttp,
         };
-        if (gateway.Protocol != PortProtocol.Tls && gateway.Listeners.All(listener => listener.Streams is null))
-            return await ServeCleartextHttpAsync(downstream, grant, gateway, timeoutSource.Token);
-
-        // A TLS connection uses the configuration of the moment at which its ClientHello arrives.
-        var snapshot = getSnapshot();
-        var serverName = gateway.Protocol == PortProtocol.Tls ? hello?.ServerName : "";
-        if (serverName is null || snapshot.FindPort(port) is not var (current, table)
-            || TlsListeners.Find(current, table, serverName) is not { } listener)
+        if (isTls)
+            return await ServeTlsAsync(downstream, grant, timeoutSource.Token);
+        if (gateway.Listeners.Any(listener => listener.Streams is not null))
         {
-            if (gateway.Protocol == PortProtocol.Tls)
-                onClosed(CloseReason.TlsHandshakeFailed);
+            if (FindListener(port, serverName: "") is { } match)
+                await RelayAsync(connection, grant, match, hello: null);
             return false;
         }
 
-        if (listener.Streams is not null)
-        {
-            if (table.FindStream(serverName) is { } rule)
-                await RelayAsync(connection, grant with { Stream = (serverName, rule.Route) }, rule);
+        if (!AccessReview.TryGrant(connection, grant, getSnapshot))
             return false;
-        }
-
-        if (hello is null)
-            return await ServeCleartextHttpAsync(downstream, grant, current, timeoutSource.Token);
-        if (!AccessReview.TryGrant(connection, grant, getSnapshot)
-            || await tls.AcceptAsync(connection, snapshot, current, listener, hello) is not { } session)
-            return false;
-        await getHttpServer(current).HandOverAsync(downstream, session.IsHttp2, CancellationToken.None);
+        var isHttp2 = await FirstBytes.PeekAsync<bool>(client, TryDetectHttp2, timeoutSource.Token);
+        await getHttpServer(gateway).HandOverAsync(downstream, isHttp2, timeoutSource.Token);
         return true;
-
-        async Task RelayAsync(ClientConnection connection, ConnectionGrant grant, StreamRule rule)
-        {
-            var policy = snapshot.GetPolicy(current, listener, rule.Policies);
-            if (!policy.AllowsClient(connection.Client.Value) || !AccessReview.TryGrant(connection, grant, getSnapshot))
-                return;
-            connection.Owner = rule.Route;
-            using var reservation = ConnectionLimits.Create(policy, access)?.Reserve(connection.Client, headers: null);
-            if (reservation?.ReachedLimit is not null)
-                onClosed("connection_limit");
-            else if (hello is null || listener.IsPassthrough
-                || await tls.AcceptAsync(connection, snapshot, current, listener, hello) is not null)
-                await streams.ServeAsync(connection, snapshot, current, listener, rule);
-        }
     }
 
     /// <inheritdoc cref="ServeAsync"/>
-    private async Task<bool> ServeCleartextHttpAsync(
-        DownstreamConnection downstream, ConnectionGrant grant, GatewayPort port, CancellationToken timeout)
+    private async Task<bool> ServeTlsAsync(
+        DownstreamConnection downstream, ConnectionGrant grant, CancellationToken timeout)
     {
-        if (!AccessReview.TryGrant(downstream.Connection, grant, getSnapshot))
+        var connection = downstream.Connection;
+        var hello = await FirstBytes.PeekAsync<ClientHello?>(connection.Socket, ClientHello.TryRead, timeout);
+        if (hello is null || FindListener(grant.ProxyPort, hello.ServerName) is not { } match)
+        {
+            capacity.CountClosed(CloseReason.TlsHandshakeFailed);
             return false;
-        var isHttp2 = await FirstBytes.PeekAsync<bool>(downstream.Connection.Socket, TryDetectHttp2, timeout);
-        await getHttpServer(port).HandOverAsync(downstream, isHttp2, timeout);
+        }
+
+        if (match.Listener.Streams is not null)
+        {
+            await RelayAsync(connection, grant, match, hello);
+            return false;
+        }
+
+        if (!AccessReview.TryGrant(connection, grant, getSnapshot)
+            || await tls.AcceptAsync(connection, match, hello) is not { } session)
+            return false;
+        await getHttpServer(match.Port).HandOverAsync(downstream, session.IsHttp2, CancellationToken.None);
         return true;
+    }
+
+    /// <summary>Relays a connection if it has a route whose policies allow it.</summary>
+    /// <param name="hello">The ClientHello, or null on a TCP port.</param>
+    private async Task RelayAsync(
+        ClientConnection connection, ConnectionGrant grant, ListenerMatch match, ClientHello? hello)
+    {
+        var (snapshot, port, table, listener) = match;
+        var serverName = hello?.ServerName ?? "";
+        if (table.FindStream(serverName) is not { } rule)
+            return;
+        var policy = snapshot.GetPolicy(port, listener, rule.Policies);
+        if (!policy.AllowsClient(connection.Client.Value)
+            || !AccessReview.TryGrant(connection, grant with { Stream = (serverName, rule.Route) }, getSnapshot))
+            return;
+        connection.Owner = rule.Route;
+        using var reservation = ConnectionLimits.Create(policy, access)?.Reserve(connection.Client, headers: null);
+        if (reservation?.ReachedLimit is not null)
+            capacity.CountClosed("connection_limit");
+        else if (hello is null || listener.IsPassthrough || await tls.AcceptAsync(connection, match, hello) is not null)
+            await streams.ServeAsync(connection, snapshot, port, listener, rule);
+    }
+
+    /// <summary>Uses the active snapshot, which can be newer than the one that accepted the connection.</summary>
+    private ListenerMatch? FindListener(int proxyPort, string serverName)
+    {
+        var snapshot = getSnapshot();
+        return snapshot.FindPort(proxyPort) is var (port, table)
+            && TlsListeners.Find(port, table, serverName) is { } listener
+                ? new ListenerMatch(snapshot, port, table, listener)
+                : null;
     }
 
     /// <summary>Recognizes the connection preface for HTTP/2 with prior knowledge (RFC 9113, section 3.4).</summary>
@@ -183,13 +197,13 @@ internal sealed class ConnectionDispatcher(
             if (await FirstBytes.PeekAsync<ProxyHeader?>(client, ProxyHeader.TryRead, timeoutSource.Token)
                 is not { } header)
             {
-                onClosed("invalid_proxy_header");
+                capacity.CountClosed("invalid_proxy_header");
                 throw new IOException("The PROXY protocol header is malformed.");
             }
 
             if (isRequired && header.Length == 0)
             {
-                onClosed("missing_proxy_header");
+                capacity.CountClosed("missing_proxy_header");
                 throw new IOException("The PROXY protocol header is missing.");
             }
 
@@ -205,3 +219,7 @@ internal sealed class ConnectionDispatcher(
         }
     }
 }
+
+/// <summary>The listener for a connection's server name, and the configuration that contains it.</summary>
+internal sealed record ListenerMatch(
+    ServedSnapshot Snapshot, GatewayPort Port, RouteTable Table, GatewayListener Listener);

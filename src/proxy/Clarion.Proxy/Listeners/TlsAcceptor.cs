@@ -25,12 +25,10 @@ internal sealed partial class TlsAcceptor(
     public void Dispose() => factory.Dispose();
 
     /// <summary>Starts TLS on a connection that has a grant, and adds the handshake to the grant.</summary>
-    /// <param name="listener">The listener of <paramref name="snapshot"/> that matches the server name.</param>
     /// <returns>The session, which the socket owns, or null if the connection must be closed.</returns>
-    public async Task<TlsSession?> AcceptAsync(
-        ClientConnection connection, ServedSnapshot snapshot, GatewayPort port, GatewayListener listener,
-        ClientHello hello)
+    public async Task<TlsSession?> AcceptAsync(ClientConnection connection, ListenerMatch match, ClientHello hello)
     {
+        var (snapshot, port, _, listener) = match;
         var handshake =
             listener.Streams is null ? new HttpsHandshake(hello.ServerName, listener.ClientValidation) : null;
         TlsSession? session = null;

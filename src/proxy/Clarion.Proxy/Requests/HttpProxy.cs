@@ -98,6 +98,8 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         };
         if (exception is not null)
             ResponseEnd.RecordException(exchange, exception);
+        if (exchange.IsHttp2)
+            exchange.Downstream.OnStreamEnded(exchange);
         RequestAdmission.End(exchange);
         recorder.Record(exchange);
         RequestSpans.End(exchange);
@@ -108,9 +110,10 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
     {
         try
         {
-            // One read can contain hundreds of HTTP/2 requests, which must not all run in one step of the loop.
+            // One read can contain hundreds of HTTP/2 requests, and the frames that reset them. Each request gets its
+            // own step, after those frames have been parsed.
             var connection = channel.Exchange!.Downstream.Connection;
-            if (!connection.Socket.Loop.HasTimeLeft)
+            if (channel.IsHttp2)
                 await connection.Socket.NextStep();
             // A request that evicts another one takes its memory before the victim has freed any.
             var budget = connection.Budget;
@@ -130,6 +133,12 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
     {
         var context = exchange.Context;
         RequestSpans.Begin(exchange);
+        if (exchange.IsHttp2 && context.RequestAborted.IsCancellationRequested)
+        {
+            exchange.Abort();
+            return Task.CompletedTask;
+        }
+
         if (IsDraining && !exchange.IsHttp2)
             context.Response.Headers.Connection = "close";
         if (exchange.Framing.HasBody && !exchange.IsHttp2 && exchange.ReceivedHeaders.Expect.Count > 0)

@@ -15,6 +15,9 @@ internal static class CloseReason
     /// <summary>The TLS handshake failed or timed out.</summary>
     public const string TlsHandshakeFailed = "tls_handshake_failed";
 
+    /// <summary>The client has reset too many HTTP/2 streams. Kestrel's own limit has the same label.</summary>
+    public const string TooManyResets = "stream_reset_limit_exceeded";
+
     /// <summary>The idle timeout expired.</summary>
     public const string Silence = "silence";
 

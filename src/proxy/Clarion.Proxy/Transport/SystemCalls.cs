@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Clarion.Proxy.Transport;
 
-/// <summary>Declares the C library functions of the event loop.</summary>
+/// <summary>Declares the C library functions that the proxy calls.</summary>
 /// <remarks>
 /// Every file is passed as a <see cref="SafeHandle"/>, so no call can reach a closed or reused file descriptor. Every
 /// length must be that of the span before it.
@@ -47,4 +47,7 @@ internal static partial class SystemCalls
 
     [LibraryImport("libc", EntryPoint = "shutdown")]
     public static partial int Shutdown(SafeHandle socket, int direction);
+
+    [LibraryImport("libc", EntryPoint = "malloc_trim")]
+    public static partial int TrimHeap(nuint padding);
 }

@@ -114,6 +114,7 @@ internal static class EndpointConnector
     private static async Task<UpstreamSocket?> SendSynAsync(
         BackendEndpoint endpoint, TimeSpan timeout, CancellationToken cancellationToken)
     {
+        cancellationToken.ThrowIfCancellationRequested();
         var socket = UpstreamSocket.BeginConnect(endpoint);
         try
         {
@@ -134,7 +135,8 @@ internal static class EndpointConnector
         }
         catch
         {
-            socket.Dispose();
+            // An orderly close of a canceled connection would leave its port in TIME_WAIT.
+            socket.Reset();
             throw;
         }
     }

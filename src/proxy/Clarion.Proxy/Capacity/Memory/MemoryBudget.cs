@@ -31,6 +31,7 @@ internal sealed class MemoryBudget : IDisposable
     private readonly Thread thread;
     private readonly PerCoreCounter chargedBytes;
     private long socketBytes;
+    private long trimmedAt;
 
     /// <summary>The charge above which the thread samples the socket buffers and checks the limit.</summary>
     private long nextCheckBytes;
@@ -102,12 +103,22 @@ internal sealed class MemoryBudget : IDisposable
                 var chargedFraction = (double)(usedBytes - socketBytes) / usedBytes;
                 evict((long)(chargedFraction * (Limit - (Limit / HeadroomDivisor))));
                 stopped.Wait(EvictionPause);
+                TrimNativeMemory();
             }
 
             var nextSampleBytes = chargedBytes.Estimate + (Limit / ResampleDivisor);
             Volatile.Write(ref nextCheckBytes, Math.Min(nextSampleBytes, Limit - socketBytes));
             Volatile.Write(ref isSignaled, 0);
         }
+    }
+
+    /// <summary>Returns the memory of ended TLS sessions, because the managed heap cannot reuse it.</summary>
+    private void TrimNativeMemory()
+    {
+        if (RealTime.Clock.GetElapsedTime(trimmedAt) < SocketSampleInterval)
+            return;
+        _ = SystemCalls.TrimHeap(0);
+        trimmedAt = RealTime.Clock.GetTimestamp();
     }
 
     /// <summary>Sleeps while there is no connection whose socket buffers could grow.</summary>

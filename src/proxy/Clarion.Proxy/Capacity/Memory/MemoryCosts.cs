@@ -13,8 +13,8 @@ internal static class MemoryCosts
     public const int Http2Connection = 24 * 1024;
 
     /// <summary>
-    /// Two thirds of the 27 KiB that OpenSSL 3.5 keeps for a client's session. The budget leaves room for as much
-    /// garbage as it allows live objects, and native memory causes no garbage.
+    /// Two thirds of the 27 KiB that OpenSSL 3.5 keeps for a client's session. The budget leaves room for the
+    /// garbage of what it allows, and native memory causes none.
     /// </summary>
     public const int Tls = 18 * 1024;
 
