@@ -31,6 +31,11 @@ public readonly record struct ObjectId
 
     public bool IsEmpty => this == default;
 
+    /// <summary>Parses <c>KIND/NAMESPACE/NAME</c>, in which each part can be empty.</summary>
+    /// <returns>The identifier, or the default if the text has another format.</returns>
+    public static ObjectId Parse(string? text) =>
+        text?.Split('/', 3) is [var kind, var ns, var name] ? new ObjectId(kind, ns, name) : default;
+
     /// <summary>Returns <c>KIND/NAMESPACE/NAME</c> without the parts that are empty.</summary>
     public override string ToString() => string.Join('/', new[] { kind, ns, name }.OfType<string>());
 }

@@ -31,30 +31,82 @@ public sealed class SiteTrafficTests : ProxyTest
         await SendRawAsync($"GET / HTTP/1.1\r\nHost: {host}\r\nConnection: close\r\n\r\n");
         Traffic.Sample([port]);
 
-        Assert.Equal(site, Traffic.GetHistories().SingleOrDefault(history => history.Requests is [1])?.Site);
+        Assert.Equal(site, Traffic.GetHistories().SingleOrDefault(history => history.Intervals is [{ Statuses: [.., 1] }])?.Site);
         Assert.DoesNotContain(Traffic.GetHistories(), history => history.Site == "unknown.example");
     }
 
     [Fact]
-    public void History_has_the_requests_errors_and_mean_latency_of_the_last_intervals()
+    public void History_has_the_status_classes_and_the_latencies_of_the_last_intervals()
     {
         var ports = CreatePorts("a.example");
         Traffic.Sample(ports);
-        Traffic.Record("a.example", 200, TimeSpan.FromMilliseconds(10));
-        Traffic.Record("a.example", 503, TimeSpan.FromMilliseconds(30));
-        Traffic.Record("a.example", 101, duration: null);
+        var site = Traffic.Find("a.example")!;
+        site.Count(200, TimeSpan.FromMilliseconds(0.5));
+        site.Count(999, TimeSpan.FromMilliseconds(5));
+        site.Count(101, duration: null);
         Traffic.Sample(ports);
-        Traffic.Record("a.example", 404, TimeSpan.FromHours(1));
+        site.Count(0, TimeSpan.FromHours(1));
         Traffic.Sample(CreatePorts("a.example"));
 
-        var history = Assert.Single(Traffic.GetHistories());
-        Assert.Equal([1, 3], history.Requests);
-        Assert.Equal([0, 1], history.Errors);
-        Assert.Equal([10_000_000, 20_000], history.LatencyMicroseconds);
+        var intervals = Assert.Single(Traffic.GetHistories()).Intervals;
+        Assert.Equal([[1], [0, 1, 1, 0, 0, 1]], intervals.Select(interval => interval.Statuses));
+        Assert.Equal([1, 0, 0, 1], intervals[1].Latencies);
+        Assert.Equal(TrafficInterval.LatencyBuckets, intervals[0].Latencies.Count);
 
         for (var i = 0; i < SiteTrafficView.MaxIntervals; i++)
             Traffic.Sample(ports);
-        Assert.Equal(new int[SiteTrafficView.MaxIntervals], Traffic.GetHistories()[0].Requests);
+        Assert.Equal(
+            Enumerable.Repeat(TrafficInterval.Empty, SiteTrafficView.MaxIntervals),
+            Traffic.GetHistories()[0].Intervals);
+    }
+
+    [Theory]
+    [InlineData("/reset/secret?token=secret", "/reset")]
+    [InlineData("/app;jsessionid=secret", "/app")]
+    [InlineData("/?token=secret", "/")]
+    [InlineData("/0123456789012345678901234567890123secret", "/01234567890123456789012345678901")]
+    public async Task Site_keeps_its_last_failed_requests_with_only_the_first_path_segment(string target, string path)
+    {
+        var port = CreatePort(CreateRule() with { Backends = [new WeightedBackend("dead", 1, [])] });
+        await ServeAsync(port);
+        Traffic.Sample([port]);
+
+        for (var i = 0; i <= SiteTrafficView.MaxFailedRequests; i++)
+            await SendRawAsync($"GET {target} HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
+
+        var requests = Assert.Single(Traffic.GetHistories()).FailedRequests;
+        Assert.Equal(SiteTrafficView.MaxFailedRequests, requests.Count);
+        Assert.Equal((502, "ConnectionRefused", path), (requests[0].Status, requests[0].Cause, requests[0].Path));
+        Assert.NotNull(requests[0].Endpoint);
+    }
+
+    [Fact]
+    public void Consecutive_failures_end_with_a_success_and_are_reported_for_a_minute()
+    {
+        var ports = CreatePorts("a.example");
+        Traffic.Sample(ports);
+        Assert.Empty(Traffic.GetConsecutiveFailures());
+        foreach (var isFailure in new[] { true, false, true, true })
+            Traffic.Find("a.example")!.RecordResult(isFailure);
+        Assert.Equal(2, Traffic.GetConsecutiveFailures()["a.example"]);
+
+        for (var i = 0; i <= SiteTrafficView.RecentIntervals; i++)
+            Traffic.Sample(ports);
+        Assert.Empty(Traffic.GetConsecutiveFailures());
+    }
+
+    [Fact]
+    public async Task Request_of_clarion_check_is_recorded_with_its_client_address()
+    {
+        await ServeAsync(new ProxyPolicy { SourceRanges = new SourceRangeRule([]) });
+
+        foreach (var agent in new[] { "curl/8", "clarion-check/0123456789ABCDEF" })
+            await SendRawAsync($"GET / HTTP/1.1\r\nHost: a\r\nUser-Agent: {agent}\r\nConnection: close\r\n\r\n");
+
+        var record = Assert.Single(Statistics.CheckRequests.ToList());
+        Assert.Equal(
+            ("0123456789ABCDEF", "127.0.0.1", "SourceNotAllowed", "HTTPRoute/a/www"),
+            (record.Id, record.Client, record.Request.Reason, record.Request.Route));
     }
 
     [Fact]
@@ -80,7 +132,9 @@ public sealed class SiteTrafficTests : ProxyTest
         void Record()
         {
             Statistics.RecordRequest("a/www", 500, TimeSpan.FromSeconds(1));
-            Traffic.Record(SiteNames.Find(listener, listener.Rules[0], "a.example"), 500, TimeSpan.FromSeconds(1));
+            var site = Traffic.Find(SiteNames.Find(listener, listener.Rules[0], "a.example"))!;
+            site.Count(200, TimeSpan.FromSeconds(1));
+            site.RecordResult(isFailure: false);
         }
 
         Record();
@@ -89,7 +143,7 @@ public sealed class SiteTrafficTests : ProxyTest
 
         Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - before);
         Traffic.Sample(ports);
-        Assert.Equal([2], Traffic.GetHistories().Single(history => history.Site == "*.example").Requests);
+        Assert.Equal([0, 0, 2], Traffic.Find("*.example")!.Intervals[0].Statuses);
     }
 
     private GatewayPort[] CreatePorts(params string[] hosts) => [CreatePort(CreateRule() with { Hostnames = hosts })];

@@ -123,6 +123,29 @@ internal sealed record ClusterSnapshot(string Namespace, DateTimeOffset Timestam
     /// <summary>Returns a copy whose fix names Clarion's actual namespace.</summary>
     public Diagnostic WithNamespace(Diagnostic diagnostic) =>
         diagnostic with { Fix = WithNamespace(diagnostic.Reason with { Remedy = diagnostic.Fix }).Remedy };
+
+    /// <summary>Returns the LoadBalancer Service or else the node that has an IP, or the default.</summary>
+    public ObjectId FindOwner(IpAddress address)
+    {
+        var services =
+            from service in Services.Items
+            where (service.Status.LoadBalancer?.Ingress ?? []).Any(entry => entry.Ip == $"{address}")
+            select service.Metadata.Key.ToObjectId("Service");
+        var nodes =
+            from node in Nodes.Items
+            where (node.Status.Addresses ?? []).Any(entry => entry.Address == $"{address}")
+            select new ObjectId("Node", node.Metadata.Name);
+        return services.Concat(nodes).FirstOrDefault();
+    }
+
+    /// <summary>Returns the pod that is the endpoint with an IP, or null if no EndpointSlice names one.</summary>
+    /// <param name="ns">The namespace to search, because pods with hostNetwork share an IP, or null for all.</param>
+    public ObjectKey? FindPod(string address, string? ns = null) => (
+        from slice in EndpointSlices.Items
+        where ns is null || slice.Metadata.Namespace == ns
+        from endpoint in slice.Endpoints ?? []
+        where endpoint.TargetRef?.Kind == "Pod" && endpoint.Addresses?.Contains(address) == true
+        select (ObjectKey?)new ObjectKey(slice.Metadata.Key.Namespace, endpoint.TargetRef!.Name)).FirstOrDefault();
 }
 
 /// <summary>The result of listing one resource: either the objects or an error.</summary>

@@ -20,6 +20,10 @@ internal sealed record ComponentPod(Pod Object)
     /// <summary>The component that the pod runs, such as <c>speaker</c>.</summary>
     public string? Component => Object.Metadata.Labels?.GetValueOrDefault(Labels.Component);
 
+    /// <summary>The hash of the DaemonSet's or Deployment's template from which the pod was created.</summary>
+    public string? Revision => Object.Metadata.Labels?.GetValueOrDefault("controller-revision-hash")
+        ?? Object.Metadata.Labels?.GetValueOrDefault("pod-template-hash");
+
     public bool IsSpeaker => Component == "speaker";
 
     /// <summary>The port on which a speaker serves its status and probe endpoints.</summary>

@@ -13,14 +13,17 @@ internal sealed record ProxyFailures(
     /// <summary>The timeout per request, so that an unreachable node does not hold up the command.</summary>
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(3);
 
+    /// <summary>The number of consecutive failures after which a site that has also had successes is down.</summary>
+    private const int DownFailures = 8;
+
     /// <summary>The result if no query is necessary.</summary>
     public static ProxyFailures None { get; } = new([], 0, []);
 
     /// <inheritdoc cref="ProxyFailuresView.DroppedHeaders"/>
     public IReadOnlyList<ProxyFailureView> DroppedHeaders { get; private init; } = [];
 
-    /// <summary>The proxies' reports about routes that mostly fail, by KIND/NAMESPACE/NAME.</summary>
-    public ILookup<string, (string? Node, FailingRouteView Route)> FailingRoutes { get; private init; } = Index([]);
+    /// <summary>The site to which <see cref="FindReports"/> is restricted, or null.</summary>
+    public string? Site { get; init; }
 
     /// <inheritdoc cref="ProxyFailuresView.UnresolvedBackends"/>
     public Dictionary<string, string> UnresolvedBackends { get; init; } = [];
@@ -28,32 +31,54 @@ internal sealed record ProxyFailures(
     /// <summary>The reports of all proxies about the traffic of their sites, if these were requested.</summary>
     public IReadOnlyList<SiteTrafficView> Traffic { get; private init; } = [];
 
+    /// <summary>The last requests of <c>clarion check</c> on all proxies, if these were requested.</summary>
+    public IReadOnlyList<CheckRequestView> CheckRequests { get; private init; } = [];
+
+    private ILookup<string, (string? Node, FailingRouteView Route)> FailingRoutes { get; init; } = Index([]);
+
+    /// <summary>Each proxy's entries of <see cref="ProxyFailuresView.ConsecutiveFailures"/>.</summary>
+    private IReadOnlyList<IReadOnlyDictionary<string, int>> ConsecutiveFailures { get; init; } = [];
+
     /// <summary>Queries only what concerns all objects. It sends no request if nothing is served.</summary>
-    /// <param name="includesTraffic">Whether to query <see cref="Traffic"/> as well.</param>
+    /// <param name="query">A parameter of <see cref="ProxyFailuresView"/> that requests more, or nothing.</param>
     public static Task<ProxyFailures> QueryFailingRoutesAsync(
-        ClusterSession session, GatewayView view, CancellationToken cancellationToken, bool includesTraffic = false) =>
+        ClusterSession session, GatewayView view, CancellationToken cancellationToken, string query = "") =>
         !view.IsInUse || view.LacksProxies
             ? Task.FromResult(None)
-            : QueryAsync(session, view.Pods, [], cancellationToken, includesTraffic);
+            : QueryAsync(session, view.Pods, query, cancellationToken);
 
     /// <summary>Also queries the recent failures of some Gateways, routes or Ingresses.</summary>
     public static Task<ProxyFailures> QueryAsync(
-        ClusterSession session, GatewayView view, IEnumerable<ObjectId> objects, CancellationToken cancellationToken) =>
-        view.IsInUse
-            ? QueryAsync(
-                session, view.Pods, objects.Select(id => id.Kind == "Ingress" ? $"{id} (Ingress)" : $"{id}"),
-                cancellationToken)
+        ClusterSession session, GatewayView view, IEnumerable<ObjectId> objects, CancellationToken cancellationToken)
+    {
+        var parameters = objects.Select(
+            id => $"{ProxyFailuresView.ObjectParameter}={Uri.EscapeDataString(GetName(id))}");
+        return view.IsInUse
+            ? QueryAsync(session, view.Pods, string.Join('&', parameters), cancellationToken)
             : Task.FromResult(None);
+    }
+
+    /// <summary>Returns the proxies' reports about a Gateway, route or Ingress whose requests often fail.</summary>
+    public IEnumerable<(string? Node, FailingRouteView Route)> FindReports(ObjectId id) =>
+        FailingRoutes[GetName(id)].Where(report => Site is null || (report.Route.Site ?? Site) == Site);
+
+    /// <summary>Returns whether the latest requests for <see cref="Site"/> have failed on every proxy.</summary>
+    public bool IsSiteDown(IEnumerable<ObjectId> routes)
+    {
+        var counts = ConsecutiveFailures.Where(proxy => proxy.ContainsKey(Site!)).Select(proxy => proxy[Site!])
+            .ToList();
+        var reports = routes.SelectMany(FindReports).Select(report => report.Route).ToList();
+        var threshold = Math.Min(DownFailures, reports.Sum(report => report.Total));
+        return reports.Count > 0 && !counts.Contains(0) && counts.Sum() >= threshold;
+    }
+
+    private static string GetName(ObjectId id) => id.Kind == "Ingress" ? $"{id} (Ingress)" : $"{id}";
 
     /// <summary>Reads the token, and then sends one request to each running proxy.</summary>
     /// <param name="gatewayPods">The pods of the Gateway components, or null if they could not be listed.</param>
-    /// <param name="objects">The routes and Gateways whose failures to return, as KIND/NAMESPACE/NAME.</param>
     private static async Task<ProxyFailures> QueryAsync(
-        ClusterSession session,
-        IReadOnlyList<ComponentPod>? gatewayPods,
-        IEnumerable<string> objects,
-        CancellationToken cancellationToken,
-        bool includesTraffic = false)
+        ClusterSession session, IReadOnlyList<ComponentPod>? gatewayPods, string query,
+        CancellationToken cancellationToken)
     {
         if (gatewayPods is null)
             return CreateNotQueried("their pods cannot be listed");
@@ -66,10 +91,6 @@ internal sealed record ProxyFailures(
         if (!tokenResult.TryGet(out var headers, out var error))
             return CreateNotQueried(error);
 
-        var query = string.Join(
-            '&', objects.Select(name => $"{ProxyFailuresView.ObjectParameter}={Uri.EscapeDataString(name)}"));
-        if (includesTraffic)
-            query += $"&{ProxyFailuresView.TrafficParameter}";
         var results = await Task.WhenAll(pods.Select(pod => session.Client.GetFromPodAsync(
             (pod.Object.Metadata.Key, pod.StatusPort), $"{ProxyFailuresView.Path}?{query}", headers,
             ViewJson.Default.ProxyFailuresView, QueryTimeout, cancellationToken)));
@@ -78,9 +99,7 @@ internal sealed record ProxyFailures(
 
     private static ProxyFailures Combine(List<ComponentPod> pods, ApiResult<ProxyFailuresView>[] results)
     {
-        var failures = new List<ProxyFailureView>();
-        var droppedHeaders = new List<ProxyFailureView>();
-        var traffic = new List<SiteTrafficView>();
+        var views = new List<ProxyFailuresView>();
         var routes = new List<(string?, FailingRouteView)>();
         var unresolved = new Dictionary<string, string>();
         var errors = new List<string>();
@@ -94,9 +113,7 @@ internal sealed record ProxyFailures(
                 continue;
             }
 
-            failures.AddRange(view.Failures ?? []);
-            droppedHeaders.AddRange(view.DroppedHeaders ?? []);
-            traffic.AddRange(view.Traffic ?? []);
+            views.Add(view);
             routes.AddRange((view.FailingRoutes ?? []).Select(route => (pod.Node, route)));
             foreach (var (backend, cause) in view.UnresolvedBackends ?? ImmutableDictionary<string, string>.Empty)
                 unresolved.TryAdd(backend, $"The proxy on {pod.Node} reports: {cause}");
@@ -104,13 +121,17 @@ internal sealed record ProxyFailures(
                 errors.Add($"The proxy on {pod.Node} does not report the failure rate of every route.");
         }
 
-        var byCause = failures.OrderBy(failure => failure.AgeSeconds).GroupBy(failure => failure.Cause)
+        var byCause = views.SelectMany(view => view.Failures ?? []).OrderBy(failure => failure.AgeSeconds)
+            .GroupBy(failure => failure.Cause)
             .Select(cause => cause.First() with { Count = cause.Sum(failure => failure.Count) });
-        return new ProxyFailures([.. byCause], results.Count(result => result.IsSuccess), errors)
+        return new ProxyFailures([.. byCause], views.Count, errors)
         {
             FailingRoutes = Index(routes),
-            DroppedHeaders = droppedHeaders,
-            Traffic = traffic,
+            ConsecutiveFailures =
+                [.. views.Select(view => view.ConsecutiveFailures ?? ImmutableDictionary<string, int>.Empty)],
+            DroppedHeaders = [.. views.SelectMany(view => view.DroppedHeaders ?? [])],
+            Traffic = [.. views.SelectMany(view => view.Traffic ?? [])],
+            CheckRequests = [.. views.SelectMany(view => view.CheckRequests ?? [])],
             UnresolvedBackends = unresolved,
         };
     }

@@ -13,14 +13,23 @@ public sealed record ProxyFailuresView(IReadOnlyList<ProxyFailureView>? Failures
     /// <summary>The query parameter that requests <see cref="Traffic"/>.</summary>
     public const string TrafficParameter = "traffic";
 
+    /// <summary>The query parameter that requests <see cref="CheckRequests"/>.</summary>
+    public const string ChecksParameter = "checks";
+
     /// <summary>The Secret in the proxies' namespace that contains the token for the query.</summary>
     public const string TokenSecret = "clarion-gateway-viewer";
 
     /// <summary>The key of the token in <see cref="TokenSecret"/>.</summary>
     public const string TokenEntry = "token";
 
-    /// <summary>The routes whose latest requests mostly failed, whichever objects the query selects.</summary>
+    /// <summary>The routes whose latest requests often failed, whichever objects the query selects.</summary>
     public IReadOnlyList<FailingRouteView>? FailingRoutes { get; init; }
+
+    /// <summary>
+    /// The number of consecutive failures at the end of the requests of each site, which is 0 after a success. It
+    /// contains the sites that have had a request in the last minute.
+    /// </summary>
+    public IReadOnlyDictionary<string, int>? ConsecutiveFailures { get; init; }
 
     /// <summary>The cause for each backend whose DNS name has no usable address, by the backend's name.</summary>
     public IReadOnlyDictionary<string, string>? UnresolvedBackends { get; init; }
@@ -33,16 +42,26 @@ public sealed record ProxyFailuresView(IReadOnlyList<ProxyFailureView>? Failures
 
     /// <summary>The traffic of the sites that the proxy tracks, or null if it was not requested.</summary>
     public IReadOnlyList<SiteTrafficView>? Traffic { get; init; }
+
+    /// <summary>The last requests of <c>clarion check</c>, or null if they were not requested.</summary>
+    public IReadOnlyList<CheckRequestView>? CheckRequests { get; init; }
 }
 
-/// <summary>A route for which most of the latest requests or connections failed on one proxy.</summary>
+/// <summary>A route for which many of the latest requests or connections failed on one proxy.</summary>
 /// <param name="Route">The route, in the format of <see cref="ProxyFailuresView.ObjectParameter"/>.</param>
 /// <param name="Failures">The number of failures among the last <paramref name="Total"/> requests.</param>
 /// <param name="AgeSeconds">The time since the last failure.</param>
 /// <param name="Cause">The cause of the last failure, as in <see cref="ProxyFailureView"/>.</param>
 /// <param name="Detail">A sentence that describes the last failure.</param>
 public sealed record FailingRouteView(
-    string Route, int Failures, int Total, long AgeSeconds, string Cause, string Detail);
+    string Route, int Failures, int Total, long AgeSeconds, string Cause, string Detail)
+{
+    /// <summary>The site of the requests, or null for the connections of a stream route.</summary>
+    public string? Site { get; init; }
+
+    /// <summary>The <see cref="RequestView.Reason"/> of the last failure, or null.</summary>
+    public string? Reason { get; init; }
+}
 
 /// <summary>The failures of one route that have the same cause.</summary>
 /// <param name="Cause">The cause, as in the <c>cause</c> label of the proxy's metrics.</param>

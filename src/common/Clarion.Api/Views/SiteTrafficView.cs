@@ -1,18 +1,80 @@
 namespace Clarion.Api.Views;
 
-/// <summary>
-/// The recent HTTP traffic of one site. Each list has one value for each <see cref="Interval"/>, newest first. The
-/// intervals before the site's first request are omitted.
-/// </summary>
+/// <summary>The recent HTTP traffic of one site on one proxy.</summary>
 /// <param name="Site">The configured hostname, which is exact, a wildcard, or <c>*</c> for every host.</param>
-/// <param name="Requests">The number of completed requests.</param>
-/// <param name="Errors">The number of responses with status 500 or higher.</param>
-/// <param name="LatencyMicroseconds">The mean duration of the requests, or 0 if none was measured.</param>
+/// <param name="Intervals">
+/// One entry for each <see cref="Interval"/>, newest first. The intervals before the first request are omitted.
+/// </param>
+/// <param name="FailedRequests">The last failed requests, newest first.</param>
 public sealed record SiteTrafficView(
-    string Site, IReadOnlyList<int> Requests, IReadOnlyList<int> Errors, IReadOnlyList<int> LatencyMicroseconds)
+    string Site, IReadOnlyList<TrafficInterval> Intervals, IReadOnlyList<RequestView> FailedRequests)
 {
-    /// <summary>The limit on the length of the lists.</summary>
+    /// <summary>The limit on the length of <see cref="Intervals"/>.</summary>
     public const int MaxIntervals = 30;
 
+    /// <summary>The number of intervals in a minute.</summary>
+    public const int RecentIntervals = 6;
+
+    /// <summary>The limit on the length of <see cref="FailedRequests"/>.</summary>
+    public const int MaxFailedRequests = 8;
+
     public static TimeSpan Interval { get; } = TimeSpan.FromSeconds(10);
+}
+
+/// <summary>The requests that ended in one interval. Both lists omit their trailing zeros.</summary>
+/// <param name="Statuses">
+/// The number of requests by the first digit of their status. Index 0 counts those that got no response.
+/// </param>
+/// <param name="Latencies">
+/// The number of requests by duration. Index 0 counts those below 1 ms, and each further index doubles that limit.
+/// </param>
+public sealed record TrafficInterval(IReadOnlyList<int> Statuses, IReadOnlyList<int> Latencies)
+{
+    /// <summary>The limit on the length of <see cref="Statuses"/>. A status above 599 counts as 5xx.</summary>
+    public const int StatusClasses = 6;
+
+    /// <summary>The limit on the length of <see cref="Latencies"/>. The last entry starts at 16 s.</summary>
+    public const int LatencyBuckets = 16;
+
+    public static TrafficInterval Empty { get; } = new([], []);
+}
+
+/// <summary>What a proxy did with one request.</summary>
+/// <param name="Time">The end of the request.</param>
+/// <param name="Status">The status code, or 0 if the client got no response.</param>
+/// <param name="Path">The first segment of the path. The rest is omitted, because it can contain a token.</param>
+public sealed record RequestView(DateTimeOffset Time, int Status, string Path)
+{
+    /// <summary>The route or Ingress as KIND/NAMESPACE/NAME, or null if no rule matched.</summary>
+    public string? Route { get; init; }
+
+    /// <summary>Why the proxy responded itself, as in the access log, or null.</summary>
+    public string? Reason { get; init; }
+
+    /// <summary>The cause of a failure, as in <see cref="ProxyFailureView"/>, or null.</summary>
+    public string? Cause { get; init; }
+
+    /// <summary>The IP and port of the last endpoint that was tried, or null.</summary>
+    public string? Endpoint { get; init; }
+}
+
+/// <summary>What a proxy did with a request of <c>clarion check</c>.</summary>
+/// <param name="Id">The text that follows <see cref="UserAgentPrefix"/> in the request's User-Agent header.</param>
+/// <param name="Client">The client IP to which the proxy has applied its access controls.</param>
+/// <param name="Detail">A sentence that describes the failure, or null.</param>
+public sealed record CheckRequestView(string Id, RequestView Request, string Client, string? Detail)
+{
+    public const string UserAgentPrefix = "clarion-check/";
+
+    /// <summary>The number of characters in <see cref="Id"/>.</summary>
+    public const int IdLength = 16;
+
+    /// <summary>The selected backend, which is usually NAMESPACE/SERVICE:PORT, or null.</summary>
+    public string? Backend { get; init; }
+
+    /// <summary>Whether the proxy connects to the endpoint with TLS.</summary>
+    public bool UsesBackendTls { get; init; }
+
+    /// <summary>Whether an authorization server has admitted the request to an endpoint.</summary>
+    public bool IsAuthorized { get; init; }
 }

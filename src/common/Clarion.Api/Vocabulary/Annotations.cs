@@ -155,13 +155,14 @@ public static class Annotations
     /// <summary>
     /// Hides the findings about an intended layout, such as a routed pool or a full pool, whatever their level. It
     /// applies to the pool and its IPs, and to the findings about nodes and BGP peers. It never hides the reason why an
-    /// IP is not assigned or not announced.
+    /// IP is not assigned or not announced. On an Ingress or a route, the code <c>OpenLogin</c> declares
+    /// that its login admits anonymous clients from your network on purpose.
     /// </summary>
     /// <value>
-    /// A comma-separated list of reason codes, such as <c>NoNodeOnSubnet,PoolExhausted</c>. A code that cannot be
-    /// acknowledged is reported.
+    /// A comma-separated list of reason codes, such as <c>NoNodeOnSubnet,PoolExhausted</c>. On a pool, a code that
+    /// cannot be acknowledged is reported.
     /// </value>
-    /// <remarks>Applies to: IPAddressPool.</remarks>
+    /// <remarks>Applies to: IPAddressPool, Ingress, HTTPRoute, GRPCRoute.</remarks>
     public const string Acknowledge = ClarionPrefix + "acknowledge";
 
     /// <summary>

@@ -25,6 +25,9 @@ internal sealed record ApiRequest(ApiOperation Operation)
 
     public IEnumerable<KeyValuePair<string, string>> Headers { get; init; } = [];
 
+    /// <summary>Gets whether the request upgrades its connection, which requires HTTP/1.1.</summary>
+    public bool IsUpgrade { get; init; }
+
     /// <summary>Gets whether the request fails immediately instead of being retried.</summary>
     public bool IsRetryDisabled { get; init; }
 

@@ -101,7 +101,7 @@ internal sealed class ApiTransport : IDisposable
     {
         using var message = new HttpRequestMessage(request.Method, new Uri(baseUrl + request.GetPathAndQuery()))
         {
-            Version = HttpVersion.Version20,
+            Version = request.IsUpgrade ? HttpVersion.Version11 : HttpVersion.Version20,
             VersionPolicy = HttpVersionPolicy.RequestVersionOrLower,
         };
 

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
@@ -100,7 +101,8 @@ internal sealed class RequestSender(ApiTransport transport, TimeProvider time, J
         try
         {
             var response = await transport.SendAsync(request, linkedSource.Token);
-            if (response.IsSuccessStatusCode)
+            if (response.IsSuccessStatusCode
+                || (request.IsUpgrade && response.StatusCode == HttpStatusCode.SwitchingProtocols))
                 return ApiResult<T>.Success(await readBody(response, linkedSource.Token));
             using (response)
                 return ApiResult<T>.Failure(

@@ -1,3 +1,4 @@
+using Clarion.Api.Views;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
@@ -15,18 +16,12 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
 
     public void Record(Exchange exchange)
     {
-        var status = exchange.Context.Response.StatusCode;
-        var duration = exchange.Elapsed;
-        statistics.RecordRequest(exchange.Rule?.Route ?? "", status, duration);
-        if (exchange.Listener is { } listener)
-        {
-            // The duration of an upgraded connection, such as a WebSocket, is not a latency.
-            var site = SiteNames.Find(listener, exchange.Rule, exchange.RoutableRequest.Host);
-            statistics.Sites.Record(site, status, exchange.Upgrade is null ? duration : null);
-        }
-
+        statistics.RecordRequest(exchange.Rule?.Route ?? "", exchange.Context.Response.StatusCode, exchange.Elapsed);
         RecordFailures(exchange);
-        RecordResult(exchange);
+        var failure = RequestOutcomes.FindFailure(exchange);
+        if (exchange.Listener is { } listener)
+            RecordResult(exchange, SiteNames.Find(listener, exchange.Rule, exchange.RoutableRequest.Host), failure);
+        RecordCheck(exchange, failure ?? exchange.Failure);
         RecordDroppedHeader(exchange);
         if (accessLog is not null && exchange.Rule is not { IsUnlogged: true })
             AccessLog.Write(accessLog, exchange);
@@ -39,50 +34,6 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
             ? FailureKey.Create(rule, exchange.Reason ?? "", failure)
             : new FailureKey("Gateway", exchange.Downstream.Gateway, exchange.Reason ?? "", failure.Cause);
     }
-
-    /// <summary>Describes a status for which the request path has recorded no failure.</summary>
-    private static Failure DescribeStatus(Exchange exchange, int status) => exchange.Reason switch
-    {
-        null => new Failure(FailureCause.UpstreamStatus, $"The endpoint responded with status {status}."),
-        LocalReplyReason.Denied =>
-            new Failure(FailureCause.UpstreamStatus, $"The authorization server responded with status {status}."),
-        LocalReplyReason.NoBackend => Failure.InvalidBackend,
-        var reason => new Failure(reason, $"The proxy rejected the request with status {status}."),
-    };
-
-    /// <summary>Returns the failure that shows that the route is broken, or null if the request shows none.</summary>
-    private static Failure? FindRouteFailure(Exchange exchange)
-    {
-        if (exchange.Reason is { } reason && !IndicatesBrokenRoute(reason))
-            return null;
-        // Applications often end a working WebSocket connection with a reset.
-        var failure = exchange.Upgrade is null ? exchange.Failure : null;
-        var status = exchange.Context.Response.StatusCode;
-        if (status >= StatusCodes.Status500InternalServerError)
-            failure = exchange.Failure ?? DescribeStatus(exchange, status);
-        return failure is null || CanBeCausedByClient(exchange, failure) ? null : failure;
-    }
-
-    /// <summary>
-    /// Returns whether a <see cref="LocalReplyReason"/> describes the configuration or a server. All other replies are
-    /// intended, or any client can provoke them, for example by exceeding a limit or by forging <c>CDN-Loop</c>.
-    /// </summary>
-    private static bool IndicatesBrokenRoute(string reason) =>
-        reason is LocalReplyReason.NoBackend or LocalReplyReason.NoReadyPod or LocalReplyReason.PodFailed
-            or LocalReplyReason.TimedOut or LocalReplyReason.InvalidPolicy or LocalReplyReason.JwksUnavailable
-            or LocalReplyReason.AuthFailed or LocalReplyReason.Denied or LocalReplyReason.Failure
-            or LocalReplyReason.IdleTimeout;
-
-    private static bool CanBeCausedByClient(Exchange exchange, Failure failure) => failure.Cause switch
-    {
-        // The timeout includes the time that the client takes to send the request and to receive the response.
-        FailureCause.RouteTimeout => exchange.Framing.HasBody || exchange.HasEndpointResponse,
-        // A working endpoint can end the connection because of a slow or large body, or an unexpected upgrade.
-        FailureCause.ConnectionClosed or FailureCause.ConnectionReset or FailureCause.InvalidResponse =>
-            exchange.Framing.HasBody || exchange.Upgrade is not null,
-        FailureCause.BackendRemoved => true,
-        _ => false,
-    };
 
     /// <summary>Counts a request whose backend would get another header with <c>allowUnderscores</c>.</summary>
     private void RecordDroppedHeader(Exchange exchange)
@@ -101,25 +52,56 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
     }
 
     /// <summary>
-    /// Updates <see cref="FailingRoutes"/>. Only a response from an endpoint is a success, so a redirect, a rejection
-    /// or a client that disconnects early is neither a success nor a failure.
+    /// Updates the site and <see cref="FailingRoutes"/>. Only a response from an endpoint is a success, so a redirect,
+    /// a rejection or a client that disconnects early is neither a success nor a failure.
     /// </summary>
-    private void RecordResult(Exchange exchange)
+    private void RecordResult(Exchange exchange, string site, Failure? failure)
     {
+        // The duration of an upgraded connection, such as a WebSocket, is not a latency.
+        var figures = statistics.Sites.Find(site);
+        var status = RequestOutcomes.GetStatus(exchange);
+        figures?.Count(status, exchange.Upgrade is null ? exchange.Elapsed : null);
+        if (failure is not null || status >= StatusCodes.Status500InternalServerError)
+            figures?.AddFailedRequest(RequestOutcomes.Describe(exchange, failure ?? exchange.Failure));
+
+        // A request has no rule yet if the authorization server of the Gateway fails.
         var routes = statistics.FailingRoutes;
-        var failure = FindRouteFailure(exchange);
-        if (exchange.Rule is not { } rule)
+        var key = new RouteKey("Gateway", exchange.Downstream.Gateway);
+        if (exchange.Rule is { } rule)
         {
-            if (failure is not null)
-                routes.RecordFailure("Gateway", exchange.Downstream.Gateway, failure);
-            return;
+            routes.RecordSuccess(key);
+            key = new RouteKey(FailureKey.GetKind(rule), rule.Route, site);
         }
 
-        routes.RecordSuccess("Gateway", exchange.Downstream.Gateway);
         if (failure is not null)
-            routes.RecordFailure(FailureKey.GetKind(rule), rule.Route, failure);
+        {
+            routes.RecordFailure(key, failure, RequestOutcomes.GetReason(exchange, failure));
+            figures?.RecordResult(isFailure: true);
+        }
         else if (exchange.HasEndpointResponse && (exchange.Failure is null || exchange.Upgrade is not null))
-            routes.RecordSuccess(FailureKey.GetKind(rule), rule.Route);
+        {
+            routes.RecordSuccess(key);
+            figures?.RecordResult(isFailure: false);
+        }
+    }
+
+    /// <summary>Keeps the details of a request of <c>clarion check</c>, which the response must not reveal.</summary>
+    private void RecordCheck(Exchange exchange, Failure? failure)
+    {
+        const string Prefix = CheckRequestView.UserAgentPrefix;
+        if (exchange.ReceivedHeaders.UserAgent is not [{ } agent]
+            || agent.Length != Prefix.Length + CheckRequestView.IdLength
+            || !agent.StartsWith(Prefix, StringComparison.Ordinal))
+            return;
+        var hasEndpoint = exchange.EndpointAddress is not null;
+        statistics.CheckRequests.Add(new CheckRequestView(
+            agent[Prefix.Length..], RequestOutcomes.Describe(exchange, failure), exchange.Client.Text,
+            failure is null ? null : FailureLog.ToPrintable(failure.Detail))
+        {
+            Backend = exchange.Backend,
+            UsesBackendTls = hasEndpoint && exchange.Upstream.Scheme == "https",
+            IsAuthorized = hasEndpoint && exchange.AuthMeters.Length > 0,
+        });
     }
 
     /// <summary>
@@ -144,7 +126,7 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
         var status = exchange.Context.Response.StatusCode;
         if (status is >= StatusCodes.Status502BadGateway and <= StatusCodes.Status504GatewayTimeout
             && exchange.Reason != LocalReplyReason.DirectResponse)
-            exchange.Failure ??= DescribeStatus(exchange, status);
+            exchange.Failure ??= RequestOutcomes.DescribeStatus(exchange, status);
         if (exchange.Reason == LocalReplyReason.IdleTimeout
             && exchange is { EndpointAddress: not null, HasEndpointResponse: false, IsUploading: false })
             exchange.Failure ??= new Failure(FailureCause.ReadTimeout, "The endpoint sent no response for an hour.");

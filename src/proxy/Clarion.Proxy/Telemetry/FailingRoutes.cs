@@ -5,13 +5,19 @@ using Clarion.Api.Views;
 namespace Clarion.Proxy.Telemetry;
 
 /// <summary>
-/// Finds the routes for which most of the latest requests or connections failed. A route is tracked only from a failure
+/// Finds the routes for which many of the latest requests or connections failed. A route is tracked only from a failure
 /// until it has recovered, so a working route takes no memory and no lock. This class is thread-safe.
 /// </summary>
 internal sealed class FailingRoutes(TimeProvider time)
 {
     /// <summary>The number of results that are kept for a route. It is the number of bits in its history.</summary>
-    public const int HistoryLength = 16;
+    public const int HistoryLength = 64;
+
+    /// <summary>The number of consecutive successes after which a route has recovered.</summary>
+    public const int RecoverySuccesses = 32;
+
+    /// <summary>A route is reported if at least one of this many requests fails.</summary>
+    public const int MaxRequestsPerFailure = 8;
 
     /// <summary>The number of failures from which a route is reported.</summary>
     public const int MinFailures = 3;
@@ -25,10 +31,16 @@ internal sealed class FailingRoutes(TimeProvider time)
     /// <summary>How long after its last failure a route is no longer tracked.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(10);
 
+    /// <summary>
+    /// How long after its last failure a route is reported, so that a repaired route recovers without traffic. It is
+    /// long enough for a monitor that sends one request per minute.
+    /// </summary>
+    public static readonly TimeSpan ReportDuration = TimeSpan.FromSeconds(70);
+
     private readonly Lock gate = new();
 
     /// <summary>The tracked routes. Only lookups are allowed without <see cref="gate"/>.</summary>
-    private readonly ConcurrentDictionary<(string Kind, string Name), History> histories = new();
+    private readonly ConcurrentDictionary<RouteKey, History> histories = new();
 
     private readonly Dictionary<string, int> countsByNamespace = [];
 
@@ -46,29 +58,28 @@ internal sealed class FailingRoutes(TimeProvider time)
         }
     }
 
-    /// <summary>Records a success. The parameters are those of <see cref="FailureKey"/>.</summary>
-    public void RecordSuccess(string kind, string name)
+    public void RecordSuccess(RouteKey key)
     {
-        if (count == 0 || !histories.TryGetValue((kind, name), out var history))
+        if (count == 0 || !histories.TryGetValue(key, out var history))
             return;
         lock (gate)
         {
             history.Add(isFailure: false);
-            if (history.Failures == 0)
-                Remove(KeyValuePair.Create((kind, name), history));
+            if (history.HasRecovered || !IsRecent(history))
+                Remove(KeyValuePair.Create(key, history));
         }
     }
 
-    /// <summary>Records a failure. The kind and the name are those of <see cref="FailureKey"/>.</summary>
-    public void RecordFailure(string kind, string name, Failure failure)
+    /// <param name="reason">The <see cref="LocalReplyReason"/>, or null if there is none.</param>
+    public void RecordFailure(RouteKey key, Failure failure, string? reason = null)
     {
         var detail = FailureLog.ToPrintable(failure.Detail);
         lock (gate)
         {
             if (IsExpired(lastCleanupAt))
                 RemoveExpired();
-            var history = histories.GetValueOrDefault((kind, name));
-            if (history is null && !TryReserve(name))
+            var history = histories.GetValueOrDefault(key);
+            if (history is null && !TryReserve(key.Name))
             {
                 lastOverflowAt = time.GetTimestamp();
                 return;
@@ -77,13 +88,14 @@ internal sealed class FailingRoutes(TimeProvider time)
             if (history is null || IsExpired(history.LastFailureAt))
             {
                 history = new History();
-                histories[(kind, name)] = history;
+                histories[key] = history;
             }
 
             history.Add(isFailure: true);
             history.LastFailureAt = time.GetTimestamp();
             history.Cause = failure.Cause;
             history.Detail = detail;
+            history.Reason = reason;
         }
     }
 
@@ -96,10 +108,15 @@ internal sealed class FailingRoutes(TimeProvider time)
             [
                 .. from entry in histories
                    let history = entry.Value
-                   where history.Failures >= MinFailures && history.Failures * 2 > history.Length
+                   where history.Failures >= MinFailures && IsRecent(history)
+                   where history.Failures * MaxRequestsPerFailure >= history.Length
                    select new FailingRouteView(
                        $"{entry.Key.Kind}/{entry.Key.Name}", history.Failures, history.Length,
-                       (long)time.GetElapsedTime(history.LastFailureAt).TotalSeconds, history.Cause, history.Detail),
+                       (long)time.GetElapsedTime(history.LastFailureAt).TotalSeconds, history.Cause, history.Detail)
+                   {
+                       Site = entry.Key.Site,
+                       Reason = history.Reason,
+                   },
             ];
         }
     }
@@ -107,6 +124,8 @@ internal sealed class FailingRoutes(TimeProvider time)
     private static string GetNamespace(string name) => name.Split('/')[0];
 
     private bool IsExpired(long timestamp) => time.GetElapsedTime(timestamp) >= Lifetime;
+
+    private bool IsRecent(History history) => time.GetElapsedTime(history.LastFailureAt) < ReportDuration;
 
     private void RemoveExpired()
     {
@@ -129,7 +148,7 @@ internal sealed class FailingRoutes(TimeProvider time)
         return true;
     }
 
-    private void Remove(KeyValuePair<(string Kind, string Name), History> entry)
+    private void Remove(KeyValuePair<RouteKey, History> entry)
     {
         if (!histories.TryRemove(entry))
             return;
@@ -143,11 +162,13 @@ internal sealed class FailingRoutes(TimeProvider time)
     private sealed class History
     {
         /// <summary>One bit for each result, which is set for a failure. The lowest bit is the newest.</summary>
-        private ushort results;
+        private ulong results;
 
         public int Length { get; private set; }
 
         public int Failures => BitOperations.PopCount(results);
+
+        public bool HasRecovered => BitOperations.TrailingZeroCount(results) >= RecoverySuccesses;
 
         public long LastFailureAt { get; set; }
 
@@ -155,10 +176,16 @@ internal sealed class FailingRoutes(TimeProvider time)
 
         public string Detail { get; set; } = "";
 
+        public string? Reason { get; set; }
+
         public void Add(bool isFailure)
         {
-            results = (ushort)((results << 1) | (isFailure ? 1 : 0));
+            results = (results << 1) | (isFailure ? 1u : 0u);
             Length = Math.Min(Length + 1, HistoryLength);
         }
     }
 }
+
+/// <summary>Identifies the traffic of a route. The kind and the name are those of <see cref="FailureKey"/>.</summary>
+/// <param name="Site">The site of the requests, or null for the connections of a stream route.</param>
+internal readonly record struct RouteKey(string Kind, string Name, string? Site = null);

@@ -81,6 +81,15 @@ internal static class FailureCause
     /// <summary>The authorization server did not respond in time.</summary>
     public const string AuthTimeout = "AuthTimeout";
 
+    /// <summary>The client gave up while the proxy was waiting for an endpoint or an authorization server.</summary>
+    public const string NoResponse = "NoResponse";
+
+    /// <summary>A rule or a login redirects the client to the URL that it has requested.</summary>
+    public const string RedirectLoop = "RedirectLoop";
+
+    /// <summary>The endpoint redirects the client to the URL that it has requested.</summary>
+    public const string EndpointRedirectLoop = "EndpointRedirectLoop";
+
     /// <summary>The status 502, 503 or 504 came from the endpoint or from the authorization server.</summary>
     public const string UpstreamStatus = "UpstreamStatus";
 }

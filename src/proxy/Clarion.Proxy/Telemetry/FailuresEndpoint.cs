@@ -37,10 +37,14 @@ internal sealed class FailuresEndpoint(
         {
             DroppedHeaders = statistics.DroppedHeaders.GetRecent(objects).Failures,
             FailingRoutes = statistics.FailingRoutes.Find(),
+            ConsecutiveFailures = statistics.Sites.GetConsecutiveFailures(),
             UnresolvedBackends = findUnresolvedBackends(),
             TracksAllRoutes = statistics.FailingRoutes.IsComplete,
             Traffic = context.Request.Query.ContainsKey(ProxyFailuresView.TrafficParameter)
                 ? statistics.Sites.GetHistories()
+                : null,
+            CheckRequests = context.Request.Query.ContainsKey(ProxyFailuresView.ChecksParameter)
+                ? statistics.CheckRequests.ToList()
                 : null,
         };
         context.Response.ContentType = "application/json";

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using Clarion.Api.Views;
 using Clarion.Hosting.Metrics;
 
 namespace Clarion.Proxy.Telemetry;
@@ -11,6 +12,9 @@ internal sealed class RequestStatistics : IDisposable
 {
     /// <summary>The cardinality limit for the <c>route</c> label. Further routes are counted together.</summary>
     private const int MaxRoutes = 1_000;
+
+    /// <summary>The limit on <see cref="CheckRequests"/>. Any client can send such a request.</summary>
+    private const int MaxCheckRequests = 1_024;
 
     private const string OverflowRoute = "others";
 
@@ -54,6 +58,8 @@ internal sealed class RequestStatistics : IDisposable
     public FailingRoutes FailingRoutes { get; }
 
     public SiteTraffic Sites { get; } = new();
+
+    public RecentItems<CheckRequestView> CheckRequests { get; } = new(MaxCheckRequests);
 
     public CapacityMetrics Capacity { get; }
 

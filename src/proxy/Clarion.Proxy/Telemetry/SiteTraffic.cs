@@ -1,8 +1,7 @@
 using System.Collections.Frozen;
+using System.Numerics;
 using Clarion.Api.Views;
-using Clarion.Hosting.Metrics;
 using Clarion.Routing.Snapshots;
-using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Telemetry;
 
@@ -13,22 +12,15 @@ namespace Clarion.Proxy.Telemetry;
 /// </summary>
 internal sealed class SiteTraffic
 {
-    /// <summary>The limit on sites. A site takes 2 KB after its first request.</summary>
+    /// <summary>The limit on sites. A site takes up to 8 KB.</summary>
     public const int MaxSites = 4_000;
-
-    /// <summary>The limit for the duration of one request, so that one long stream cannot dominate the mean.</summary>
-    private const double MaxMilliseconds = 10_000;
 
     private volatile FrozenDictionary<string, SiteFigures> sites = FrozenDictionary<string, SiteFigures>.Empty;
     private IReadOnlyList<GatewayPort>? sampledPorts;
 
     /// <param name="site">The result of <see cref="SiteNames.Find"/>.</param>
-    /// <param name="duration">The duration of the request, or null if it should not count for the latency.</param>
-    public void Record(string site, int status, TimeSpan? duration)
-    {
-        if (sites.TryGetValue(site, out var entry))
-            entry.Record(status, duration);
-    }
+    /// <returns>The measurements of the site, or null if it is not tracked.</returns>
+    public SiteFigures? Find(string site) => sites.GetValueOrDefault(site);
 
     /// <summary>Ends the current interval, and starts one for the sites of the given ports.</summary>
     public void Sample(IReadOnlyList<GatewayPort> ports)
@@ -47,52 +39,72 @@ internal sealed class SiteTraffic
 
         // At the limit, existing sites keep their history.
         sites = names.OrderByDescending(sites.ContainsKey).Take(MaxSites)
-            .ToFrozenDictionary(name => name, name => sites.GetValueOrDefault(name) ?? new SiteFigures(name));
+            .ToFrozenDictionary(name => name, name => sites.GetValueOrDefault(name) ?? new SiteFigures());
     }
 
     /// <summary>Returns the history of every tracked site.</summary>
-    public List<SiteTrafficView> GetHistories() => [.. sites.Values.Select(site => site.History)];
+    public List<SiteTrafficView> GetHistories() =>
+        [.. sites.Select(site => new SiteTrafficView(site.Key, site.Value.Intervals, site.Value.FailedRequests))];
 
-    private sealed class SiteFigures(string name)
+    /// <summary>Returns the value of <see cref="ProxyFailuresView.ConsecutiveFailures"/>.</summary>
+    public Dictionary<string, int> GetConsecutiveFailures() => sites.Where(site => site.Value.HasRecentResult)
+        .ToDictionary(site => site.Key, site => site.Value.ConsecutiveFailures);
+}
+
+/// <summary>The measurements of one site. Only a failed request takes a lock or allocates memory.</summary>
+internal sealed class SiteFigures
+{
+    private readonly int[] statuses = new int[TrafficInterval.StatusClasses];
+    private readonly int[] latencies = new int[TrafficInterval.LatencyBuckets];
+    private readonly RecentItems<RequestView> failedRequests = new(SiteTrafficView.MaxFailedRequests);
+    private volatile TrafficInterval[] intervals = [];
+    private volatile int consecutiveFailures;
+    private volatile int intervalsSinceResult = SiteTrafficView.MaxIntervals;
+
+    public IReadOnlyList<TrafficInterval> Intervals => intervals;
+
+    public IReadOnlyList<RequestView> FailedRequests => failedRequests.ToList();
+
+    public int ConsecutiveFailures => consecutiveFailures;
+
+    /// <summary>Whether <see cref="RecordResult"/> was called in the last minute.</summary>
+    public bool HasRecentResult => intervalsSinceResult <= SiteTrafficView.RecentIntervals;
+
+    /// <param name="status">The status code, or 0 if the client got no response.</param>
+    /// <param name="duration">The duration of the request, or null if it should not count for the latency.</param>
+    public void Count(int status, TimeSpan? duration)
     {
-        private const int Requests = 0;
-        private const int Errors = 1;
-        private const int TimedRequests = 2;
-        private const int Milliseconds = 3;
-        private const int CounterCount = 4;
+        Interlocked.Increment(ref statuses[Math.Min(status / 100, statuses.Length - 1)]);
+        if (duration is not { TotalMilliseconds: var milliseconds })
+            return;
+        var bucket = milliseconds < 1 ? 0 : BitOperations.Log2((ulong)milliseconds) + 1;
+        Interlocked.Increment(ref latencies[Math.Min(bucket, latencies.Length - 1)]);
+    }
 
-        private StripedCounters? counters;
-        private double[]? sampledTotals;
-        private volatile SiteTrafficView history = new(name, [], [], []);
+    /// <summary>Records a request that shows whether the site works, as for <see cref="FailingRoutes"/>.</summary>
+    public void RecordResult(bool isFailure)
+    {
+        intervalsSinceResult = 0;
+        // Concurrent failures can lose an increment, which only delays the state Down.
+        consecutiveFailures = isFailure ? Math.Min(consecutiveFailures + 1, FailingRoutes.HistoryLength) : 0;
+    }
 
-        public SiteTrafficView History => history;
+    public void AddFailedRequest(RequestView request) => failedRequests.Add(request);
 
-        public void Record(int status, TimeSpan? duration)
-        {
-            var current = LazyInitializer.EnsureInitialized(ref counters, () => new StripedCounters(CounterCount));
-            current.Add(Requests, 1);
-            if (status >= StatusCodes.Status500InternalServerError)
-                current.Add(Errors, 1);
-            if (duration is not { TotalMilliseconds: var milliseconds })
-                return;
-            current.Add(TimedRequests, 1);
-            current.Add(Milliseconds, Math.Min(milliseconds, MaxMilliseconds));
-        }
+    public void Sample()
+    {
+        intervalsSinceResult = Math.Min(intervalsSinceResult + 1, SiteTrafficView.MaxIntervals);
+        var counts = Take(statuses);
+        if (counts.Length == 0 && intervals.Length == 0)
+            return;
+        var newest = counts.Length == 0 ? TrafficInterval.Empty : new TrafficInterval(counts, Take(latencies));
+        intervals = [newest, .. intervals.Take(SiteTrafficView.MaxIntervals - 1)];
+    }
 
-        public void Sample()
-        {
-            if (Volatile.Read(ref counters) is not { } current)
-                return;
-            var totals = Enumerable.Range(0, CounterCount).Select(current.Read).ToArray();
-            var added = totals.Select((total, counter) => total - (sampledTotals?[counter] ?? 0)).ToArray();
-            sampledTotals = totals;
-            var latency = added[TimedRequests] > 0 ? added[Milliseconds] / added[TimedRequests] : 0;
-            history = new SiteTrafficView(
-                name, Prepend((int)added[Requests], history.Requests), Prepend((int)added[Errors], history.Errors),
-                Prepend((int)(latency * TimeSpan.MicrosecondsPerMillisecond), history.LatencyMicroseconds));
-        }
-
-        private static int[] Prepend(int value, IReadOnlyList<int> older) =>
-            [value, .. older.Take(SiteTrafficView.MaxIntervals - 1)];
+    /// <summary>Resets counters, and returns their values without the trailing zeros.</summary>
+    private static int[] Take(int[] counters)
+    {
+        var length = counters.AsSpan().LastIndexOfAnyExcept(0) + 1;
+        return [.. Enumerable.Range(0, length).Select(index => Interlocked.Exchange(ref counters[index], 0))];
     }
 }

@@ -19,6 +19,7 @@ internal static class IgnoredAnnotations
     private static bool IsRead(string kind, string name) => name switch
     {
         Annotations.AddressRecord => kind == "Gateway",
+        Annotations.Acknowledge => kind is "HTTPRoute" or "GRPCRoute",
         Annotations.AcknowledgeUnsupported => kind is not ("GatewayClass" or "BackendTLSPolicy" or "TrafficPolicy"),
         _ => false,
     };

@@ -37,15 +37,17 @@ internal sealed class RuleDescriber(GatewayObjects objects, TranslationResult re
         var policyIds = explainer.Explain(GetPath(attached))
             .Select(field => field.Policy.ToObjectId("TrafficPolicy")).Distinct().ToList();
         var action = GetAction(attached, effective);
+        var protection = GetProtection(attached);
         return new ServedRule(
             attached.Route, attached.Owner, listener.Name, port.Port, GetProtocol(attached), [.. attached.Hosts],
             GetName(attached), action,
             [.. backends.Select(backend => new BackendShare(backend.Name, backend.Weight))],
-            action == RuleAction.Respond ? "fixed response" : GetProtection(attached).ToString())
+            action == RuleAction.Respond ? "fixed response" : protection.ToString())
         {
             Match = http is null ? null : string.Join(" or ", http.Matches.Select(FormatMatch)),
             Path = http is null ? null : GetRequestPath(http),
-            IsPattern = http is not null && IsPattern(http),
+            IsConditional = http is not null && IsConditional(http),
+            RequiresIdentity = protection.RequiresIdentity,
             Certificates = port.Protocol == PortProtocol.Tls ? listener.Certificates : null,
             RequestsClientCertificate = port.Protocol == PortProtocol.Tls && listener.ClientValidation is not null,
             AuthBackends = authBackends.Count > 0 ? authBackends : null,
@@ -105,6 +107,9 @@ internal sealed class RuleDescriber(GatewayObjects objects, TranslationResult re
 
     private static bool IsPattern(HttpRule rule) =>
         rule.Matches is [{ Path.Type: MatchTypes.RegexPrefix or "RegularExpression" }, ..];
+
+    private static bool IsConditional(HttpRule rule) => rule.IsGrpc || IsPattern(rule) || rule.Matches.Any(
+        match => match is { Method: not (null or "GET") } or { Headers.Count: > 0 } or { QueryParams.Count: > 0 });
 
     private static string GetRequestPath(HttpRule rule)
     {

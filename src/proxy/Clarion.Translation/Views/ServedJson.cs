@@ -18,12 +18,8 @@ internal sealed class ObjectIdConverter : JsonConverter<ObjectId>
 {
     public static string Format(ObjectId id) => $"{id.Kind}/{id.Namespace}/{id.Name}";
 
-    /// <returns>The identifier, or the default if the text has another format.</returns>
-    public static ObjectId Parse(string? text) =>
-        text?.Split('/', 3) is [var kind, var ns, var name] ? new ObjectId(kind, ns, name) : default;
-
     public override ObjectId Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        Parse(reader.GetString());
+        ObjectId.Parse(reader.GetString());
 
     public override void Write(Utf8JsonWriter writer, ObjectId value, JsonSerializerOptions options) =>
         writer.WriteStringValue(Format(value));

@@ -55,7 +55,7 @@ public sealed record ServedQuery(ObjectId Subject = default, string? Url = null)
 
     /// <param name="getParameter">Returns a parameter of <see cref="ToQueryString"/>, or null if it is missing.</param>
     public static ServedQuery Parse(Func<string, string?> getParameter) =>
-        new(ObjectIdConverter.Parse(getParameter("object")), getParameter("url") is { Length: > 0 } url ? url : null);
+        new(ObjectId.Parse(getParameter("object")), getParameter("url") is { Length: > 0 } url ? url : null);
 
     public string ToQueryString() =>
         $"?object={Uri.EscapeDataString(ObjectIdConverter.Format(Subject))}&url={Uri.EscapeDataString(Url ?? "")}";
@@ -127,8 +127,14 @@ public sealed record ServedRule(
     /// <summary>The path of an HTTP rule's first match, or the literal start of its regular expression.</summary>
     public string? Path { get; init; }
 
-    /// <summary>Whether the path is a regular expression, which <see cref="Path"/> may not match.</summary>
-    public bool IsPattern { get; init; }
+    /// <summary>
+    /// Whether a plain GET request for <see cref="Path"/> may not match, because the rule has a regular expression or
+    /// requires a method, a header, a query parameter or gRPC.
+    /// </summary>
+    public bool IsConditional { get; init; }
+
+    /// <summary>Whether a client needs a password, a token, a certificate or the approval of a server.</summary>
+    public bool RequiresIdentity { get; init; }
 
     /// <summary>The listener's keys in <see cref="ServedView.Certificates"/>, or null if it presents none.</summary>
     public IReadOnlyList<string>? Certificates { get; init; }

@@ -4,10 +4,9 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Clarion.Checks.Evaluation;
+using Clarion.Api.Core;
 using Clarion.Checks.Probes;
-using Clarion.Commands.Check;
-using Clarion.Output;
+using Clarion.Commands.Check.Sites;
 using Clarion.Primitives;
 using Clarion.Testing.Clocks;
 
@@ -20,41 +19,64 @@ public sealed class SiteClientTests
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
+    [Fact]
+    public async Task Response_has_the_absolute_location_and_the_reason_of_the_proxy()
+    {
+        var response = await SendAsync("http", RespondAsync);
+
+        Assert.Equal((302, "/other", "Denied"), (response.Status, response.Location?.AbsolutePath, response.Reason));
+    }
+
+    /// <param name="served">The number of certificates that the server sends, of leaf, issuer and root.</param>
     [Theory]
-    [InlineData(200, StepStatus.Passed)]
-    [InlineData(308, StepStatus.Passed)]
-    [InlineData(401, StepStatus.Passed)]
-    [InlineData(404, StepStatus.Notice)]
-    [InlineData(503, StepStatus.Failed)]
-    public async Task Status_code_determines_the_result(int statusCode, StepStatus expected)
+    [InlineData(Hostname, 2, null, "PrivateCa")]
+    [InlineData(Hostname, 1, null, "UnknownIssuer")]
+    [InlineData(Hostname, 1, "issuer", "MissingIntermediate")]
+    [InlineData(Hostname, 1, "root", "UnknownIssuer")]
+    [InlineData("other.example", 2, null, "WrongName")]
+    public async Task Chain_is_verified_as_served(string name, int served, string? stored, string expected)
     {
-        var result = await SendAsync(request => request, stream => RespondAsync(stream, statusCode));
-        Assert.Equal(expected, result.Status);
-        Assert.Contains($"returned {statusCode}", result.Message, StringComparison.Ordinal);
+        using var root = CreateCertificate("root", null);
+        using var issuer = CreateCertificate("issuer", root);
+        using var leaf = CreateCertificate(name, issuer);
+
+        var certificate = await FetchCertificateAsync(leaf, served > 1 ? [issuer] : []);
+
+        Secret[] secrets = stored is null ? [] : [CreateSecret(stored == "root" ? root : issuer)];
+        var state = certificate.State == ChainState.UnknownIssuer ? certificate.FindIssuer(secrets) : certificate;
+        Assert.Equal(expected, $"{state.State}");
     }
 
     [Fact]
-    public async Task HTTPS_request_has_the_hostname_as_SNI_and_accepts_an_unknown_CA()
+    public async Task Certificate_that_a_root_in_the_Secret_has_signed_is_from_a_private_CA()
     {
-        var result = await SendAsync(UseTls, async stream =>
-        {
-            await using var tls = await AcceptTlsAsync(stream, Hostname);
-            Assert.Equal(Hostname, tls.TargetHostName);
-            await RespondAsync(tls, 200);
-        });
-        Assert.Equal(StepStatus.Notice, result.Status);
+        using var root = CreateCertificate("root", null);
+        using var leaf = CreateCertificate(Hostname, root);
+
+        var certificate = await FetchCertificateAsync(leaf, []);
+
+        Assert.Equal(ChainState.PrivateCa, certificate.FindIssuer([CreateSecret(root)]).State);
     }
 
-    [Fact]
-    public async Task Certificate_for_another_name_is_a_failure()
+    [Theory]
+    [InlineData("https://a.example/x/y", "k=v", "https://a.example/x/z", "k=v")]
+    [InlineData("https://a.example/x/y", "k=v", "https://a.example/xy", "")]
+    [InlineData("https://a.example/", "k={\"a\": 1, \"b\": 2}", "https://a.example/z", "k={\"a\": 1, \"b\": 2}")]
+    [InlineData("https://a.example/", "k=v", "https://b.a.example/", "")]
+    [InlineData("https://b.a.example/", "k=v; Domain=.a.example", "https://c.a.example/", "k=v")]
+    [InlineData("https://a.example/", "k=v; Domain=b.example", "https://b.example/", "")]
+    [InlineData("https://a.example/", "k=v; Secure", "http://a.example/", "")]
+    [InlineData("http://a.example/", "k=v; Secure", "https://a.example/", "")]
+    [InlineData("https://a.example/", "k=v; Max-Age=0", "https://a.example/", "")]
+    [InlineData("https://a.example/", "k=v; Expires=Thu, 01 Jan 1970 00:00:00 GMT", "https://a.example/", "")]
+    public void Cookie_is_returned_only_where_a_browser_returns_it(
+        string source, string cookie, string target, string expected)
     {
-        var result = await SendAsync(UseTls, async stream =>
-        {
-            // Depending on the TLS version, the server may or may not notice the rejection during the handshake.
-            await Record.ExceptionAsync(async () => await (await AcceptTlsAsync(stream, "other")).DisposeAsync());
-        });
-        Assert.Equal(StepStatus.Failed, result.Status);
-        Assert.Contains($"not valid for {Hostname}", result.Message, StringComparison.Ordinal);
+        var jar = new CookieJar(ManualTime.Start);
+
+        jar.Store(new Uri(source), cookie);
+
+        Assert.Equal(expected, jar.GetHeader(new Uri(target)));
     }
 
     [Fact]
@@ -70,21 +92,45 @@ public sealed class SiteClientTests
         Assert.Equal(1_400, hello.Length);
     }
 
-    private static SiteRequest UseTls(SiteRequest request) =>
-        request with { UsesTls = true, ExpectsValidCertificate = true };
-
-    private static async Task<SslStream> AcceptTlsAsync(Stream stream, string name)
+    private static X509Certificate2 CreateCertificate(string name, X509Certificate2? issuer)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using var certificate = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256)
-            .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(99));
-        var tls = new SslStream(stream);
-        await tls.AuthenticateAsServerAsync(
-            new SslServerAuthenticationOptions { ServerCertificate = certificate }, Cancellation);
-        return tls;
+        var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
+        var names = new SubjectAlternativeNameBuilder();
+        names.AddDnsName(name);
+        request.CertificateExtensions.Add(names.Build());
+        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority());
+        var end = DateTimeOffset.UnixEpoch.AddYears(99);
+        if (issuer is null)
+            return request.CreateSelfSigned(DateTimeOffset.UnixEpoch, end);
+        using var certificate = request.Create(issuer, DateTimeOffset.UnixEpoch, end, [1]);
+        return certificate.CopyWithPrivateKey(key);
     }
 
-    private static async Task RespondAsync(Stream stream, int statusCode)
+    private static Secret CreateSecret(X509Certificate2 certificate) => new()
+    {
+        Data = new Dictionary<string, string>
+        {
+            ["ca.crt"] = Convert.ToBase64String(Encoding.ASCII.GetBytes(certificate.ExportCertificatePem())),
+        },
+    };
+
+    private static async Task<ServedCertificate> FetchCertificateAsync(
+        X509Certificate2 leaf, X509Certificate2Collection intermediates)
+    {
+        var response = await SendAsync("https", async stream =>
+        {
+            await using var tls = new SslStream(stream);
+            var context = SslStreamCertificateContext.Create(leaf, intermediates, offline: true);
+            await tls.AuthenticateAsServerAsync(
+                new SslServerAuthenticationOptions { ServerCertificateContext = context }, Cancellation);
+            Assert.Equal(Hostname, tls.TargetHostName);
+            await RespondAsync(tls);
+        });
+        return response.Certificate!;
+    }
+
+    private static async Task RespondAsync(Stream stream)
     {
         using var reader = new StreamReader(stream, leaveOpen: true);
         var lines = new List<string>();
@@ -92,17 +138,18 @@ public sealed class SiteClientTests
             lines.Add(line);
         Assert.Equal("GET /cart HTTP/1.1", lines[0]);
         Assert.Contains(lines, line => line.StartsWith($"Host: {Hostname}:", StringComparison.Ordinal));
-        var response = $"HTTP/1.1 {statusCode} X\r\nLocation: /other\r\nContent-Length: 0\r\n\r\n";
-        await stream.WriteAsync(Encoding.ASCII.GetBytes(response), Cancellation);
+        const string Response = "HTTP/1.1 302 X\r\nLocation: /other\r\nContent-Length: 0\r\n"
+            + "Proxy-Status: clarion; error=http_request_denied; details=\"Denied\"\r\n\r\n";
+        await stream.WriteAsync(Encoding.ASCII.GetBytes(Response), Cancellation);
     }
 
-    private static async Task<StepResult> SendAsync(Func<SiteRequest, SiteRequest> modify, Func<Stream, Task> serve)
+    private static async Task<SiteResponse> SendAsync(string scheme, Func<Stream, Task> serve)
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
-        var port = ((IPEndPoint)listener.LocalEndpoint).Port;
-        var request = modify(new SiteRequest(IpAddress.From(IPAddress.Loopback), port, Hostname, "/cart"));
-        var result = new SiteClient(new ManualTime()).SendAsync(request, Cancellation);
+        var url = new Uri($"{scheme}://{Hostname}:{((IPEndPoint)listener.LocalEndpoint).Port}/cart");
+        var result = new SiteClient(new ManualTime())
+            .SendAsync(new SiteRequest(IpAddress.From(IPAddress.Loopback), url), Cancellation);
         using var connection = await listener.AcceptTcpClientAsync(Cancellation);
         await serve(connection.GetStream());
         return await result;

@@ -5,30 +5,35 @@ using Clarion.Testing.Waiting;
 
 namespace Clarion.Tests.Integration.Proxy.Upstreams;
 
-/// <summary>Tests when a proxy reports that the requests of a route mostly fail.</summary>
+/// <summary>Tests when a proxy reports that the requests of a route often fail.</summary>
 public sealed class FailingRoutesTests
 {
-    /// <param name="events">F is a failure, a period is a success, and a space is a long pause.</param>
+    /// <param name="events">
+    /// F is a failure, and a period is a success. A hyphen is a pause that ends a report, and a space is a long pause.
+    /// </param>
     [Theory]
     [InlineData("FF", null)]
     [InlineData("....................FFF", "3/3")]
-    [InlineData("F..F..F..F..F..F..F", null)]
-    [InlineData("FF.FF.FF.FF.FF.FF.FF", "11/16")]
-    [InlineData("FFFFFFFFFFFFFFFFFFFF........", null)]
-    [InlineData("FFFFF ", null)]
+    [InlineData("F...F...F...F...F...", "5/20")]
+    [InlineData("F..........F..........F..........F", null)]
+    [InlineData("FFFFFFFF...............................", "8/39")]
+    [InlineData("FFFFFFFF................................", null)]
+    [InlineData("FFFFF-", null)]
+    [InlineData("F-F-F", "3/3")]
+    [InlineData("FFFFF-.F", null)]
     [InlineData("FFFFF F", null)]
-    public void Route_is_reported_while_most_of_its_latest_requests_fail(string events, string? expected)
+    public void Route_is_reported_while_many_of_its_latest_requests_fail(string events, string? expected)
     {
         var time = new ManualTime();
         var routes = new FailingRoutes(time);
         foreach (var item in events)
         {
             if (item == 'F')
-                routes.RecordFailure("HTTPRoute", "a/www", Failure.InvalidBackend);
+                routes.RecordFailure(new RouteKey("HTTPRoute", "a/www"), Failure.InvalidBackend);
             else if (item == '.')
-                routes.RecordSuccess("HTTPRoute", "a/www");
+                routes.RecordSuccess(new RouteKey("HTTPRoute", "a/www"));
             else
-                time.Advance(FailingRoutes.Lifetime);
+                time.Advance(item == '-' ? FailingRoutes.ReportDuration : FailingRoutes.Lifetime);
         }
 
         Assert.Equal(expected, routes.Find().Select(route => $"{route.Failures}/{route.Total}").SingleOrDefault());
@@ -40,10 +45,10 @@ public sealed class FailingRoutesTests
         var time = new ManualTime();
         var routes = new FailingRoutes(time);
         for (var i = 0; i <= FailingRoutes.MaxRoutes; i++)
-            routes.RecordFailure("HTTPRoute", $"{i}/www", Failure.InvalidBackend);
+            routes.RecordFailure(new RouteKey("HTTPRoute", $"{i}/www"), Failure.InvalidBackend);
         Assert.False(routes.IsComplete);
         time.Advance(FailingRoutes.Lifetime);
-        routes.RecordFailure("HTTPRoute", "b/www", Failure.InvalidBackend);
+        routes.RecordFailure(new RouteKey("HTTPRoute", "b/www"), Failure.InvalidBackend);
         Assert.True(routes.IsComplete);
     }
 
@@ -52,17 +57,17 @@ public sealed class FailingRoutesTests
     {
         var routes = new FailingRoutes(new ManualTime());
         for (var i = 0; i < FailingRoutes.MaxRoutes; i++)
-            routes.RecordFailure("HTTPRoute", $"a/{i}", Failure.InvalidBackend);
+            routes.RecordFailure(new RouteKey("HTTPRoute", $"a/{i}"), Failure.InvalidBackend);
         for (var i = 0; i < FailingRoutes.MinFailures; i++)
-            routes.RecordFailure("HTTPRoute", "b/www", Failure.InvalidBackend);
+            routes.RecordFailure(new RouteKey("HTTPRoute", "b/www"), Failure.InvalidBackend);
         Assert.Equal("HTTPRoute/b/www", Assert.Single(routes.Find()).Route);
         Assert.False(routes.IsComplete);
 
         // A route that recovers makes room for another route of its namespace.
         for (var i = 0; i < FailingRoutes.HistoryLength; i++)
-            routes.RecordSuccess("HTTPRoute", "a/0");
+            routes.RecordSuccess(new RouteKey("HTTPRoute", "a/0"));
         for (var i = 0; i < FailingRoutes.MinFailures; i++)
-            routes.RecordFailure("HTTPRoute", "a/www", Failure.InvalidBackend);
+            routes.RecordFailure(new RouteKey("HTTPRoute", "a/www"), Failure.InvalidBackend);
         Assert.Equal(2, routes.Find().Count);
     }
 

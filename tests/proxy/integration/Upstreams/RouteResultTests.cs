@@ -86,6 +86,48 @@ public sealed partial class RouteResultTests : ProxyTest
     }
 
     [Theory]
+    [MemberData(nameof(UpstreamRig.Protocols), MemberType = typeof(UpstreamRig))]
+    public async Task Client_that_gives_up_on_a_hanging_endpoint_is_a_failure(UpstreamProtocol protocol)
+    {
+        await using var rig = new UpstreamRig(protocol);
+        var received = new TaskCompletionSource();
+        await rig.ServeAsync(async connection =>
+        {
+            received.TrySetResult();
+            await connection.DiscardAsync();
+        });
+        RecordFailures(rig.Statistics);
+
+        using (await rig.SendRawAsync(Get))
+        {
+            await received.Task.WaitAsync(UpstreamRig.WaitTimeout, Cancellation);
+            await Task.Delay(TimeSpan.FromSeconds(2), TimeProvider.System, Cancellation);
+        }
+
+        Assert.Equal("4/4", await GetReportAsync(rig.Statistics, rig.Logs, requests: 1));
+        Assert.Equal(FailureCause.NoResponse, rig.Statistics.FailingRoutes.Find()[0].Cause);
+    }
+
+    [Theory]
+    [InlineData("Location: /", "4/4")]
+    [InlineData("Location: http://a/", "4/4")]
+    [InlineData("Location: https://a/", "3/4")]
+    [InlineData("Location: http://ab/", "3/4")]
+    [InlineData("Location: /?page=1", "3/4")]
+    [InlineData("Location: /\r\nSet-Cookie: a=b", "3/4")]
+    public async Task Redirect_is_a_failure_if_a_browser_would_repeat_the_request(string headers, string expected)
+    {
+        await using var rig = new UpstreamRig(UpstreamProtocol.Http1);
+        await rig.ServeAsync(
+            connection => connection.SendRawAsync($"HTTP/1.1 302 Found\r\n{headers}\r\nContent-Length: 0\r\n\r\n"));
+        RecordFailures(rig.Statistics);
+
+        using var client = await rig.SendRawAsync(Get);
+
+        Assert.Equal(expected, await GetReportAsync(rig.Statistics, rig.Logs, requests: 1));
+    }
+
+    [Theory]
     [InlineData("GET / HTTP/1.1\r\nHost: a\r\n\r\n", "4/4")]
     [InlineData("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\nx", Unchanged)]
     public async Task Route_timeout_is_a_failure_unless_the_client_can_delay_the_request(
@@ -123,7 +165,7 @@ public sealed partial class RouteResultTests : ProxyTest
     private static void RecordFailures(RequestStatistics statistics)
     {
         for (var i = 0; i < FailingRoutes.MinFailures; i++)
-            statistics.FailingRoutes.RecordFailure("HTTPRoute", "a/www", Failure.InvalidBackend);
+            statistics.FailingRoutes.RecordFailure(new RouteKey("HTTPRoute", "a/www", "*"), Failure.InvalidBackend);
     }
 
     /// <summary>Waits for the access log, which is written after the result, and returns FAILURES/TOTAL.</summary>

@@ -18,7 +18,7 @@ internal sealed class IngressSource : IMigrationSource
 
     /// <summary>The annotations that Clarion reads, apart from those of other ingress controllers.</summary>
     private static readonly string[] OwnAnnotations =
-        [IngressClassSelector.LegacyAnnotation, Annotations.AcknowledgeUnsupported];
+        [IngressClassSelector.LegacyAnnotation, Annotations.Acknowledge, Annotations.AcknowledgeUnsupported];
 
     public IReadOnlyList<SourceResource> Resources { get; } =
     [

@@ -1,6 +1,7 @@
 using Clarion.Api.Discovery;
 using Clarion.Checks.Evaluation;
 using Clarion.Checks.Planning;
+using Clarion.Commands.Check.Sites;
 using Clarion.Health;
 using Clarion.Inputs;
 using Clarion.Inspection.Findings;
@@ -58,8 +59,9 @@ internal static class CheckCommand
                 + "node and the router do so, and (5) that this machine can connect. Steps 3 to 5 also send "
                 + "full-size packets, and step 5 sends a TLS ClientHello. Only an object that you name gets an HTTP "
                 + "request.",
-                "For a hostname or a URL, the command follows the site from DNS to the pods, checks its IPs, and sends "
-                + "a GET request to them. For an Ingress or a route, it does so for each host.",
+                "For a hostname or a URL, the command follows the site from DNS to the pods, checks its IPs, and opens "
+                + "it like a browser: it sends GET requests to http:// and https://, keeps cookies, and follows "
+                + "redirects among the cluster's sites. For an Ingress or a route, it does so for each host.",
                 "The exit code is 0 if the path was verified, 1 if a step failed or a problem was found, and 4 "
                 + "if nothing failed but the path could not be verified.",
             ],
@@ -95,9 +97,8 @@ internal static class CheckCommand
         var hostnames = gateways is null ? [] : SiteCheck.FindTlsHostnames(cluster, gateways);
         options = options with { GetHostname = service => sites?.Hostname ?? hostnames.GetValueOrDefault(service) };
         await CheckServicesAsync(report, session, cluster, options, services, cancellationToken);
-        var client = options.Connects ? new SiteClient(session.Time) : null;
         if (sites is not null)
-            await sites.RunAsync(report, session, client, cancellationToken);
+            await sites.RunAsync(report, session, options.Connects, cancellationToken);
         else if (gateways is not null)
             await AddAllFindingsAsync(report, session, cluster, gateways, options.Namespace, cancellationToken);
         else

@@ -20,6 +20,7 @@ internal sealed class Overview
     private readonly List<SitePage> sites = [];
     private readonly List<ServicePage> services = [];
     private readonly Dictionary<string, Section[]> sectionsByPage = [];
+    private readonly ClusterSnapshot? snapshot;
     private readonly TableSection? events;
     private readonly Section? notChecked;
 
@@ -29,7 +30,8 @@ internal sealed class Overview
 
     public Overview(ClusterView cluster, PolledState polled, ListResult<Event> recentEvents)
     {
-        var now = cluster.Snapshot.Timestamp;
+        snapshot = cluster.Snapshot;
+        var now = snapshot.Timestamp;
         var gateways = polled.Gateways;
         var findings = Finding.FindAll(cluster, gateways, polled.Vips);
         notChecked = cluster.CreateNotCheckedSection(
@@ -88,12 +90,12 @@ internal sealed class Overview
     /// <summary>Returns a tab or the page of a site or Service, or null if the query names none of these.</summary>
     public PageContent? FindPage(PageQuery query)
     {
-        if (events is null || notChecked is null)
+        if (snapshot is null || events is null || notChecked is null)
             return verdict;
         if (query.Page == PageQuery.ExplainPage)
         {
             var now = verdict.Timestamp;
-            var page = sites.Find(site => site.Path.Name == query.Subject)?.CreateContent(now)
+            var page = sites.Find(site => site.Path.Name == query.Subject)?.CreateContent(snapshot)
                 ?? services.Find(service => service.Path.Name == query.Subject)?.CreateContent(events, now);
             return page is null ? null : page with { Document = new Document([.. page.Document.Sections, notChecked]) };
         }

@@ -11,14 +11,16 @@ internal static class PathCells
     public static Cell CreateHealth(TrafficPath path) =>
         new(path.Verdict, JsonValue.Create(-(int)path.State)) { Tone = path.Tone };
 
-    /// <summary>Counts the paths with the worst verdict, such as <c>1 of 12 down</c> or <c>12 up</c>.</summary>
+    /// <summary>Counts the worst verdict and all bad ones, such as <c>1 of 12 down, 3 degraded</c>.</summary>
     public static Cell Count(IReadOnlyList<TrafficPath> paths)
     {
-        if (paths.MaxBy(path => path.State) is not { } worst)
+        if (paths.OrderByDescending(path => path.State).GroupBy(path => path.Verdict).ToList()
+            is not [var worst, .. var others])
             return "none";
-        var count = paths.Count(path => path.Verdict == worst.Verdict);
-        var share = count == paths.Count ? $"{count}" : $"{count} of {paths.Count}";
-        return ((Cell)$"{share} {worst.Verdict.ToLowerInvariant()}").WithTone(worst.Tone);
+        var share = others.Count == 0 ? $"{paths.Count}" : $"{worst.Count()} of {paths.Count}";
+        var parts = others.Where(group => group.First().Tone == Tone.Bad)
+            .Select(group => $"{group.Count()} {group.Key}").Prepend($"{share} {worst.Key}");
+        return ((Cell)string.Join(", ", parts).ToLowerInvariant()).WithTone(worst.First().Tone);
     }
 
     public static TableSection CreateFindings(IReadOnlyList<Diagnostic> findings) =>

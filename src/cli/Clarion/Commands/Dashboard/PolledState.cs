@@ -25,8 +25,8 @@ internal sealed record PolledState(
         var vipQuery = new VipReader(session, cluster).ReadAsync(cancellationToken);
         var reader = new GatewayReader(session, cancellationToken);
         var objects = await reader.ReadObjectsAsync();
-        var proxyQuery =
-            ProxyFailures.QueryFailingRoutesAsync(session, objects, cancellationToken, includesTraffic: true);
+        var proxyQuery = ProxyFailures.QueryFailingRoutesAsync(
+            session, objects, cancellationToken, ProxyFailuresView.TrafficParameter);
         var gateways = await reader.AddServedAsync(objects, ServedQuery.None) with { Failures = await proxyQuery };
         var layer2 = await layer2Query;
         var (bgp, bgpErrors) = await bgpQuery;

@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Net;
 using Clarion.Api.Views;
 using Clarion.Inspection.Sites;
 
@@ -12,7 +14,13 @@ internal sealed record SitePage(Site Site, TrafficPath Path, IReadOnlyList<SiteT
         new Column("SITE", "host"), new Column("HEALTH", "health"), new Column("NAMESPACE", "namespace"),
         new Column("CERTIFICATE", "certificate"), new Column("PROTECTION", "protection"),
         new Column("ENDPOINTS", "endpoints"), new Column("REQUESTS", "requests") { IsNumber = true },
-        new Column("5XX ERRORS", "errors") { IsNumber = true }, new Column("LATENCY", "latency") { IsNumber = true },
+        new Column("5XX ERRORS", "errors") { IsNumber = true }, new Column("P95", "latency") { IsNumber = true },
+    ];
+
+    private static readonly Column[] FailureColumns =
+    [
+        new Column("TIME (UTC)", "time"), new Column("STATUS", "status"), new Column("REASON", "reason"),
+        new Column("POD", "pod"), new Column("PATH STARTS WITH", "path"),
     ];
 
     private static readonly Column[] RuleColumns =
@@ -26,7 +34,7 @@ internal sealed record SitePage(Site Site, TrafficPath Path, IReadOnlyList<SiteT
         "sites", Columns,
         [
             .. from site in sites
-               let isIdle = site.Reports.All(report => report.Requests.All(count => count == 0))
+               let isIdle = site.Reports.All(report => report.Intervals.All(entry => entry.Statuses.Count == 0))
                orderby site.Path.State descending, isIdle
                select site.CreateRow(now),
         ])
@@ -35,8 +43,10 @@ internal sealed record SitePage(Site Site, TrafficPath Path, IReadOnlyList<SiteT
         EmptyText = "No sites found. The hostnames of Ingresses and routes appear here.",
     };
 
-    public PageContent CreateContent(DateTimeOffset now)
+    public PageContent CreateContent(ClusterSnapshot snapshot)
     {
+        var failures = Reports.SelectMany(report => report.FailedRequests).OrderByDescending(request => request.Time)
+            .Take(SiteTrafficView.MaxFailedRequests).Select(request => CreateFailureRow(request, snapshot));
         var rules = Site.Rules.Select(rule => new Cell[]
         {
             ObjectCells.CreateLink(rule.Route.ToString()), $"{rule.Protocol.ToString().ToUpperInvariant()} {rule.Port}",
@@ -44,8 +54,23 @@ internal sealed record SitePage(Site Site, TrafficPath Path, IReadOnlyList<SiteT
             Cell.FromList(rule.Backends.Select(backend => backend.Name ?? "invalid")), rule.Protection,
         });
         return PathCells.CreateContent(
-            Path, now, new FactsSection("tiles", TrafficCells.Create(Reports).ToFacts()),
+            Path, snapshot.Timestamp, new FactsSection("tiles", TrafficCells.Create(Reports).ToFacts()),
+            new TableSection("failures", FailureColumns, [.. failures]) { Title = "Last failed requests" },
             new TableSection("rules", RuleColumns, [.. rules]) { Title = "Rules" });
+    }
+
+    private static Cell[] CreateFailureRow(RequestView request, ClusterSnapshot snapshot)
+    {
+        var pod = IPEndPoint.TryParse(request.Endpoint ?? "", out var endpoint)
+            ? snapshot.FindPod($"{endpoint.Address}", ObjectId.Parse(request.Route).Namespace)
+            : null;
+        return
+        [
+            request.Time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture),
+            request.Status == 0 ? "none" : $"{request.Status}",
+            Cell.FromList(new[] { request.Reason, request.Cause }.OfType<string>().Distinct()),
+            pod?.Name ?? request.Endpoint, request.Path,
+        ];
     }
 
     private Cell[] CreateRow(DateTimeOffset now)

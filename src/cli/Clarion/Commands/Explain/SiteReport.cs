@@ -71,7 +71,6 @@ internal static class SiteReport
         SiteArgument argument,
         CancellationToken cancellationToken)
     {
-        var addresses = site.Rules.Select(rule => rule.Owner).Distinct().SelectMany(view.GetAddresses).Distinct();
         var path = TrafficPath.ForSite(cluster, view, site);
         if (path.Steps is [{ State: StepState.Down } step] && !step.Findings.Any(finding => finding.IsError))
         {
@@ -83,6 +82,7 @@ internal static class SiteReport
             path = path with { Steps = [step with { Findings = [finding, .. step.Findings] }] };
         }
 
-        return DnsStep.AddAsync(path, argument.Host, [.. addresses], session.Time, cancellationToken);
+        return DnsStep.AddAsync(
+            path, argument.Host, site.GetAddresses(view), cluster.Snapshot, session.Time, cancellationToken);
     }
 }

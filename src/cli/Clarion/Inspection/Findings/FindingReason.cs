@@ -27,7 +27,20 @@ internal enum FindingReason
     ServiceClassMismatch,
     IngressNotServed,
     ClassNotFound,
+    RolloutStuck,
     RequestsFailing,
+    AuthFailing,
+    OpenLogin,
+    SignInLoop,
+    SignInCookieRejected,
+    RedirectLoop,
+    EndpointRedirectLoop,
+    RedirectUnreachable,
+    CertificateRejected,
+    BackendUsesTls,
+    BackendOnLocalhost,
+    NameLeadsElsewhere,
+    SiteUnverified,
     InputNotChecked,
 }
 
@@ -87,6 +100,9 @@ internal static class FindingReasons
             "A pool contains the API server's virtual IP, and the controller cannot list the agents' pods.",
             "Remove the address from the pool, apply the manifest clarion-vip-rbac.yaml, or add the address to the "
             + "Helm value vip.addresses (controller option --vips)."),
+        FindingReason.RolloutStuck => (
+            "A pod with the new version or settings does not become Ready, so the old pods keep running.",
+            "Correct the Helm value that the pod's error names and upgrade again, or run helm rollback."),
         FindingReason.InputNotChecked => (
             "A part of the input of clarion migrate could not be read or has an unknown kind.",
             "Review that part by hand, or make it readable and run the command again."),
@@ -126,11 +142,6 @@ internal static class FindingReasons
             "The class of a Gateway or an Ingress does not exist, so no controller serves the object.",
             "Correct the class name in the spec, or install the class clarion with the Helm value "
             + "gateway.enabled=true or ingress.enabled=true."),
-        FindingReason.RequestsFailing => (
-            "On at least one proxy, most of the latest requests got a 5xx status or were aborted, or most TCP "
-                + "connections reached no endpoint.",
-            "Check the backend's targetPort, protocol and log. The finding ends when most requests succeed again, or "
-                + "10 minutes after the last failure."),
         FindingReason.IngressDisabled => (
             "The IngressClass names Clarion's controller, but the gateway controller runs without --ingress.",
             "Set the Helm value ingress.enabled=true, or delete the IngressClass."),
@@ -139,6 +150,54 @@ internal static class FindingReasons
                 + "belongs to a Gateway or IngressClass and has its IP from Clarion.",
             "Recreate the Service with Clarion's class. If a Gateway or IngressClass owns it, remove the old class "
                 + "from the TrafficPolicies and delete the Service. The IP can change."),
+        _ => GetSiteText(reason),
+    };
+
+    private static (string Sentence, string Remedy) GetSiteText(FindingReason reason) => reason switch
+    {
+        FindingReason.RequestsFailing => (
+            "On at least one proxy, an eighth or more of the latest requests got a 5xx status or no response, or as "
+                + "many TCP connections reached no endpoint. The finding ends 70 seconds after the last failure.",
+            "Check the backend's targetPort, protocol and log."),
+        FindingReason.AuthFailing => (
+            "Requests fail before they reach the application, because its login cannot be verified.",
+            "Check the host, port and path in auth-url or externalAuth, or the JWKS URL, and that server's log."),
+        FindingReason.OpenLogin => (
+            "An anonymous request has reached an application that has a login.",
+            "Set auth-url or externalAuth.path to the server's authorization endpoint, because a start page admits "
+                + "everyone. If this network needs no login, annotate the object with "
+                + "clarion-lb.dev/acknowledge=OpenLogin."),
+        FindingReason.SignInLoop => (
+            "The sign-in page requires the login that it provides, so the redirects never end.",
+            "Serve the path of auth-signin, such as /oauth2, with a separate Ingress or route that has no login."),
+        FindingReason.SignInCookieRejected => (
+            "Browsers discard a cookie that the sign-in sets, so the sign-in cannot complete.",
+            "Redirect HTTP to HTTPS before the login, and set the login server's cookie domain to the site's domain."),
+        FindingReason.RedirectLoop => (
+            "A rule redirects to a URL that it also matches, so the redirects never end.",
+            "Correct the redirect's target. Attach a redirect to HTTPS only to the HTTP listener, with sectionName."),
+        FindingReason.EndpointRedirectLoop => (
+            "The application redirects endlessly, often because it receives HTTP from the proxy and requires HTTPS.",
+            "Make the application trust X-Forwarded-Proto from the proxy, or turn off its redirect to HTTPS."),
+        FindingReason.RedirectUnreachable => (
+            "A redirect leads to a name or port that exists only inside the cluster or the pod.",
+            "Set the public URL in the settings of the application or the login server, or in auth-signin."),
+        FindingReason.CertificateRejected => (
+            "Clients reject the certificate chain that the site serves.",
+            "Put a valid certificate for the hostname in the site's TLS Secret, followed by its intermediates."),
+        FindingReason.BackendUsesTls => (
+            "The pods expect TLS on the Service's targetPort, but the proxy sends cleartext HTTP.",
+            "Use the pods' HTTP port. Otherwise, annotate the Ingress with "
+                + "nginx.ingress.kubernetes.io/backend-protocol=HTTPS, or add a BackendTLSPolicy for a route."),
+        FindingReason.BackendOnLocalhost => (
+            "A pod accepts connections to its port from localhost, but rejects those from the proxy.",
+            "Make the application listen on 0.0.0.0 or ::. If it does, allow the proxies in its NetworkPolicy."),
+        FindingReason.NameLeadsElsewhere => (
+            "The site's name resolves to another Service or to a node of the cluster.",
+            "Point the DNS record to the site's IP."),
+        FindingReason.SiteUnverified => (
+            "The request of clarion check does not show whether visitors can use the site.",
+            "Open the site in a browser, or pass the URL of a page to clarion check."),
         _ => throw new ArgumentOutOfRangeException(nameof(reason), reason, "The reason has no catalog entry."),
     };
 }

@@ -26,6 +26,7 @@ internal static class GatewayFindings
         return
         [
             .. CheckPods(view),
+            .. PodCauses.FindStuckRollouts(view.Pods ?? [], view.Now),
             .. FindUnreadyProxies(view),
             .. gatewayApi,
             .. IngressFindings.Find(view),
@@ -76,6 +77,7 @@ internal static class GatewayFindings
             return [];
         return from pod in proxies
                where !pod.IsReady && pod.Object.Metadata.DeletionTimestamp is null
+               where !PodCauses.BlocksRollout(pod, proxies, view.Now)
                let finding = Finding.Create(DiagnosticSeverity.Warning, FindingReason.GatewayPodsNotReady,
                    pod.Object.Metadata.Key.ToObjectId("Pod"),
                    $"The proxy on node {pod.Node ?? "<none>"} is not Ready ({pod.NotReadyReason})")
@@ -153,6 +155,15 @@ internal static class GatewayFindings
         bool IsReported(Diagnostic diagnostic) => diagnostic.Code != nameof(RoutingReason.SettingAcknowledged)
             && (route is StreamRoute || diagnostic.Related.Kind != Kinds.TrafficPolicy.Kind);
     }
+
+    /// <summary>Returns the findings of the BackendTLSPolicies that target some backends, or are meant to.</summary>
+    public static IEnumerable<Diagnostic> FindForBackends(GatewayView view, IEnumerable<string> backends) =>
+        from policy in view.BackendTlsPolicies
+        from finding in FindForBackendPolicy(view, policy)
+        where finding.Code == nameof(RoutingReason.TargetNotFound)
+        where backends.Any(name => TrafficPolicyFindings.Resembles(
+            view, finding.Related, ServedState.GetServiceId(name)))
+        select finding;
 
     /// <summary>Reports the backends and authorization servers of a route or Ingress without endpoints.</summary>
     public static IEnumerable<Diagnostic> FindBackendsWithoutEndpoints(GatewayView view, ObjectId subject)

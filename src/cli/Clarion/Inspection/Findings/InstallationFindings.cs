@@ -40,6 +40,7 @@ internal static class InstallationFindings
         [
             .. CheckController(cluster), .. CheckSpeakers(cluster), .. NodeFindings.Find(cluster),
             .. CheckCilium(cluster),
+            .. PodCauses.FindStuckRollouts([.. cluster.Pods.Where(pod => !pod.IsSpeaker)], snapshot.Timestamp),
         ];
         foreach (var finding in findings)
             yield return finding;
@@ -68,7 +69,8 @@ internal static class InstallationFindings
             // A standby cannot replace a leader that fails at its work but still renews the Lease.
             var isLeader = pod.Name == lease?.HolderIdentity;
             var isOverdue = pod.Object.Status.Phase == "Running" && now - pod.ReadinessChangedAt > MaxStartupTime;
-            if (!isLeader && !isOverdue && !PodCauses.IsFailing(pod))
+            if (PodCauses.BlocksRollout(pod, controllers, now)
+                || (!isLeader && !isOverdue && !PodCauses.IsFailing(pod)))
                 continue;
             var finding = Finding.Create(
                 isLeader ? DiagnosticSeverity.Error : DiagnosticSeverity.Warning, FindingReason.ControllerNotReady,

@@ -8,6 +8,29 @@ internal static class PodCauses
     /// <summary>The number of characters that a finding quotes from a container's log.</summary>
     private const int MaxLogLength = 400;
 
+    /// <summary>The time in which a new pod should have pulled its image and become Ready.</summary>
+    private static readonly TimeSpan MaxRolloutDelay = TimeSpan.FromMinutes(2);
+
+    /// <summary>Reports the pods for which <see cref="BlocksRollout"/> is true.</summary>
+    public static IEnumerable<Diagnostic> FindStuckRollouts(IReadOnlyList<ComponentPod> pods, DateTimeOffset now) =>
+        from pod in pods
+        where BlocksRollout(pod, pods, now)
+        let cause = $"The rollout of {pod.Component} is stuck, because its new pod is not Ready ({pod.NotReadyReason})"
+        let finding = Finding.Create(
+            DiagnosticSeverity.Error, FindingReason.RolloutStuck, pod.Object.Metadata.Key.ToObjectId("Pod"), cause)
+        select AddPodFailure(finding with { Cause = cause }, pod);
+
+    /// <summary>Returns whether a pod fails to start, while an older revision of its workload is Ready.</summary>
+    public static bool BlocksRollout(ComponentPod pod, IEnumerable<ComponentPod> pods, DateTimeOffset now)
+    {
+        var createdAt = pod.Object.Metadata.CreationTimestamp;
+        if (pod.IsReady || pod.Object.Metadata.DeletionTimestamp is not null)
+            return false;
+        return (IsFailing(pod) || now - createdAt > MaxRolloutDelay) && pods.Any(other =>
+            other.IsReady && other.Component == pod.Component && other.Revision != pod.Revision
+            && other.Object.Metadata.CreationTimestamp < createdAt);
+    }
+
     /// <summary>Adds the newest error with which the API server has rejected a pod of a component.</summary>
     /// <param name="events">The FailedCreate Events of the component's namespace.</param>
     public static Diagnostic AddCreationFailure(Diagnostic finding, string component, IEnumerable<Event> events) =>

@@ -41,7 +41,7 @@ internal sealed class RoutingCauses(ClusterView cluster, GatewayView view, IRead
         nameof(RoutingReason.AddressNotAssigned) or nameof(RoutingReason.AddressNotUsable) =>
             FindAddressCause(finding.Subject) ?? FindRejectedWrite(finding.Subject),
         nameof(FindingReason.BackendUnavailable) => FindEndpointCause(finding),
-        nameof(FindingReason.RequestsFailing) =>
+        nameof(FindingReason.RequestsFailing) or nameof(FindingReason.AuthFailing) =>
             errorsBySubject[finding.Subject].FirstOrDefault(other => ExplainsFailures(other, finding)),
         _ when finding.Related.Kind == "TrafficPolicy" => errorsBySubject[finding.Related].FirstOrDefault(),
         _ => FindSharedReference(finding),

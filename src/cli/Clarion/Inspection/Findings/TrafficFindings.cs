@@ -1,5 +1,6 @@
 using Clarion.Api.Meta;
-using Clarion.Routing.Snapshots;
+using Clarion.Api.Views;
+using Clarion.Inspection.Sites;
 using Clarion.Translation.Results;
 
 namespace Clarion.Inspection.Findings;
@@ -7,6 +8,9 @@ namespace Clarion.Inspection.Findings;
 /// <summary>Finds the Gateways, routes and Ingresses whose traffic fails, even if their settings are valid.</summary>
 internal static class TrafficFindings
 {
+    /// <summary>The time that a proxy may need to receive a corrected configuration.</summary>
+    private const int MaxPropagationSeconds = 5;
+
     /// <summary>Reports a Gateway or an Ingress if no proxy can serve it.</summary>
     public static IEnumerable<Diagnostic> CheckProxies(GatewayView view, ObjectId subject) =>
         view.LacksProxies ? [ProxyHealth.NoProxyReady with { Subject = subject }] : [];
@@ -22,19 +26,42 @@ internal static class TrafficFindings
         let fix = view.Served.Find(subject)?.AuthAdvice is { } advice ? $"{finding.Fix} {advice}" : null
         select finding with { Fix = fix, Effect = DiagnosticEffect.FailsClosed };
 
-    /// <summary>Reports an object if most of its latest requests failed on at least one proxy.</summary>
+    /// <summary>Returns the reason for a failed request from the proxy's reason and cause, which can be null.</summary>
+    public static FindingReason Classify(string? reason, string? cause) => (reason, cause) switch
+    {
+        ("Denied", "RedirectLoop") => FindingReason.SignInLoop,
+        (_, "RedirectLoop") => FindingReason.RedirectLoop,
+        (_, "EndpointRedirectLoop") => FindingReason.EndpointRedirectLoop,
+        ("AuthFailed" or "Denied" or "JwksUnavailable" or "InvalidPolicy", _) => FindingReason.AuthFailing,
+        _ => FindingReason.RequestsFailing,
+    };
+
+    /// <summary>Returns the step at which a finding about requests has occurred, or null for other findings.</summary>
+    public static PathStage? GetStage(Diagnostic finding) => finding.Code switch
+    {
+        nameof(FindingReason.NameLeadsElsewhere) => PathStage.Dns,
+        nameof(FindingReason.CertificateRejected) => PathStage.Certificate,
+        nameof(FindingReason.RedirectLoop) => PathStage.Rule,
+        nameof(FindingReason.AuthFailing) or nameof(FindingReason.OpenLogin) or nameof(FindingReason.SignInLoop)
+            or nameof(FindingReason.SignInCookieRejected) => PathStage.Protection,
+        nameof(FindingReason.RequestsFailing) or nameof(FindingReason.EndpointRedirectLoop)
+            or nameof(FindingReason.BackendUsesTls) or nameof(FindingReason.BackendOnLocalhost) => PathStage.Pods,
+        _ => null,
+    };
+
+    /// <summary>Reports an object if many of its latest requests failed on at least one proxy.</summary>
     public static IEnumerable<Diagnostic> CheckRequests(GatewayView view, string kind, ObjectMeta metadata)
     {
-        var name = kind == IngressNames.Kind ? IngressNames.GetName(metadata.Key) : metadata.Key.ToString();
+        var subject = metadata.Key.ToObjectId(kind);
         // Failures from before the object's creation belong to a deleted object with the same name.
         var createdAt = metadata.CreationTimestamp ?? DateTimeOffset.MinValue;
-        var reports = view.Failures.FailingRoutes[$"{kind}/{name}"]
-            .Where(report => view.Now.AddSeconds(-report.Route.AgeSeconds) >= createdAt).ToList();
+        var reports = view.Failures.FindReports(subject)
+            .Where(report => view.Now.AddSeconds(-report.Route.AgeSeconds) >= createdAt)
+            .Where(report => !IsRepaired(view, subject, report.Route)).ToList();
         if (reports.Count == 0)
             yield break;
 
         // The requests for an application that was scaled to zero are expected to fail.
-        var subject = metadata.Key.ToObjectId(kind);
         var emptyBackends = GatewayFindings.FindBackendsWithoutEndpoints(view, subject).ToList();
         var lacksEndpoints = emptyBackends.Count > 0 && reports.TrueForAll(item => item.Route.Cause == "NoEndpoints");
         if (lacksEndpoints && emptyBackends.TrueForAll(EndpointFindings.IsScaledToZero))
@@ -42,9 +69,10 @@ internal static class TrafficFindings
 
         var (node, newest) = reports.MinBy(report => report.Route.AgeSeconds);
         var unit = kind is "TCPRoute" or "TLSRoute" ? "connections" : "requests";
-        var location = reports.Count == 1 ? $"the proxy on {node}" : $"{reports.Count} proxies";
+        var proxyCount = reports.DistinctBy(report => report.Node).Count();
+        var location = proxyCount == 1 ? $"the proxy on {node}" : $"{proxyCount} proxies";
         var finding = Finding.Create(
-            DiagnosticSeverity.Error, FindingReason.RequestsFailing, subject,
+            DiagnosticSeverity.Error, Classify(newest.Reason, newest.Cause), subject,
             $"{reports.Sum(report => report.Route.Failures)} of the last {reports.Sum(report => report.Route.Total)} "
             + $"{unit} through {location} failed ({newest.Cause}). {newest.Detail}");
         ObjectId origin = default;
@@ -54,11 +82,23 @@ internal static class TrafficFindings
             origin = FindOnlyBackend(view, subject);
         yield return finding with
         {
-            Cause = $"Most of the latest {unit} failed ({newest.Cause})",
+            Cause = $"Many of the latest {unit} failed ({newest.Cause})",
             Related = origin,
             Effect = newest.Cause is "InvalidBackend" or "InvalidPolicy" || CheckAuthServers(view, subject).Any()
                 ? DiagnosticEffect.Rejected
                 : DiagnosticEffect.None,
+        };
+    }
+
+    /// <summary>Returns whether the cause of the last failure was in the configuration, and no longer is.</summary>
+    private static bool IsRepaired(GatewayView view, ObjectId subject, FailingRouteView report)
+    {
+        var rules = view.Served.RulesByRoute[subject];
+        return report.AgeSeconds >= MaxPropagationSeconds && rules.Any() && report.Cause switch
+        {
+            "NoEndpoints" => !GatewayFindings.FindBackendsWithoutEndpoints(view, subject).Any(),
+            "InvalidPolicy" => !view.FailsClosed(subject),
+            _ => false,
         };
     }
 

@@ -1,6 +1,7 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Policies;
+using Clarion.Translation.Reasons;
 using Clarion.Translation.Views;
 
 namespace Clarion.Inspection.Findings;
@@ -37,6 +38,43 @@ internal static class TrafficPolicyFindings
 
         static bool IsRejected(PolicyAncestorStatus target) =>
             target.Conditions.Any(condition => condition is { Type: "Accepted", Status: "False" });
+    }
+
+    /// <summary>
+    /// Returns the findings of the policies whose target does not exist and resembles one of some objects. Such a
+    /// finding is an error only if the policy has an access control.
+    /// </summary>
+    public static IEnumerable<Diagnostic> FindMisdirected(GatewayView view, IReadOnlyList<ObjectId> objects) =>
+        from policy in view.TrafficPolicies
+        from problem in view.Served.Find(policy.Metadata.Key.ToObjectId("TrafficPolicy"))?.Problems ?? []
+        where problem is { Code: nameof(RoutingReason.TargetNotFound), Related.IsEmpty: false }
+        let intended = objects.FirstOrDefault(id => Resembles(view, problem.Related, id))
+        where !intended.IsEmpty
+        let protects = policy.Spec is not { SourceRanges: null, BasicAuth: null, Jwt: null, ExternalAuth: null }
+        select new Diagnostic(
+            RoutingReasons.Catalog[RoutingReason.TargetNotFound],
+            $"{problem.Message} The policy therefore does not apply to {intended}.")
+        {
+            Subject = policy.Metadata.Key.ToObjectId("TrafficPolicy"),
+            Severity = protects ? DiagnosticSeverity.Error : DiagnosticSeverity.Warning,
+            Effect = protects ? DiagnosticEffect.Degraded : DiagnosticEffect.Ignored,
+            Field = problem.Field,
+            Fix = problem.Fix,
+        };
+
+    /// <summary>Returns whether a reference differs from an object only in its kind, namespace or spelling.</summary>
+    public static bool Resembles(GatewayView view, ObjectId missing, ObjectId existing)
+    {
+        // With multi-tenancy, an object in another namespace must not change the state of a tenant's site.
+        if (missing.Namespace != existing.Namespace)
+        {
+            return view.Served.View?.DomainCount is null
+                && missing.Kind == existing.Kind && missing.Name == existing.Name;
+        }
+
+        return missing.Kind == existing.Kind
+            ? SpellingSuggestions.FindClosestMatch(missing.Name, [existing.Name]) is not null
+            : missing.Name == existing.Name;
     }
 
     /// <summary>ResolvedRefs is skipped, because Accepted or SettingsIgnored repeats it with the effect.</summary>

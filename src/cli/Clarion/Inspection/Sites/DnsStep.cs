@@ -10,38 +10,54 @@ internal static class DnsStep
 
     /// <summary>Returns a copy of a path that starts with the DNS step. A wildcard or an IP has no such step.</summary>
     public static async Task<TrafficPath> AddAsync(
-        TrafficPath path, string host, IReadOnlyList<string> siteAddresses, TimeProvider time,
-        CancellationToken cancellationToken)
+        TrafficPath path, string host, IReadOnlyList<IpAddress> siteAddresses, ClusterSnapshot snapshot,
+        TimeProvider time, CancellationToken cancellationToken)
     {
         if (host.StartsWith('*') || IPAddress.TryParse(host, out _) || siteAddresses.Count == 0)
             return path;
 
-        TrafficStep step;
+        var (addresses, error) = await ResolveAsync(host, time, cancellationToken);
+        var step = error is null
+            ? Compare(addresses, siteAddresses, snapshot)
+            : Create(
+                StepState.Unverified,
+                $"does not resolve on this machine ({error}). Point the name to "
+                    + $"{string.Join(" and ", siteAddresses)}.");
+        return path with { Steps = [step, .. path.Steps], ResolvedAddresses = addresses };
+    }
+
+    /// <returns>The sorted addresses, or none and the resolver's error.</returns>
+    public static async Task<(IpAddress[] Addresses, string? Error)> ResolveAsync(
+        string host, TimeProvider time, CancellationToken cancellationToken)
+    {
         try
         {
             var addresses = await Dns.GetHostAddressesAsync(host, cancellationToken)
                 .WaitAsync(Timeout, time, cancellationToken);
-            step = Compare([.. addresses.Select(address => IpAddress.From(address).ToString())], siteAddresses);
+            return ([.. addresses.Select(IpAddress.From).Distinct().Order()], null);
         }
-        catch (Exception exception) when (exception is SocketException or TimeoutException)
+        catch (Exception exception) when (exception is SocketException or TimeoutException or ArgumentException)
         {
-            step = Create(
-                StepState.Unverified,
-                $"does not resolve on this machine ({exception.Message.TrimEnd('.')}). Point the name to "
-                    + $"{string.Join(" and ", siteAddresses)}.");
+            return ([], exception.Message.TrimEnd('.'));
         }
-
-        return path with { Steps = [step, .. path.Steps] };
     }
 
     /// <summary>Another address is not a failure, because it can belong to a router with NAT or to a CDN.</summary>
-    internal static TrafficStep Compare(IReadOnlyList<string> resolved, IReadOnlyList<string> siteAddresses) =>
-        resolved.Except(siteAddresses).Order(StringComparer.Ordinal).ToList() is { Count: > 0 } others
-            ? Create(
-                StepState.Unverified,
-                $"resolves to {Cell.FormatList(others)}, which is not an IP of the site. Unless a router or a CDN "
-                    + $"forwards the traffic, point the name to {string.Join(" and ", siteAddresses)}.")
-            : Create(StepState.Ok, Cell.FormatList([.. resolved.Distinct().Order(StringComparer.Ordinal)]));
+    internal static TrafficStep Compare(
+        IReadOnlyList<IpAddress> resolved, IReadOnlyList<IpAddress> siteAddresses, ClusterSnapshot snapshot)
+    {
+        var others = resolved.Except(siteAddresses).ToList();
+        if (others.Count == 0)
+            return Create(StepState.Ok, Cell.FormatList([.. resolved.Select(address => $"{address}")]));
+        var owner = others.Select(snapshot.FindOwner).FirstOrDefault(id => !id.IsEmpty);
+        var explanation = owner.IsEmpty
+            ? "is not an IP of the site. Unless a router or a CDN"
+            : $"belongs to {owner}. Unless that";
+        return Create(
+            StepState.Unverified,
+            $"resolves to {Cell.FormatList([.. others.Select(address => $"{address}")])}, which {explanation} "
+                + $"forwards the traffic, point the name to {string.Join(" and ", siteAddresses)}.");
+    }
 
     private static TrafficStep Create(StepState state, string line) => new(PathStage.Dns, state, [line], []);
 }

@@ -52,6 +52,10 @@ internal sealed record Site(
         }
     }
 
+    /// <summary>Returns the IPs at which clients reach the site.</summary>
+    public ImmutableArray<IpAddress> GetAddresses(GatewayView view) =>
+        IpAddress.ParseDistinct(Rules.Select(rule => rule.Owner).Distinct().SelectMany(view.GetAddresses));
+
     /// <summary>Returns Clarion's sites, sorted by host. There are none unless the controller has responded.</summary>
     public static IReadOnlyList<Site> FindAll(GatewayView view) =>
         [.. Create(view).Where(site => site.Routes.Any(route => view.Served.Find(route.Id) is not null))];
@@ -117,11 +121,19 @@ internal sealed record Site(
                 .Where(id => serving.Count == 0 || view.Served.Find(id) is not null);
             var routes = serving.Union(idle).Where(objects.ContainsKey).Select(id => (id, objects[id])).ToList();
             if (routes.Count > 0)
-                yield return new Site(host, [.. rulesByHost[host]], routes, view.Served);
+                yield return new Site(host, [.. RemoveShadowed(rulesByHost[host])], routes, view.Served);
         }
 
         IEnumerable<ObjectId> FindWildcardRoutes(string host) =>
             rulesByHost[HostKey.GetWildcard(host)].Select(rule => rule.Route);
+    }
+
+    /// <summary>Of the rules of a listener that match the same requests, only the first one applies.</summary>
+    private static IEnumerable<ServedRule> RemoveShadowed(IEnumerable<ServedRule> rules)
+    {
+        var seen = new HashSet<(ObjectId, string, string?)>();
+        return rules.Where(rule => rule.Route.Kind != "HTTPRoute" || rule.IsConditional
+            || seen.Add((rule.Owner, rule.Listener, rule.Match)));
     }
 
     private static IEnumerable<string> GetHosts(IObject item) => item is Ingress ingress

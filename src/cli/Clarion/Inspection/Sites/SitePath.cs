@@ -43,18 +43,23 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
                 let isAboutAddress = ServicePath.GetStage(finding) == PathStage.Address
                 select (Stage: isAboutAddress ? PathStage.Address : PathStage.Nodes, Finding: finding))
             .ToLookup(entry => entry.Stage, entry => cluster.Snapshot.WithNamespace(entry.Finding));
-        return new TrafficPath(
-            site.Host,
-            [
-                CreateAddressStep(services, findings[PathStage.Address]),
-                CreateNodesStep(services, findings[PathStage.Nodes]),
-                CreateCertificateStep([.. findings[PathStage.Certificate]]),
-                TrafficStep.Create(PathStage.Rule, StepState.Ok, rules.Select(DescribeRule), findings[PathStage.Rule]),
-                CreateProtectionStep(findings[PathStage.Protection]),
-                CreatePodsStep([.. findings[PathStage.Pods]]),
-            ],
-            services);
+        TrafficStep[] steps =
+        [
+            CreateAddressStep(services, findings[PathStage.Address]),
+            CreateNodesStep(services, findings[PathStage.Nodes]),
+            CreateCertificateStep([.. findings[PathStage.Certificate]]),
+            TrafficStep.Create(PathStage.Rule, StepState.Ok, rules.Select(DescribeRule), findings[PathStage.Rule]),
+            CreateProtectionStep(findings[PathStage.Protection]),
+            CreatePodsStep([.. findings[PathStage.Pods]]),
+        ];
+        var isDown = view.Failures.IsSiteDown(site.Routes.Select(route => route.Id).Concat(owners));
+        return new TrafficPath(site.Host, isDown ? [.. steps.Select(MarkIfRequestsFail)] : steps, services);
     }
+
+    private static TrafficStep MarkIfRequestsFail(TrafficStep step) =>
+        step.Findings.Any(finding => TrafficFindings.GetStage(finding) is not null)
+            ? step with { State = StepState.Down }
+            : step;
 
     private static string DescribeRule(ServedRule rule)
     {
@@ -73,6 +78,7 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
 
     private PathStage GetStage(Diagnostic finding) => finding.Code switch
     {
+        _ when TrafficFindings.GetStage(finding) is { } stage => stage,
         nameof(RoutingReason.AddressNotAssigned) or nameof(RoutingReason.AddressNotUsable)
             or nameof(FindingReason.ServiceClassMismatch) => PathStage.Address,
         nameof(FindingReason.GatewayPodsNotReady) or nameof(RoutingReason.NoProxyReady)
@@ -83,8 +89,8 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
         nameof(FindingReason.BackendUnavailable) when IsUsed(finding.Related, view.Served.GetAuthBackends(rules)) =>
             PathStage.Protection,
         nameof(RoutingReason.BackendNotFound) when finding.Effect == DiagnosticEffect.Ignored => PathStage.Rule,
-        nameof(FindingReason.BackendUnavailable) or nameof(FindingReason.RequestsFailing)
-            or nameof(RoutingReason.BackendNotFound) => PathStage.Pods,
+        nameof(FindingReason.BackendUnavailable) or nameof(RoutingReason.BackendNotFound) => PathStage.Pods,
+        nameof(RoutingReason.TargetNotFound) when finding.Effect == DiagnosticEffect.Degraded => PathStage.Protection,
         _ when finding.Effect == DiagnosticEffect.FailsClosed => PathStage.Protection,
         _ when finding.Subject.Kind == "TrafficPolicy" && HasClosedRule => PathStage.Protection,
         _ => PathStage.Rule,
@@ -131,6 +137,7 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
            where owners.Contains(id)
            let listeners = site.Rules.Where(rule => rule.Owner == id).Select(rule => rule.Listener)
            from finding in ParentFindings.FindForListeners(view, gateway, listeners)
+               .Concat(TrafficFindings.CheckRequests(view, "Gateway", gateway.Metadata))
            select finding,
         .. from ingressClass in view.IngressSelector.Managed
            where owners.Contains(new ObjectId("IngressClass", ingressClass.Metadata.Name))
@@ -138,6 +145,8 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
            where GetStage(finding) != PathStage.Certificate || certificate is { IsDefault: true }
            select finding,
         .. TrafficPolicyFindings.FindDenials(view, site.Rules),
+        .. TrafficPolicyFindings.FindMisdirected(view, [.. site.Routes.Select(route => route.Id), .. owners]),
+        .. GatewayFindings.FindForBackends(view, view.Served.GetBackends(rules).Select(entry => entry.Name)),
     ];
 
     private IEnumerable<Diagnostic> FindInRoutes() =>

@@ -8,6 +8,9 @@ internal sealed record TrafficPath(string Name, IReadOnlyList<TrafficStep> Steps
     /// <summary>The health of a Service, which has its own terms. It is null for a site.</summary>
     public Health.HealthState? ServiceState { get; init; }
 
+    /// <summary>The IPs to which the name resolves on this machine. It is empty without a DNS step.</summary>
+    public IReadOnlyList<IpAddress> ResolvedAddresses { get; init; } = [];
+
     /// <summary>The worst state of any step.</summary>
     public StepState State => Steps.Max(step => step.State);
 
@@ -33,7 +36,7 @@ internal sealed record TrafficPath(string Name, IReadOnlyList<TrafficStep> Steps
         ServicePath.Create(cluster, service);
 
     public static TrafficPath ForSite(ClusterView cluster, GatewayView view, Site site) =>
-        new SitePath(cluster, view, site).Create();
+        new SitePath(cluster, view with { Failures = view.Failures with { Site = site.Host } }, site).Create();
 }
 
 /// <summary>One step of a <see cref="TrafficPath"/>.</summary>

@@ -63,7 +63,7 @@ internal static class UnreadAnnotations
                 };
             }
             else if (annotation.StartsWith(Annotations.ClarionPrefix, StringComparison.Ordinal)
-                && annotation != Annotations.AcknowledgeUnsupported)
+                && annotation is not (Annotations.AcknowledgeUnsupported or Annotations.Acknowledge))
             {
                 problem = DescribeUnknown(annotation, name, value, suggests: false);
             }

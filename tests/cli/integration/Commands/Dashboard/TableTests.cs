@@ -35,15 +35,19 @@ public sealed class TableTests
     }
 
     [Fact]
-    public void Traffic_of_several_proxies_is_added_up_and_the_latency_is_weighted_by_requests()
+    public void Traffic_of_several_proxies_is_added_up_and_the_latency_is_a_percentile_of_all_requests()
     {
+        var idle = Enumerable.Repeat(TrafficInterval.Empty, 5);
+        var old = new TrafficInterval([0, 0, 0, 0, 0, 500], [500]);
         var traffic = TrafficCells.Create(
         [
-            new SiteTrafficView("a", [90, 0, 0, 0, 0, 0, 500], [0, 0, 0, 0, 0, 0, 500], [10_000, 0, 0, 0, 0, 0, 1]),
-            new SiteTrafficView("a", [30], [3], [50_000]),
+            new SiteTrafficView("a", [new TrafficInterval([0, 0, 90], [0, 90]), .. idle, old], []),
+            new SiteTrafficView("a", [new TrafficInterval([6, 0, 0, 0, 21, 3], [0, 18, 0, 0, 0, 0, 0, 12])], []),
         ]);
 
-        Assert.Equal(["2/s", "2.5%", "20 ms"], traffic.ToFacts().Select(fact => fact.Value.Text));
+        Assert.Equal(
+            ["2/s", "2.5%", "96 ms", "2xx 75%, 4xx 18%, none 5%, 5xx 2.5%"],
+            traffic.ToFacts().Select(fact => fact.Value.Text.Replace('\u00a0', ' ')));
         Assert.Equal(Tone.Warning, traffic.Errors.Tone);
         Assert.Equal([500, 0, 0, 0, 0, 0, 120], traffic.Requests.History!.TakeLast(7));
     }
@@ -52,7 +56,7 @@ public sealed class TableTests
     public void Traffic_that_no_proxy_reports_is_unknown_rather_than_zero()
     {
         Assert.Equal(Cell.None, TrafficCells.Create([]).Requests);
-        Assert.Equal("0/s", TrafficCells.Create([new SiteTrafficView("a", [], [], [])]).Requests.Text);
+        Assert.Equal("0/s", TrafficCells.Create([new SiteTrafficView("a", [], [])]).Requests.Text);
     }
 
     private static Cell CreateAge(TimeSpan age) => Cell.FromAge(ManualTime.Start - age, ManualTime.Start);

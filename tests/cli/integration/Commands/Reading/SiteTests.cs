@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
 using Clarion.CommandLine;
+using Clarion.Inspection;
 using Clarion.Inspection.Sites;
+using Clarion.Primitives;
 using Clarion.Tests.Integration.Proxy.Ingresses;
 
 namespace Clarion.Tests.Integration.Commands.Reading;
@@ -150,8 +152,14 @@ public sealed class SiteTests
     [InlineData("192.0.2.1", true)]
     [InlineData("203.0.113.7", false)]
     [InlineData("192.0.2.1 2001:db8::dead", false)]
-    public void Name_with_another_address_is_unverified(string resolved, bool isVerified) => Assert.Equal(
-        isVerified ? StepState.Ok : StepState.Unverified, DnsStep.Compare(resolved.Split(' '), ["192.0.2.1"]).State);
+    public void Name_with_another_address_is_unverified(string resolved, bool isVerified)
+    {
+        var step = DnsStep.Compare(
+            IpAddress.ParseDistinct(resolved.Split(' ')), [IpAddress.ParseOrThrow("192.0.2.1")],
+            new ClusterSnapshot("metallb-system", default));
+
+        Assert.Equal(isVerified ? StepState.Ok : StepState.Unverified, step.State);
+    }
 
     [Theory]
     [InlineData("https://Bücher.example:8443/a%20b?c#d", "xn--bcher-kva.example:8443/a%20b?c")]

@@ -6,16 +6,16 @@ using Clarion.Inspection.Sites;
 using Clarion.Model.Services;
 using Clarion.Translation.Views;
 
-namespace Clarion.Commands.Check;
+namespace Clarion.Commands.Check.Sites;
 
-/// <summary>Checks the sites that the user has named, and sends a request to each of their ports.</summary>
+/// <summary>Checks the sites that the user has named, and visits each of their ports like a browser.</summary>
 internal sealed class SiteCheck
 {
     /// <summary>The limit for the sites of one Ingress or route, whose requests are sent at the same time.</summary>
     private const int MaxSites = 8;
 
-    /// <summary>The age up to which a proxy's failure can be that of a request. It exceeds their timeout.</summary>
-    private const long MaxCauseAgeSeconds = 15;
+    /// <summary>The limit for the rules of one site that are visited in addition, because they have a login.</summary>
+    private const int MaxLoginRules = 8;
 
     private readonly ClusterView cluster;
     private readonly GatewayView view;
@@ -69,15 +69,15 @@ internal sealed class SiteCheck
         }
 
         // A canary has no rules, so its site is checked as a whole.
-        List<(Site, TrafficPath)> sites =
-        [
-            .. from site in Site.FindAll(view, id)
-               let rules = site.Rules.Where(rule => rule.Route == id).ToList()
-               let narrowed = rules.Count == 0 ? site : site with { Rules = rules, Routes = [(id, match)] }
-               select (narrowed, TrafficPath.ForSite(cluster, view, narrowed)),
-        ];
+        var sites = (
+            from site in Site.FindAll(view, id)
+            let rules = site.Rules.Where(rule => rule.Route == id).ToList()
+            select rules.Count == 0 ? site : site with { Rules = rules, Routes = [(id, match)] }).ToList();
+        var paths = await Task.WhenAll(sites.Select((site, index) => DnsStep.AddAsync(
+            TrafficPath.ForSite(cluster, view, site), site.Host, index < MaxSites ? site.GetAddresses(view) : [],
+            cluster.Snapshot, session.Time, cancellationToken)));
         return sites.Count > 0
-            ? (new SiteCheck(cluster, view, sites, argument: null), null)
+            ? (new SiteCheck(cluster, view, [.. sites.Zip(paths)], argument: null), null)
             : (null, CommandOutcome.Failed(
                 $"Clarion serves no rule of {id}. Run \"clarion explain {id}\".", ExitCode.ProblemFound));
     }
@@ -112,32 +112,42 @@ internal sealed class SiteCheck
             report.Gaps.Add("No request was sent to a site. To send one, run \"clarion check HOSTNAME\".");
     }
 
-    /// <summary>Sends the requests, and adds the results to a report that already has those of the IPs.</summary>
-    /// <param name="client">Sends the requests. It is null with <c>--no-connect</c>.</param>
+    /// <summary>Visits the sites, and adds the results to a report that already has those of the IPs.</summary>
+    /// <param name="connects">False with <c>--no-connect</c>.</param>
     public async Task RunAsync(
-        CheckReport report, ClusterSession session, SiteClient? client, CancellationToken cancellationToken)
+        CheckReport report, ClusterSession session, bool connects, CancellationToken cancellationToken)
     {
         var hasFailedAddress = report.Subjects.Exists(subject => subject.Result.Outcome == CheckOutcome.Failed);
-        var results = await Task.WhenAll(sites.Select((entry, index) =>
-            SendAllAsync(entry.Site, entry.Path, index < MaxSites ? client : null, cancellationToken)));
+        var visitor = new SiteVisitor(cluster.Snapshot, view, session.Time);
+        session.Progress.Report("sending requests");
+        var visits = await Task.WhenAll(sites.Select((entry, index) => connects && index < MaxSites
+            ? VisitAllAsync(entry.Site, entry.Path, visitor, cancellationToken)
+            : Task.FromResult<Visit[]>([])));
+        var evidence = new VisitEvidence(session, cluster.Snapshot, view, cancellationToken);
+        report.Gaps.AddRange(await evidence.AddRecordsAsync(visits.SelectMany(list => list)));
+
         var findings = sites.SelectMany(entry => entry.Path.Findings).Distinct();
         report.Findings.AddRange(Finding.FindCauses(cluster, view, findings));
-        foreach (var ((site, path), requests) in sites.Zip(results))
+        foreach (var ((site, path), siteVisits) in sites.Zip(visits))
         {
-            var subject = CheckedSubject.ForSite(site.Host, [EvaluatePath(path), .. requests]);
+            var completed = await Task.WhenAll(siteVisits.Select(evidence.CompleteAsync));
+            var results = new VisitResults(completed.Select(visit => CreateEvaluator(site, path, visit)));
+            var subject = CheckedSubject.ForSite(site.Host, [EvaluatePath(path), .. results.Steps]);
             report.Subjects.Add(subject with { Service = path.Services is [var service, ..] ? service.Name : null });
-            var isExplained = hasFailedAddress || path.State >= StepState.Degraded;
-            if (!isExplained && requests.FirstOrDefault(step => step.Status == StepStatus.Failed) is { } failure)
-                report.Findings.Add(await CreateFindingAsync(session, site, failure, cancellationToken));
+            report.Findings.AddRange(results.FindUnexplained(path, hasFailedAddress));
+            if (argument is not null)
+                report.Sections.AddRange(PathSections.Create($"{argument}", results.AddTo(path, hasFailedAddress)));
         }
 
-        report.Sections.AddRange(argument is null
-            ? [PathSections.CreateSitesTable(cluster, view, sites.Select(entry => entry.Site))]
-            : PathSections.Create($"{argument}", AddResults(sites[0].Path, results[0], hasFailedAddress)));
+        if (argument is null)
+            report.Sections.Add(PathSections.CreateSitesTable(cluster, view, sites.Select(entry => entry.Site)));
         report.Gaps.AddRange(view.ReadErrors);
-        if (sites[0].Path.Steps[0] is { Stage: PathStage.Dns, State: not StepState.Ok })
+        if (sites.Exists(entry => entry.Path.Steps[0] is { Stage: PathStage.Dns, State: not StepState.Ok }))
             report.Gaps.Add("Access by name was not tested, because the name does not resolve to the site's IPs.");
-        if (client is not null && sites.Count > MaxSites)
+        if (argument is { Scheme: null, Port: null } && sites[0].Site.Rules is [_, ..] rules
+            && rules.All(rule => rule.Protocol == ServedProtocol.Https))
+            report.Gaps.Add($"No rule serves http://{argument}, so visitors must start at https://.");
+        if (connects && sites.Count > MaxSites)
             report.Gaps.Add($"Requests were sent to only {MaxSites} of the {sites.Count} sites.");
     }
 
@@ -157,53 +167,6 @@ internal sealed class SiteCheck
         };
     }
 
-    /// <summary>Describes a failed request, with the cause that the proxies have just recorded for it.</summary>
-    private async Task<Diagnostic> CreateFindingAsync(
-        ClusterSession session, Site site, StepResult failure, CancellationToken cancellationToken)
-    {
-        var finding = new Diagnostic(FindingReasons.Catalog[FindingReason.RequestsFailing], failure.Message)
-        {
-            Subject = site.MainRules[0].Route,
-            Fix = $"Run \"clarion explain {site.Host} --verbose\" to see the site's rules.",
-            Effect = DiagnosticEffect.Degraded,
-        };
-        var proxies = await ProxyFailures.QueryAsync(
-            session, view, site.Routes.Select(route => route.Id), cancellationToken);
-        if (proxies.Failures is not [{ AgeSeconds: <= MaxCauseAgeSeconds } cause, ..])
-            return finding;
-
-        finding = finding with { Detail = $"{failure.Message} The proxy reports: {cause.Detail}" };
-        if (cause.Cause != "ConnectionRefused" || view.Served.GetBackends(site.MainRules).ToList() is not [var backend])
-            return finding;
-        return finding with
-        {
-            Subject = ServedState.GetServiceId(backend.Name),
-            Fix = $"Set the Service's targetPort to the port on which the pods listen. It leads to {cause.Endpoint}.",
-        };
-    }
-
-    /// <summary>Returns a copy of a path with what the probes and the requests have shown.</summary>
-    private static TrafficPath AddResults(TrafficPath path, StepResult[] requests, bool hasFailedAddress)
-    {
-        var steps = path.Steps.Select(step => step.Stage == PathStage.Nodes && hasFailedAddress
-            ? TrafficStep.Create(step.Stage, StepState.Degraded > step.State ? StepState.Degraded : step.State,
-                step.Lines.Prepend("the check of an IP failed"), step.Findings)
-            : step).ToList();
-        if (requests.Length == 0)
-            return path with { Steps = steps };
-
-        var state = requests.Max(request => request.Status switch
-        {
-            StepStatus.Passed => StepState.Ok,
-            StepStatus.Notice => StepState.Notice,
-            StepStatus.Failed => StepState.Degraded,
-            _ => StepState.Unverified,
-        });
-        var lines = requests.OrderBy(request => request.Status == StepStatus.Passed)
-            .Select(request => request.Message.TrimEnd('.'));
-        return path with { Steps = [.. steps, TrafficStep.Create(PathStage.Request, state, lines, [])] };
-    }
-
     /// <summary>Returns a name that matches the site, or null if any name does.</summary>
     private string? GetHostname(Site site) => (argument?.Host ?? site.Host) switch
     {
@@ -211,31 +174,44 @@ internal sealed class SiteCheck
         var host => host.Replace("*", "clarion-check", StringComparison.Ordinal),
     };
 
-    private async Task<StepResult[]> SendAllAsync(
-        Site site, TrafficPath path, SiteClient? client, CancellationToken cancellationToken)
+    private VisitEvaluator CreateEvaluator(Site site, TrafficPath path, Visit visit) =>
+        new(cluster.Snapshot, view, site, visit)
+        {
+            IsBehindOtherProxy = path.ResolvedAddresses.Count > 0 && path.ResolvedAddresses.All(
+                address => !site.GetAddresses(view).Contains(address) && cluster.Snapshot.FindOwner(address).IsEmpty),
+            RequiresHttps = argument?.Scheme == "https",
+            RequiresPath = argument?.Path is not (null or "/"),
+        };
+
+    /// <summary>Visits the shortest path on each port, and one path of each route that has a login.</summary>
+    private async Task<Visit[]> VisitAllAsync(
+        Site site, TrafficPath path, SiteVisitor visitor, CancellationToken cancellationToken)
     {
         // A workload that was scaled to zero cannot respond.
-        if (client is null || path.Steps.Any(step => step is { Stage: PathStage.Pods, State: StepState.Idle }))
+        if (path.Steps.Any(step => step is { Stage: PathStage.Pods, State: StepState.Idle }))
             return [];
 
-        // Only the literal start of a regular expression can be requested, and it may not match.
-        var rules = site.Rules.OrderBy(rule => (rule.IsPattern, rule.Path?.Length))
-            .DistinctBy(rule => (rule.Owner, rule.Port)).ToList();
+        var rules = site.Rules.Where(rule => argument?.Scheme != "http" || rule.Protocol == ServedProtocol.Http)
+            .OrderBy(rule => (rule.IsConditional, rule.Path?.Length)).ToList();
+        var logins = rules.Where(rule => !rule.IsConditional
+            && (rule.AuthBackends is not null || VisitEvaluator.FindProtectedTwin(site, rule) is not null));
+        var starts = rules.DistinctBy(rule => (rule.Owner, rule.Port))
+            .Union(logins.DistinctBy(rule => (rule.Owner, rule.Port, rule.Route)).Take(MaxLoginRules));
+        var otherAddresses = path.ResolvedAddresses.Except(site.GetAddresses(view))
+            .Where(address => !cluster.Snapshot.FindOwner(address).IsEmpty).Take(1).ToList();
         return await Task.WhenAll(
-            from rule in rules
-            where argument?.Scheme != "http" || rule.Protocol == ServedProtocol.Http
-            from address in IpAddress.ParseDistinct(view.GetAddresses(rule.Owner))
-            select client.SendAsync(CreateRequest(site, rule, address), cancellationToken));
+            from rule in starts
+            from address in IpAddress.ParseDistinct(view.GetAddresses(rule.Owner)).Concat(otherAddresses)
+            let url = CreateUrl(site, rule, address)
+            where url is not null
+            select visitor.VisitAsync(rule, address, url, cancellationToken));
     }
 
-    private SiteRequest CreateRequest(Site site, ServedRule rule, IpAddress address) =>
-        new(address, rule.Port, GetHostname(site), argument?.Path ?? rule.Path ?? "/")
-        {
-            UsesTls = rule.Protocol != ServedProtocol.Http,
-            MayNeedClientCertificate = rule.Protocol == ServedProtocol.Tls || rule.RequestsClientCertificate,
-
-            // A host without a TLS section gets the default certificate, which need not match it.
-            ExpectsValidCertificate = GetHostname(site) is { } hostname && site.Certificate?.IsSelfSigned != true
-                && (argument?.Scheme == "https" || site.Certificate?.Covers(hostname) == true),
-        };
+    private Uri? CreateUrl(Site site, ServedRule rule, IpAddress address)
+    {
+        var scheme = rule.Protocol == ServedProtocol.Http ? "http" : "https";
+        var host = GetHostname(site) ?? (address.Family == IpFamily.IPv4 ? $"{address}" : $"[{address}]");
+        var text = $"{scheme}://{host}:{rule.Port}{argument?.Path ?? rule.Path}";
+        return Uri.TryCreate(text, UriKind.Absolute, out var url) ? url : null;
+    }
 }

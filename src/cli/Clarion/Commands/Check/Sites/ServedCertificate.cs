@@ -1,0 +1,86 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Clarion.Api.Core;
+
+namespace Clarion.Commands.Check.Sites;
+
+/// <summary>The result of verifying the certificates that a server has sent, without downloading any.</summary>
+/// <param name="Issuer">The issuer of the last certificate in the chain.</param>
+internal sealed record ServedCertificate(ChainState State, string Issuer)
+{
+    /// <summary>The extension with the proofs of Certificate Transparency (RFC 6962), which public CAs add.</summary>
+    private const string TransparencyOid = "1.3.6.1.4.1.11129.2.4.2";
+
+    /// <param name="chain">The chain that <c>SslStream</c> has built. Its extra store is what the server sent.</param>
+    public static ServedCertificate Inspect(string host, X509Chain chain)
+    {
+        var built = chain.ChainElements.Select(element => element.Certificate).ToList();
+        var leaf = built[0];
+        var errors = chain.ChainStatus.Aggregate(X509ChainStatusFlags.NoError, (all, entry) => all | entry.Status);
+        var isPartial = errors.HasFlag(X509ChainStatusFlags.PartialChain);
+        var result = new ServedCertificate(ChainState.Trusted, built[^1].Issuer);
+        if (!leaf.MatchesHostname(host, allowWildcards: true, allowCommonName: false))
+            return result with { State = ChainState.WrongName };
+        if (errors.HasFlag(X509ChainStatusFlags.NotTimeValid))
+            return result with { State = ChainState.NotTimeValid };
+
+        // This machine can know an intermediate certificate that other clients lack.
+        var intermediates = built.Skip(1).Where(certificate => certificate.Subject != certificate.Issuer);
+        if (intermediates.FirstOrDefault(item => !chain.ChainPolicy.ExtraStore.Contains(item)) is { } unsent)
+            return new ServedCertificate(ChainState.MissingIntermediate, unsent.Subject);
+        if (errors == X509ChainStatusFlags.NoError)
+            return result;
+        if (leaf.Issuer.Contains("(STAGING)", StringComparison.Ordinal))
+            return result with { State = ChainState.StagingCa };
+        if (!isPartial || built.Count > 1)
+            return result with { State = ChainState.PrivateCa };
+
+        // A public CA never signs a server's certificate with its root.
+        var isPublic = leaf.Extensions[TransparencyOid] is not null;
+        return result with { State = isPublic ? ChainState.MissingIntermediate : ChainState.UnknownIssuer };
+    }
+
+    /// <summary>Decides an <see cref="ChainState.UnknownIssuer"/> if one of some Secrets contains the issuer.</summary>
+    public ServedCertificate FindIssuer(IEnumerable<Secret> secrets)
+    {
+        var issuer = secrets.SelectMany(secret => secret.Data?.Where(entry => entry.Key is "tls.crt" or "ca.crt") ?? [])
+            .SelectMany(entry => Parse(entry.Value)).FirstOrDefault(certificate => certificate.Subject == Issuer);
+        if (issuer is null)
+            return this;
+        return this with { State = issuer.Issuer == Issuer ? ChainState.PrivateCa : ChainState.MissingIntermediate };
+    }
+
+    private static X509Certificate2Collection Parse(string base64)
+    {
+        var certificates = new X509Certificate2Collection();
+        try
+        {
+            certificates.ImportFromPem(Encoding.ASCII.GetString(Convert.FromBase64String(base64)));
+        }
+        catch (CryptographicException)
+        {
+            // The gateway controller reports an invalid Secret if a site uses it.
+        }
+
+        return certificates;
+    }
+}
+
+/// <summary>What a client finds in a certificate chain.</summary>
+internal enum ChainState
+{
+    Trusted,
+
+    /// <summary>The chain is complete, and this machine does not trust its root.</summary>
+    PrivateCa,
+
+    /// <summary>The server has sent one certificate, whose issuer is a private root or an intermediate.</summary>
+    UnknownIssuer,
+    MissingIntermediate,
+
+    /// <summary>The issuer is the test environment of Let's Encrypt.</summary>
+    StagingCa,
+    WrongName,
+    NotTimeValid,
+}

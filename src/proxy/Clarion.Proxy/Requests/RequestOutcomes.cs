@@ -1,0 +1,133 @@
+using Clarion.Api.Views;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Telemetry;
+using Clarion.Routing.Snapshots;
+using Microsoft.AspNetCore.Http;
+
+namespace Clarion.Proxy.Requests;
+
+/// <summary>Decides what a completed request shows about its route, and describes the request for the CLI.</summary>
+internal static class RequestOutcomes
+{
+    /// <summary>The length limit for the first segment of a path, which the client chooses.</summary>
+    private const int MaxSegmentLength = 32;
+
+    /// <summary>A client that disconnects sooner has usually lost interest, for example by following a link.</summary>
+    private static readonly TimeSpan MinHangDuration = TimeSpan.FromSeconds(1.5);
+
+    private static readonly Failure RedirectLoop =
+        new(FailureCause.RedirectLoop, "The redirect leads to the URL that was requested.");
+
+    private static readonly Failure EndpointRedirectLoop =
+        new(FailureCause.EndpointRedirectLoop, "The endpoint redirects to the URL that was requested.");
+
+    /// <summary>Returns the status code, or 0 if the client got no response.</summary>
+    public static int GetStatus(Exchange exchange) => HasResponse(exchange) ? exchange.Context.Response.StatusCode : 0;
+
+    /// <summary>Returns the <see cref="LocalReplyReason"/>, which includes an authorization server's hang.</summary>
+    public static string? GetReason(Exchange exchange, Failure? failure) =>
+        failure?.Cause == FailureCause.NoResponse && exchange.EndpointAddress is null
+            ? LocalReplyReason.AuthFailed
+            : exchange.Reason;
+
+    public static RequestView Describe(Exchange exchange, Failure? failure)
+    {
+        var path = exchange.Target.AsSpan().TrimStart('/');
+        var end = path.IndexOfAny('/', '?', ';');
+        var segment = path[..Math.Min(end < 0 ? path.Length : end, MaxSegmentLength)];
+        var printable = FailureLog.ToPrintable($"/{segment}");
+        return new RequestView(exchange.Time.GetUtcNow(), GetStatus(exchange), printable)
+        {
+            Route = exchange.Rule is { } rule
+                ? $"{FailureKey.GetKind(rule)}/{IngressNames.RemoveKind(rule.Route)}"
+                : null,
+            Reason = GetReason(exchange, failure),
+            Cause = failure?.Cause,
+            Endpoint = exchange.EndpointAddress,
+        };
+    }
+
+    /// <summary>Describes a status for which the request path has recorded no failure.</summary>
+    public static Failure DescribeStatus(Exchange exchange, int status) => exchange.Reason switch
+    {
+        null => new Failure(FailureCause.UpstreamStatus, $"The endpoint responded with status {status}."),
+        LocalReplyReason.Denied =>
+            new Failure(FailureCause.UpstreamStatus, $"The authorization server responded with status {status}."),
+        LocalReplyReason.NoBackend => Failure.InvalidBackend,
+        var reason => new Failure(reason, $"The proxy rejected the request with status {status}."),
+    };
+
+    /// <summary>Returns the failure that shows that the route is broken, or null if the request shows none.</summary>
+    public static Failure? FindFailure(Exchange exchange)
+    {
+        if (exchange.Reason is { } reason && !IndicatesBrokenRoute(reason))
+            return null;
+        if (!HasResponse(exchange))
+            return exchange.Failure is null ? FindHang(exchange) : RemoveIfCausedByClient(exchange, exchange.Failure);
+        if (IsRedirectLoop(exchange))
+            return exchange.HasEndpointResponse ? EndpointRedirectLoop : RedirectLoop;
+        // Applications often end a working WebSocket connection with a reset.
+        var failure = exchange.Upgrade is null ? exchange.Failure : null;
+        var status = exchange.Context.Response.StatusCode;
+        if (status >= StatusCodes.Status500InternalServerError)
+            failure = exchange.Failure ?? DescribeStatus(exchange, status);
+        return failure is null ? null : RemoveIfCausedByClient(exchange, failure);
+    }
+
+    /// <summary>Kestrel sets the status 499 for a request that is aborted before its response has started.</summary>
+    private static bool HasResponse(Exchange exchange) => exchange.HasEndpointResponse
+        || exchange.Context.Response.StatusCode != StatusCodes.Status499ClientClosedRequest;
+
+    private static Failure? FindHang(Exchange exchange)
+    {
+        var wasWaiting = exchange.EndpointAddress is not null || exchange.AuthMeters.Length > 0;
+        if (!wasWaiting || exchange.Framing.HasBody || exchange.Elapsed < MinHangDuration)
+            return null;
+        var server = exchange.EndpointAddress is null ? "authorization server" : "endpoint";
+        return new Failure(
+            FailureCause.NoResponse,
+            $"The client gave up after {exchange.Elapsed.TotalSeconds:0} s without a response from the {server}.");
+    }
+
+    /// <summary>
+    /// Returns whether a browser would get the same redirect again. A new cookie can end the loop, and so can another
+    /// query, unless the sign-in page itself requires a login.
+    /// </summary>
+    private static bool IsRedirectLoop(Exchange exchange)
+    {
+        var request = exchange.Context.Request;
+        var response = exchange.Context.Response;
+        if (response.StatusCode / 100 != 3 || !HttpMethods.IsGet(request.Method)
+            || response.Headers.Location is not [{ } location])
+            return false;
+        var origin = $"{request.Scheme}://{exchange.Host}";
+        var target = location.StartsWith(origin, StringComparison.Ordinal) ? location[origin.Length..] : location;
+        return exchange.Reason == LocalReplyReason.Denied
+            ? target.Split('?')[0] == exchange.RawTarget.Split('?')[0]
+            : target == exchange.RawTarget && response.Headers.SetCookie.Count == 0;
+    }
+
+    private static Failure? RemoveIfCausedByClient(Exchange exchange, Failure failure) =>
+        CanBeCausedByClient(exchange, failure) ? null : failure;
+
+    /// <summary>
+    /// Returns whether a <see cref="LocalReplyReason"/> describes the configuration or a server. All other replies are
+    /// intended, or any client can provoke them, for example by exceeding a limit or by forging <c>CDN-Loop</c>.
+    /// </summary>
+    private static bool IndicatesBrokenRoute(string reason) =>
+        reason is LocalReplyReason.NoBackend or LocalReplyReason.NoReadyPod or LocalReplyReason.PodFailed
+            or LocalReplyReason.TimedOut or LocalReplyReason.InvalidPolicy or LocalReplyReason.JwksUnavailable
+            or LocalReplyReason.AuthFailed or LocalReplyReason.Denied or LocalReplyReason.Failure
+            or LocalReplyReason.IdleTimeout;
+
+    private static bool CanBeCausedByClient(Exchange exchange, Failure failure) => failure.Cause switch
+    {
+        // The timeout includes the time that the client takes to send the request and to receive the response.
+        FailureCause.RouteTimeout => exchange.Framing.HasBody || exchange.HasEndpointResponse,
+        // A working endpoint can end the connection because of a slow or large body, or an unexpected upgrade.
+        FailureCause.ConnectionClosed or FailureCause.ConnectionReset or FailureCause.InvalidResponse =>
+            exchange.Framing.HasBody || exchange.Upgrade is not null,
+        FailureCause.BackendRemoved => true,
+        _ => false,
+    };
+}
