@@ -76,7 +76,7 @@ nav:
       - Your first BGP peer: getting-started/first-bgp-peer.md
       - Your first Ingress: getting-started/first-ingress.md
       - Your first Gateway: getting-started/first-gateway.md
-      - HTTPS with Let's Encrypt: getting-started/https.md
+      - HTTPS and a login: getting-started/https.md
       - Try the lab: getting-started/lab.md
   - Concepts:
       - IP address allocation: concepts/allocation.md

@@ -15,12 +15,12 @@ using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Tests.Integration.Proxy;
 
-/// <summary>Runs the real oauth2-proxy with the arguments and routes of docs/guides/external-auth.md.</summary>
+/// <summary>Runs the real oauth2-proxy with the tutorial's arguments and the routes of external-auth.md.</summary>
 public sealed class OAuth2ProxyTests : ProxyTest
 {
     private const string Host = "app.company-a.example";
 
-    /// <summary>The objects that the guide lists as prerequisites.</summary>
+    /// <summary>The objects that the guide lists as prerequisites. The listener has no TLS.</summary>
     private const string Prerequisites = """
         kind: GatewayClass
         metadata: {name: clarion}
@@ -28,7 +28,11 @@ public sealed class OAuth2ProxyTests : ProxyTest
         ---
         kind: Gateway
         metadata: {name: front, namespace: company-a}
-        spec: {gatewayClassName: clarion, listeners: [{name: http, port: 80, protocol: HTTP}]}
+        spec: {gatewayClassName: clarion, listeners: [{name: https, port: 80, protocol: HTTP}]}
+        ---
+        kind: Service
+        metadata: {name: oauth2-proxy, namespace: company-a}
+        spec: {ports: [{port: 4180}]}
         ---
         kind: Service
         metadata: {name: v1, namespace: company-a}
@@ -124,13 +128,13 @@ public sealed class OAuth2ProxyTests : ProxyTest
         providerServer = await TestBackend.StartAsync(provider.HandleAsync);
         backend = await TestBackend.StartAsync(RecordAsync);
         var objects = ReadDocumentedObjects(authPath);
-        var deployment = objects.Single(node => (string?)node["kind"] == "Deployment");
-        var arguments = deployment["spec"]!["template"]!["spec"]!["containers"]![0]!["args"]!.AsArray();
+        var arguments = File.ReadLines(Path.Combine(SourceTree.Root, "docs", "getting-started", "https.md"))
+            .Select(line => line.Trim()).Where(line => line.StartsWith("- --", StringComparison.Ordinal));
         var address = $"127.0.0.1:{FreePorts.Take(1)[0]}";
         oauth2Proxy = new Command(
             program,
             [
-                .. arguments.Select(argument => (string)argument!),
+                .. arguments.Select(argument => argument[2..]), "--email-domain=company-a.example",
                 $"--http-address={address}", $"--oidc-issuer-url=http://{providerServer.Endpoint}",
                 $"--client-id={OidcProvider.ClientId}", "--client-secret=secret", "--cookie-secret=0123456789abcdef",
             ]).Start();

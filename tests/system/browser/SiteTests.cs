@@ -62,6 +62,10 @@ public sealed class SiteTests(Chromium chromium, IngressFixture cluster)
 
         await Follow("#sites [href$=\"api.example.com\"]");
         await WaitForText("#tiles", @"5XX ERRORS\s+[1-9][\d.]*%");
+        await WaitForText("#tiles", @"RESPONSES\s+2xx\s\d+%, 5xx\s\d+%");
+        await WaitForText("#path", @"PODS\s+Degraded here");
+        await WaitForText(
+            "#failures", @"\d\d:\d\d:\d\d\s+502\s+PodFailed, ?ConnectionRefused\s+10.244.0.\d:1\s+/search");
         await WaitForText("#rules", @"Ingress/shop/api\s+HTTPS 443\s+/search\s+Forward\s+shop/search");
         await SaveScreenshot("small-site");
     }
@@ -73,7 +77,7 @@ public sealed class SiteTests(Chromium chromium, IngressFixture cluster)
             Backend("shop", "search"), Backend("wiki", "web"),
             Secret("blog", "tls", "blog.example.com", daysLeft: 74)));
 
-        // After the failed requests of other tests, a site stays Degraded until requests succeed again.
+        // After the failed requests of other tests, a site stays Degraded until enough requests succeed.
         await SendTrafficUntil("#sites", @"wiki.example.com\s+Up");
 
         // The documentation's image has full charts, which take five minutes.

@@ -247,7 +247,7 @@ internal sealed class RecordedApiServer : IAsyncDisposable
                 .Any(name => name is "HTTPRoute/shop/www" or "Ingress/shop/www (Ingress)"
                     or "Ingress/shop/sso (Ingress)")
             || (context.Request.Path.Value.EndsWith(ProxyFailuresView.Path, StringComparison.Ordinal)
-                && context.Request.Query.Count == 0))
+                && context.Request.Query.Keys.All(key => key == ProxyFailuresView.ChecksParameter)))
             kind = nameof(ProxyFailuresView);
         var isVipQuery = context.Request.Path.Value.EndsWith(":7948/proxy/status", StringComparison.Ordinal);
         if (isVipQuery)

@@ -22,7 +22,7 @@ public sealed class SiteCheckTests
     public async Task Named_site_gets_one_request(
         string arguments, int statusCode, string expectedRequest, int exitCode, string culprit)
     {
-        var (run, requests) = await CheckAsync($"{arguments} -o json", statusCode);
+        var (run, requests) = await CheckAsync($"{arguments} -o json", $"{statusCode}");
 
         Assert.True(exitCode == run.ExitCode, run.ToString());
         Assert.Equal(expectedRequest, string.Join(", ", requests));
@@ -31,19 +31,81 @@ public sealed class SiteCheckTests
         Assert.Equal(culprit, string.Join(", ", problems.Select(finding => finding!["object"]!["name"])));
     }
 
+    /// <param name="response">The status and the headers, separated by vertical bars.</param>
+    /// <param name="record">The YAML fields of the proxy's record, apart from its ID.</param>
+    [Theory]
+    [InlineData("401", "request: {}", ExitCode.Success, "^Result: +passed")]
+    [InlineData("404", "request: {}", ExitCode.Success, "^Result: +passed")]
+    [InlineData("302|Location: https://login.invalid/?token=1", "request: {reason: Denied}", ExitCode.Success,
+        "for https://login.invalid/, which was not opened")]
+    [InlineData("400", "request: {}", ExitCode.Inconclusive, "allowed hosts")]
+    [InlineData("403|Proxy-Status: clarion; details=\"SourceNotAllowed\"", "request: {}", ExitCode.Inconclusive,
+        "address at the proxy is 192.0.2.9")]
+    [InlineData("200", "request: {}, isAuthorized: true", ExitCode.ProblemFound,
+        "(?s)does not protect.*192.0.2.9.*Protection +degraded")]
+    [InlineData("307|Location: /", "request: {endpoint: '10.0.0.1:80'}, backend: 'shop/web:80'", ExitCode.ProblemFound,
+        "(?s)Service/shop/web +The application redirects.*Pods +down")]
+    [InlineData("301|Location: /", "request: {}", ExitCode.ProblemFound, "(?s)A rule redirects.*Rule +down")]
+    [InlineData("302|Location: /start", "request: {reason: Denied}", ExitCode.ProblemFound,
+        "(?s)The login redirects.*Protection +down.*Pods +ok")]
+    [InlineData("302|Location: https://login.invalid/|Set-Cookie: a=b; Secure", "request: {reason: Denied}",
+        ExitCode.ProblemFound, "cannot sign in")]
+    [InlineData("302|Location: http://web.shop.svc/", "request: {}", ExitCode.ProblemFound, "visitors cannot reach")]
+    [InlineData("500", "request: {reason: AuthFailed}", ExitCode.ProblemFound,
+        "(?s)auth-url.*Protection +down.*Pods +ok")]
+    [InlineData("502", "request: {cause: ConnectionRefused, endpoint: '10.0.0.1:8080'}, backend: 'shop/web:80'",
+        ExitCode.ProblemFound, @"Service/shop/web .*targetPort.*10\.0\.0\.1:8080")]
+    public async Task Response_and_the_record_of_the_proxy_decide_the_result(
+        string response, string record, int exitCode, string pattern)
+    {
+        var (run, _) = await CheckAsync("app.example", response, record);
+
+        Assert.True(exitCode == run.ExitCode, run.ToString());
+        Assert.Matches(pattern, run.Output);
+    }
+
     [Fact]
-    public async Task Refused_connection_is_reported_on_the_backend_Service()
+    public async Task Open_login_that_is_acknowledged_is_a_notice()
     {
         var (run, _) = await CheckAsync(
-            "app.example", 502, api => api.Modify("HTTPRoute", "app", route => route["metadata"]!["name"] = "www"));
+            "app.example", "200", "request: {}, isAuthorized: true",
+            api => api.Set("HTTPRoute/app/metadata/annotations", "{clarion-lb.dev/acknowledge: OpenLogin}"));
 
-        Assert.Matches(@"Service/shop/web .*Connection refused.*targetPort.*10\.0\.0\.1:8080", run.Output);
+        Assert.Matches("(?s)^Result: +passed.*notice .*does not protect", run.Output);
+    }
+
+    [Theory]
+    [InlineData("HTTPRoute", "apps", "sourceRanges: {allow: [10.0.0.0/8]}", ExitCode.ProblemFound, true)]
+    [InlineData("GRPCRoute", "app", "sourceRanges: {allow: [10.0.0.0/8]}", ExitCode.ProblemFound, true)]
+    [InlineData("HTTPRoute", "apq", "compression: {}", ExitCode.Success, true)]
+    [InlineData("HTTPRoute", "blog", "sourceRanges: {allow: [10.0.0.0/8]}", ExitCode.Success, false)]
+    public async Task Policy_whose_target_resembles_the_route_appears_in_the_check_of_its_site(
+        string kind, string name, string setting, int exitCode, bool isShown)
+    {
+        var (run, _) = await CheckAsync("app.example", "200", prepare: api => api.Add($$"""
+            {kind: TrafficPolicy, metadata: {name: guard, namespace: shop},
+             spec: {targetRefs: [{group: gateway.networking.k8s.io, kind: {{kind}}, name: {{name}} }], {{setting}} } }
+            """));
+
+        Assert.True(exitCode == run.ExitCode, run.ToString());
+        Assert.Equal(isShown, run.Output.Contains("TrafficPolicy/shop/guard", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Step_Rule_shows_the_first_of_two_rules_for_the_same_requests()
+    {
+        var (run, _) = await CheckAsync("app.example", "200", prepare: api => api.Set("HTTPRoute/app/spec/rules", """
+            [{filters: [{type: RequestRedirect, requestRedirect: {scheme: https}}]},
+              {backendRefs: [{name: web, port: 80}]}]
+            """));
+
+        Assert.Matches(@"Rule +ok +/ to a redirect \(HTTPRoute/shop/app\)\n", run.Output);
     }
 
     [Fact]
     public async Task Output_for_a_site_has_the_result_and_one_line_for_each_step()
     {
-        var (run, _) = await CheckAsync("app.example", 200);
+        var (run, _) = await CheckAsync("app.example", "200");
 
         Assert.Matches("(?s)^Result: +passed.*\n +DNS .*\n +Pods .*\n +Request +ok +GET .* returned 200", run.Output);
     }
@@ -63,14 +125,14 @@ public sealed class SiteCheckTests
     [Fact]
     public async Task Plain_check_lists_the_sites_and_sends_no_request()
     {
-        var (run, requests) = await CheckAsync("", 200);
+        var (run, requests) = await CheckAsync("", "200");
 
         Assert.Matches("SITE +STATE +CERTIFICATE.*\n +app.example", run.Output);
         Assert.Empty(requests);
     }
 
     private static async Task<(CliRun Run, string[] Requests)> CheckAsync(
-        string arguments, int statusCode, Action<RecordedApiServer>? prepare = null)
+        string arguments, string response, string record = "request: {}", Action<RecordedApiServer>? prepare = null)
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
@@ -78,17 +140,25 @@ public sealed class SiteCheckTests
         prepare?.Invoke(api);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
         var requests = new ConcurrentQueue<string>();
-        var server = ServeAsync(listener, statusCode, requests, stop.Token);
+        var records = new List<string>();
+        var server = ServeAsync(listener, response, OnRequest, stop.Token);
 
         var run = await RecordedCli.RunAsync(api, $"check {arguments}".TrimEnd());
 
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => server);
         return (run, [.. requests]);
+
+        void OnRequest(string request, string id)
+        {
+            requests.Enqueue(request);
+            records.Add($"{{id: '{id}', client: 192.0.2.9, {record}}}");
+            api.Set("ProxyFailuresView/n1/checkRequests", $"[{string.Join(", ", records)}]");
+        }
     }
 
     private static async Task ServeAsync(
-        TcpListener listener, int statusCode, ConcurrentQueue<string> requests, CancellationToken cancellation)
+        TcpListener listener, string response, Action<string, string> onRequest, CancellationToken cancellation)
     {
         while (true)
         {
@@ -98,9 +168,12 @@ public sealed class SiteCheckTests
             var lines = new List<string[]>();
             while (await reader.ReadLineAsync(cancellation) is { Length: > 0 } line)
                 lines.Add(line.Split(' ', ':'));
-            requests.Enqueue($"{lines[0][0]} {lines[0][1]} {lines.Single(line => line[0] == "Host")[2]}");
-            var response = $"HTTP/1.1 {statusCode} X\r\nContent-Length: 0\r\n\r\n";
-            await stream.WriteAsync(Encoding.ASCII.GetBytes(response), CancellationToken.None);
+            onRequest(
+                $"{lines[0][0]} {lines[0][1]} {lines.Single(line => line[0] == "Host")[2]}",
+                lines.Single(line => line[0] == "User-Agent")[2].Split('/')[1]);
+            var parts = response.Split('|');
+            string[] headers = [$"HTTP/1.1 {parts[0]} X", .. parts[1..], "Content-Length: 0", "", ""];
+            await stream.WriteAsync(Encoding.ASCII.GetBytes(string.Join("\r\n", headers)), CancellationToken.None);
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Clarion.CommandLine;
 
 namespace Clarion.Tests.Integration.Commands.Reading;
@@ -90,6 +91,48 @@ public sealed class UnservedObjectTests
 
         var denied = await RecordedCli.RunAsync(api.Forbid("pods/proxy"), "warnings");
         Assert.Contains("Only the recorded status", denied.Output, StringComparison.Ordinal);
+    }
+
+    /// <param name="report">The YAML fields of a proxy's report about the route of the site.</param>
+    [Theory]
+    [InlineData("failures: 4, total: 4, cause: NoResponse", 4, "Down.*Protection +ok.*Pods +down")]
+    [InlineData("failures: 16, total: 64, cause: UpstreamStatus", 1, "Degraded.*Pods +degraded")]
+    [InlineData("failures: 9, total: 9, cause: UpstreamStatus", 0, "Degraded.*Pods +degraded")]
+    [InlineData("failures: 9, total: 9, cause: InvalidResponse, reason: AuthFailed", 9, "Protection +down.*Pods +ok")]
+    [InlineData("failures: 9, total: 9, cause: RedirectLoop", 9, "Rule +down.*Pods +ok")]
+    [InlineData("failures: 9, total: 9, cause: InvalidPolicy, ageSeconds: 10", 9, "Protection +ok.*Pods +ok")]
+    [InlineData("failures: 9, total: 9, cause: UpstreamStatus, site: other.example", 0, "Pods +ok")]
+    public async Task State_of_a_site_follows_from_its_requests(string report, int consecutiveFailures, string pattern)
+    {
+        await using var api = await RecordedApiServer.StartAsync("gateways");
+        api.Set("HTTPRoute/www/spec/hostnames", "[a.example]")
+            .Set("HTTPRoute/www/spec/rules", "[{backendRefs: [{name: web, port: 80}]}]")
+            .Set("ProxyFailuresView/n1/consecutiveFailures", $"{{a.example: {consecutiveFailures}}}")
+            .Set("ProxyFailuresView/n1/failingRoutes", $"[{{route: HTTPRoute/shop/www, detail: Failed., {report}}}]");
+
+        Assert.Matches($"(?s){pattern}", (await RecordedCli.RunAsync(api, "explain a.example")).Output);
+    }
+
+    [Theory]
+    [InlineData("gateway-proxy", "controller-revision-hash: new", true)]
+    [InlineData("gateway-controller", "pod-template-hash: new", true)]
+    [InlineData("controller", "pod-template-hash: new", true)]
+    [InlineData("gateway-proxy", "other: label", false)]
+    public async Task Crashing_pod_of_a_new_revision_is_a_stuck_rollout(string component, string label, bool isStuck)
+    {
+        await using var api = await RecordedApiServer.StartAsync("gateways");
+        foreach (var pod in new[] { "controller-5b", "gateway-controller-7c", "gateway-proxy-1" })
+            api.Set($"Pod/{pod}/metadata/creationTimestamp", "2025-12-01T00:00:00Z");
+        api.Add($$"""
+            kind: Pod
+            metadata: {name: new, namespace: metallb-system, creationTimestamp: "2025-12-31T23:59:50Z",
+              labels: {app: metallb, component: {{component}}, {{label}} } }
+            status: {containerStatuses: [{lastState: {terminated: {exitCode: 2, message: Unknown option} } }]}
+            """);
+
+        var output = (await RecordedCli.RunAsync(api, "check --no-connect")).Output;
+
+        Assert.Equal(isStuck, Regex.IsMatch(output, $"problem .*rollout of {component} is stuck.*Unknown option"));
     }
 
     [Fact]

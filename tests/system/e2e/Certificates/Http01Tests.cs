@@ -8,18 +8,18 @@ using Clarion.Tests.E2E.Setup;
 namespace Clarion.Tests.E2E.Certificates;
 
 /// <summary>
-/// Follows the tutorials from the first Service to HTTPS. The script issue-certificate stands in for cert-manager and
-/// Let's Encrypt.
+/// Follows the tutorials from the first Service to a site with an HTTP-01 certificate. The script issue-certificate
+/// stands in for cert-manager and Let's Encrypt.
 /// </summary>
 [NeedsLabCluster]
 [SecondCluster]
-public sealed partial class HttpsTutorialTests(ClusterFixture fixture) : ClusterTest(fixture)
+public sealed partial class Http01Tests(ClusterFixture fixture) : ClusterTest(fixture)
 {
     private const string InstallationPage = "getting-started/installation.md";
     private const string ServicePage = "getting-started/first-service.md";
     private const string IngressPage = "getting-started/first-ingress.md";
     private const string GatewayPage = "getting-started/first-gateway.md";
-    private const string HttpsPage = "getting-started/https.md";
+    private const string IngressGuide = "guides/ingress.md";
 
     /// <summary>The IP that the tutorials show for both the Ingress and the Gateway.</summary>
     private const string SiteAddress = "10.89.0.201";
@@ -43,10 +43,9 @@ public sealed partial class HttpsTutorialTests(ClusterFixture fixture) : Cluster
         await RunBlock("kind: Ingress", IngressPage);
         await WaitForDocumentedOutput("kubectl get ingress", IngressPage);
         await WaitForDocumentedOutput("curl", IngressPage);
-        await RunBlock("clarion explain", IngressPage);
+        await RunBlock("clarion check", IngressPage);
 
-        await RunBlock("ingressClassName", HttpsPage);
-        await RunBlock("kubectl patch ingress", HttpsPage);
+        await RunBlock("kubectl patch ingress", IngressGuide);
         await IssueAndRenewCertificate("ingress/www", redirectStatus: 308);
         await RunBlock("kubectl delete", IngressPage);
 
@@ -63,8 +62,7 @@ public sealed partial class HttpsTutorialTests(ClusterFixture fixture) : Cluster
         await RunBlock("kind: Gateway", GatewayPage);
         await WaitForDocumentedOutput("kubectl get gateway", GatewayPage);
 
-        await RunBlock("gatewayHTTPRoute", HttpsPage);
-        await RunBlock("RequestRedirect", HttpsPage);
+        await RunShell("kubectl apply -f tests/system/e2e/Certificates/gateway.yaml");
         await IssueAndRenewCertificate("gateway/front", redirectStatus: 301);
     }
 
@@ -99,12 +97,14 @@ public sealed partial class HttpsTutorialTests(ClusterFixture fixture) : Cluster
             $"{redirectStatus} https://www.example.com/",
             $"{CurlPrelude}\ncurl -sS -o /dev/null -w '%{{http_code}} %{{redirect_url}}' http://www.example.com",
             seconds: 60);
+        var request =
+            $"{CurlPrelude}\ncurl -sSL -o /dev/null -w '%{{http_code}} %{{url_effective}}' http://www.example.com";
         await IssueCertificate(site);
-        await WaitForDocumentedOutput("secret/www-tls", HttpsPage);
+        await WaitForOutput("200 https://www.example.com/", request, seconds: 60);
 
         // The second certificate has a new CA, so curl no longer accepts the first one.
         await IssueCertificate(site);
-        await WaitForDocumentedOutput("secret/www-tls", HttpsPage);
+        await WaitForOutput("200 https://www.example.com/", request, seconds: 60);
     }
 
     /// <summary>Runs the script on the control plane's host, which reaches both the API server and the LAN.</summary>
