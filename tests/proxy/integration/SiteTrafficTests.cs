@@ -31,7 +31,8 @@ public sealed class SiteTrafficTests : ProxyTest
         await SendRawAsync($"GET / HTTP/1.1\r\nHost: {host}\r\nConnection: close\r\n\r\n");
         Traffic.Sample([port]);
 
-        Assert.Equal(site, Traffic.GetHistories().SingleOrDefault(history => history.Intervals is [{ Statuses: [.., 1] }])?.Site);
+        var counted = Traffic.GetHistories().SingleOrDefault(history => history.Intervals is [{ Statuses: [.., 1] }]);
+        Assert.Equal(site, counted?.Site);
         Assert.DoesNotContain(Traffic.GetHistories(), history => history.Site == "unknown.example");
     }
 

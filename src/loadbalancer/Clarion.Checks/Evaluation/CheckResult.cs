@@ -62,6 +62,7 @@ public sealed record CheckResult(IReadOnlyList<StepResult> Steps, CheckOutcome O
         if (Outcome == CheckOutcome.Inconclusive)
         {
             return Steps.FirstOrDefault(step => step.Reason == CheckReason.MtuBlackHole)
+                ?? Steps.FirstOrDefault(step => step is { Step: CheckStep.Request, Status: StepStatus.Inconclusive })
                 ?? Steps.FirstOrDefault(IsUnverified);
         }
 

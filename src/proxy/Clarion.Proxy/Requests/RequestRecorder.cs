@@ -66,11 +66,11 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
 
         // A request has no rule yet if the authorization server of the Gateway fails.
         var routes = statistics.FailingRoutes;
-        var key = new RouteKey("Gateway", exchange.Downstream.Gateway);
+        var key = new SiteRoute("Gateway", exchange.Downstream.Gateway);
         if (exchange.Rule is { } rule)
         {
             routes.RecordSuccess(key);
-            key = new RouteKey(FailureKey.GetKind(rule), rule.Route, site);
+            key = new SiteRoute(FailureKey.GetKind(rule), rule.Route, site);
         }
 
         if (failure is not null)

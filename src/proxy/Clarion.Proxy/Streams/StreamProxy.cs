@@ -58,7 +58,7 @@ internal sealed class StreamProxy(ProxyCapacity capacity, RequestStatistics stat
             {
                 var (socket, upstreamStream) = await upstream.ConnectAsync(
                     endpoint, null, isLastResort, CancellationToken.None, settings?.ConnectTimeout);
-                statistics.FailingRoutes.RecordSuccess(new RouteKey(GetKind(port, rule), rule.Route));
+                statistics.FailingRoutes.RecordSuccess(new SiteRoute(GetKind(port, rule), rule.Route));
                 if (await RelayAsync(client.Socket, endpoint, socket, upstreamStream) is { } failure)
                     LogFailure(port, rule, endpoint, failure);
                 return;
@@ -147,7 +147,7 @@ internal sealed class StreamProxy(ProxyCapacity capacity, RequestStatistics stat
     /// <summary>Reports a connection that reached no endpoint.</summary>
     private void Report(GatewayPort port, StreamRule rule, BackendEndpoint? endpoint, Failure failure)
     {
-        statistics.FailingRoutes.RecordFailure(new RouteKey(GetKind(port, rule), rule.Route), failure);
+        statistics.FailingRoutes.RecordFailure(new SiteRoute(GetKind(port, rule), rule.Route), failure);
         LogFailure(port, rule, endpoint, failure);
     }
 

@@ -40,7 +40,7 @@ internal sealed class FailingRoutes(TimeProvider time)
     private readonly Lock gate = new();
 
     /// <summary>The tracked routes. Only lookups are allowed without <see cref="gate"/>.</summary>
-    private readonly ConcurrentDictionary<RouteKey, History> histories = new();
+    private readonly ConcurrentDictionary<SiteRoute, History> histories = new();
 
     private readonly Dictionary<string, int> countsByNamespace = [];
 
@@ -58,7 +58,7 @@ internal sealed class FailingRoutes(TimeProvider time)
         }
     }
 
-    public void RecordSuccess(RouteKey key)
+    public void RecordSuccess(SiteRoute key)
     {
         if (count == 0 || !histories.TryGetValue(key, out var history))
             return;
@@ -71,7 +71,7 @@ internal sealed class FailingRoutes(TimeProvider time)
     }
 
     /// <param name="reason">The <see cref="LocalReplyReason"/>, or null if there is none.</param>
-    public void RecordFailure(RouteKey key, Failure failure, string? reason = null)
+    public void RecordFailure(SiteRoute key, Failure failure, string? reason = null)
     {
         var detail = FailureLog.ToPrintable(failure.Detail);
         lock (gate)
@@ -148,7 +148,7 @@ internal sealed class FailingRoutes(TimeProvider time)
         return true;
     }
 
-    private void Remove(KeyValuePair<RouteKey, History> entry)
+    private void Remove(KeyValuePair<SiteRoute, History> entry)
     {
         if (!histories.TryRemove(entry))
             return;
@@ -188,4 +188,4 @@ internal sealed class FailingRoutes(TimeProvider time)
 
 /// <summary>Identifies the traffic of a route. The kind and the name are those of <see cref="FailureKey"/>.</summary>
 /// <param name="Site">The site of the requests, or null for the connections of a stream route.</param>
-internal readonly record struct RouteKey(string Kind, string Name, string? Site = null);
+internal readonly record struct SiteRoute(string Kind, string Name, string? Site = null);

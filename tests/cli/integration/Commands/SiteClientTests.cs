@@ -115,7 +115,7 @@ public sealed class SiteClientTests
         },
     };
 
-    private static async Task<ServedCertificate> FetchCertificateAsync(
+    private static async Task<CertificateVerdict> FetchCertificateAsync(
         X509Certificate2 leaf, X509Certificate2Collection intermediates)
     {
         var response = await SendAsync("https", async stream =>

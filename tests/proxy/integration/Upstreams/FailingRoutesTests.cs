@@ -29,9 +29,9 @@ public sealed class FailingRoutesTests
         foreach (var item in events)
         {
             if (item == 'F')
-                routes.RecordFailure(new RouteKey("HTTPRoute", "a/www"), Failure.InvalidBackend);
+                routes.RecordFailure(new SiteRoute("HTTPRoute", "a/www"), Failure.InvalidBackend);
             else if (item == '.')
-                routes.RecordSuccess(new RouteKey("HTTPRoute", "a/www"));
+                routes.RecordSuccess(new SiteRoute("HTTPRoute", "a/www"));
             else
                 time.Advance(item == '-' ? FailingRoutes.ReportDuration : FailingRoutes.Lifetime);
         }
@@ -45,10 +45,10 @@ public sealed class FailingRoutesTests
         var time = new ManualTime();
         var routes = new FailingRoutes(time);
         for (var i = 0; i <= FailingRoutes.MaxRoutes; i++)
-            routes.RecordFailure(new RouteKey("HTTPRoute", $"{i}/www"), Failure.InvalidBackend);
+            routes.RecordFailure(new SiteRoute("HTTPRoute", $"{i}/www"), Failure.InvalidBackend);
         Assert.False(routes.IsComplete);
         time.Advance(FailingRoutes.Lifetime);
-        routes.RecordFailure(new RouteKey("HTTPRoute", "b/www"), Failure.InvalidBackend);
+        routes.RecordFailure(new SiteRoute("HTTPRoute", "b/www"), Failure.InvalidBackend);
         Assert.True(routes.IsComplete);
     }
 
@@ -57,17 +57,17 @@ public sealed class FailingRoutesTests
     {
         var routes = new FailingRoutes(new ManualTime());
         for (var i = 0; i < FailingRoutes.MaxRoutes; i++)
-            routes.RecordFailure(new RouteKey("HTTPRoute", $"a/{i}"), Failure.InvalidBackend);
+            routes.RecordFailure(new SiteRoute("HTTPRoute", $"a/{i}"), Failure.InvalidBackend);
         for (var i = 0; i < FailingRoutes.MinFailures; i++)
-            routes.RecordFailure(new RouteKey("HTTPRoute", "b/www"), Failure.InvalidBackend);
+            routes.RecordFailure(new SiteRoute("HTTPRoute", "b/www"), Failure.InvalidBackend);
         Assert.Equal("HTTPRoute/b/www", Assert.Single(routes.Find()).Route);
         Assert.False(routes.IsComplete);
 
         // A route that recovers makes room for another route of its namespace.
         for (var i = 0; i < FailingRoutes.HistoryLength; i++)
-            routes.RecordSuccess(new RouteKey("HTTPRoute", "a/0"));
+            routes.RecordSuccess(new SiteRoute("HTTPRoute", "a/0"));
         for (var i = 0; i < FailingRoutes.MinFailures; i++)
-            routes.RecordFailure(new RouteKey("HTTPRoute", "a/www"), Failure.InvalidBackend);
+            routes.RecordFailure(new SiteRoute("HTTPRoute", "a/www"), Failure.InvalidBackend);
         Assert.Equal(2, routes.Find().Count);
     }
 

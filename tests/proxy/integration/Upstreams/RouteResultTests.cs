@@ -165,7 +165,7 @@ public sealed partial class RouteResultTests : ProxyTest
     private static void RecordFailures(RequestStatistics statistics)
     {
         for (var i = 0; i < FailingRoutes.MinFailures; i++)
-            statistics.FailingRoutes.RecordFailure(new RouteKey("HTTPRoute", "a/www", "*"), Failure.InvalidBackend);
+            statistics.FailingRoutes.RecordFailure(new SiteRoute("HTTPRoute", "a/www", "*"), Failure.InvalidBackend);
     }
 
     /// <summary>Waits for the access log, which is written after the result, and returns FAILURES/TOTAL.</summary>

@@ -1,6 +1,5 @@
 using Clarion.Api.Meta;
 using Clarion.Api.Views;
-using Clarion.Inspection.Sites;
 using Clarion.Translation.Results;
 
 namespace Clarion.Inspection.Findings;
@@ -34,19 +33,6 @@ internal static class TrafficFindings
         (_, "EndpointRedirectLoop") => FindingReason.EndpointRedirectLoop,
         ("AuthFailed" or "Denied" or "JwksUnavailable" or "InvalidPolicy", _) => FindingReason.AuthFailing,
         _ => FindingReason.RequestsFailing,
-    };
-
-    /// <summary>Returns the step at which a finding about requests has occurred, or null for other findings.</summary>
-    public static PathStage? GetStage(Diagnostic finding) => finding.Code switch
-    {
-        nameof(FindingReason.NameLeadsElsewhere) => PathStage.Dns,
-        nameof(FindingReason.CertificateRejected) => PathStage.Certificate,
-        nameof(FindingReason.RedirectLoop) => PathStage.Rule,
-        nameof(FindingReason.AuthFailing) or nameof(FindingReason.OpenLogin) or nameof(FindingReason.SignInLoop)
-            or nameof(FindingReason.SignInCookieRejected) => PathStage.Protection,
-        nameof(FindingReason.RequestsFailing) or nameof(FindingReason.EndpointRedirectLoop)
-            or nameof(FindingReason.BackendUsesTls) or nameof(FindingReason.BackendOnLocalhost) => PathStage.Pods,
-        _ => null,
     };
 
     /// <summary>Reports an object if many of its latest requests failed on at least one proxy.</summary>

@@ -14,6 +14,19 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
     private readonly IReadOnlyList<ServedRule> rules = site.MainRules;
     private readonly CertificateSummary? certificate = site.Certificate;
 
+    /// <summary>Returns the step at which a finding about requests has occurred, or null for other findings.</summary>
+    public static PathStage? GetRequestStage(Diagnostic finding) => finding.Code switch
+    {
+        nameof(FindingReason.NameLeadsElsewhere) => PathStage.Dns,
+        nameof(FindingReason.CertificateRejected) => PathStage.Certificate,
+        nameof(FindingReason.RedirectLoop) => PathStage.Rule,
+        nameof(FindingReason.AuthFailing) or nameof(FindingReason.OpenLogin) or nameof(FindingReason.SignInLoop)
+            or nameof(FindingReason.SignInCookieRejected) => PathStage.Protection,
+        nameof(FindingReason.RequestsFailing) or nameof(FindingReason.EndpointRedirectLoop)
+            or nameof(FindingReason.BackendUsesTls) or nameof(FindingReason.BackendOnLocalhost) => PathStage.Pods,
+        _ => null,
+    };
+
     public TrafficPath Create()
     {
         var routeFindings = FindInRoutes().Select(cluster.Snapshot.WithNamespace).ToList();
@@ -57,7 +70,7 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
     }
 
     private static TrafficStep MarkIfRequestsFail(TrafficStep step) =>
-        step.Findings.Any(finding => TrafficFindings.GetStage(finding) is not null)
+        step.Findings.Any(finding => GetRequestStage(finding) is not null)
             ? step with { State = StepState.Down }
             : step;
 
@@ -78,7 +91,7 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
 
     private PathStage GetStage(Diagnostic finding) => finding.Code switch
     {
-        _ when TrafficFindings.GetStage(finding) is { } stage => stage,
+        _ when GetRequestStage(finding) is { } stage => stage,
         nameof(RoutingReason.AddressNotAssigned) or nameof(RoutingReason.AddressNotUsable)
             or nameof(FindingReason.ServiceClassMismatch) => PathStage.Address,
         nameof(FindingReason.GatewayPodsNotReady) or nameof(RoutingReason.NoProxyReady)

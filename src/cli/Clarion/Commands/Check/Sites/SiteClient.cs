@@ -25,7 +25,7 @@ internal sealed class SiteResponse(SiteRequest request)
     public bool IsConnected { get; set; }
 
     /// <summary>The server's certificate, or null if it has presented none.</summary>
-    public ServedCertificate? Certificate { get; set; }
+    public CertificateVerdict? Certificate { get; set; }
 
     /// <summary>The status code, or 0 if there is an <see cref="Error"/>.</summary>
     public int Status { get; set; }
@@ -114,7 +114,7 @@ internal sealed partial class SiteClient(TimeProvider time)
             RemoteCertificateValidationCallback = (_, _, chain, _) =>
             {
                 if (chain is { ChainElements.Count: > 0 })
-                    result.Certificate = ServedCertificate.Inspect(result.Request.Url.IdnHost, chain);
+                    result.Certificate = CertificateVerdict.Inspect(result.Request.Url.IdnHost, chain);
                 return result.Certificate is not null;
             },
         },

@@ -19,7 +19,7 @@ internal sealed record Visit(
     public PodPortState PodPort { get; init; }
 }
 
-/// <summary>The reason why a visit has sent no further request.</summary>
+/// <summary>How a visit has ended.</summary>
 internal enum VisitEnd
 {
     /// <summary>The last request has failed, or its response is not a redirect.</summary>

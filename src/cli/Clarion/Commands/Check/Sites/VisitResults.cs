@@ -40,7 +40,7 @@ internal sealed class VisitResults(IEnumerable<VisitEvaluator> evaluators)
 
         var isDown = visits.TrueForAll(visit => visit.Findings.Exists(item => item.Effect == DiagnosticEffect.Down));
         var findings = Findings.Where(finding => !IsExplained(finding, path, hasFailedAddress))
-            .ToLookup(TrafficFindings.GetStage);
+            .ToLookup(SitePath.GetRequestStage);
         var lines = visits.OrderBy(visit => visit.Findings.Count == 0).Select(visit => visit.Line);
         var requests = Findings.Where(finding => finding.Effect != DiagnosticEffect.None);
         return path with

@@ -7,19 +7,19 @@ namespace Clarion.Commands.Check.Sites;
 
 /// <summary>The result of verifying the certificates that a server has sent, without downloading any.</summary>
 /// <param name="Issuer">The issuer of the last certificate in the chain.</param>
-internal sealed record ServedCertificate(ChainState State, string Issuer)
+internal sealed record CertificateVerdict(ChainState State, string Issuer)
 {
     /// <summary>The extension with the proofs of Certificate Transparency (RFC 6962), which public CAs add.</summary>
     private const string TransparencyOid = "1.3.6.1.4.1.11129.2.4.2";
 
     /// <param name="chain">The chain that <c>SslStream</c> has built. Its extra store is what the server sent.</param>
-    public static ServedCertificate Inspect(string host, X509Chain chain)
+    public static CertificateVerdict Inspect(string host, X509Chain chain)
     {
         var built = chain.ChainElements.Select(element => element.Certificate).ToList();
         var leaf = built[0];
         var errors = chain.ChainStatus.Aggregate(X509ChainStatusFlags.NoError, (all, entry) => all | entry.Status);
         var isPartial = errors.HasFlag(X509ChainStatusFlags.PartialChain);
-        var result = new ServedCertificate(ChainState.Trusted, built[^1].Issuer);
+        var result = new CertificateVerdict(ChainState.Trusted, built[^1].Issuer);
         if (!leaf.MatchesHostname(host, allowWildcards: true, allowCommonName: false))
             return result with { State = ChainState.WrongName };
         if (errors.HasFlag(X509ChainStatusFlags.NotTimeValid))
@@ -28,7 +28,7 @@ internal sealed record ServedCertificate(ChainState State, string Issuer)
         // This machine can know an intermediate certificate that other clients lack.
         var intermediates = built.Skip(1).Where(certificate => certificate.Subject != certificate.Issuer);
         if (intermediates.FirstOrDefault(item => !chain.ChainPolicy.ExtraStore.Contains(item)) is { } unsent)
-            return new ServedCertificate(ChainState.MissingIntermediate, unsent.Subject);
+            return new CertificateVerdict(ChainState.MissingIntermediate, unsent.Subject);
         if (errors == X509ChainStatusFlags.NoError)
             return result;
         if (leaf.Issuer.Contains("(STAGING)", StringComparison.Ordinal))
@@ -42,7 +42,7 @@ internal sealed record ServedCertificate(ChainState State, string Issuer)
     }
 
     /// <summary>Decides an <see cref="ChainState.UnknownIssuer"/> if one of some Secrets contains the issuer.</summary>
-    public ServedCertificate FindIssuer(IEnumerable<Secret> secrets)
+    public CertificateVerdict FindIssuer(IEnumerable<Secret> secrets)
     {
         var issuer = secrets.SelectMany(secret => secret.Data?.Where(entry => entry.Key is "tls.crt" or "ca.crt") ?? [])
             .SelectMany(entry => Parse(entry.Value)).FirstOrDefault(certificate => certificate.Subject == Issuer);
