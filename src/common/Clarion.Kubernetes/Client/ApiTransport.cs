@@ -108,7 +108,8 @@ internal sealed class ApiTransport : IDisposable
         // SocketsHttpHandler takes the expected TLS server name only from the Host header.
         message.Headers.Host = configuration.TlsServerName;
         message.Headers.TryAddWithoutValidation("User-Agent", configuration.UserAgent);
-        message.Headers.TryAddWithoutValidation("Accept", "application/json");
+        // The kubelet rejects an upgrade that accepts only JSON.
+        message.Headers.TryAddWithoutValidation("Accept", request.IsUpgrade ? "*/*" : "application/json");
         if (token is not null)
             message.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
         else if (configuration.BasicCredentials is { } basic)

@@ -22,7 +22,8 @@ public sealed class SiteMistakeTests(ClusterFixture fixture) : ClusterTest(fixtu
         ("internal-redirect", "^RedirectUnreachable .*localhost:3000"),
         ("port-redirect", "^RedirectUnreachable .*:8005"), ("crash", "^RequestsFailing crash .*500"),
         ("cookie-loop", "^EndpointRedirectLoop .*Secure"), ("wrong-port", "^RequestsFailing app .*targetPort"),
-        ("wrong-name", "[Cc]ertificate"), ("no-certificate", "[Cc]ertificate"),
+        ("wrong-name", "^InvalidCertificateRef .*does not cover"),
+        ("no-certificate", "^CertificateRejected .*has no certificate"),
         ("rule-loop", "^RedirectLoop rule-loop "), ("route-loop", "^RedirectLoop route-loop "),
         ("allow-list", "^SiteUnverified .*address at the proxy is 10.89.0.100"),
         ("auth-path", "^AuthFailing auth-path .*404.*auth-url"), ("sign-in-loop", "^SignInLoop sign-in-loop "),
@@ -36,7 +37,7 @@ public sealed class SiteMistakeTests(ClusterFixture fixture) : ClusterTest(fixtu
     private static readonly (string Site, string Finding, bool Passes)[] Exceptions =
     [
         ("api-401", "^$", true), ("api-404", "^$", true), ("password", "^$", true), ("outside-login", "^$", true),
-        ("cdn", "", true), ("private-ca", "^CertificateRejected .*private CA", true),
+        ("cdn", "CDN or tunnel", true), ("private-ca", "^CertificateRejected .*private CA", true),
         ("open-login", "^OpenLogin open-login ", false), ("half-login", "^OpenLogin half-login .*port 443", false),
         ("misspelled", "^TargetNotFound misspelled ", false),
     ];

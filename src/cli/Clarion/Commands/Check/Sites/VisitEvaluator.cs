@@ -238,6 +238,7 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
         {
             // Steps 2 to 5 judge the path to the IP.
             { IsConnected: false } => Doubt("This machine cannot connect to the IP.", "Run the check on a client."),
+            { Status: 0, Certificate: null } when LacksHttps(last.Request.Url) => DescribeMissingCertificate(),
             { Status: 0, Record: null } when mayNeedCertificate => Doubt("The host may require a client certificate."),
             { Status: 0 or >= 500, Reason: not ("RateLimited" or "ConnectionLimited") } => DescribeFailure(),
             { Status: < 400 or 401 } => null,
@@ -258,6 +259,20 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
                 "The application rejects the request.", "Check its allowed hosts, and whether its port expects TLS."),
             _ => Doubt("The application rejects the request."),
         };
+    }
+
+    private bool LacksHttps(Uri url) => url.Scheme == "https"
+        && Site.Find(view, url.IdnHost)?.Rules.All(rule => rule.Protocol == ServedProtocol.Http) == true;
+
+    private Diagnostic DescribeMissingCertificate()
+    {
+        var finding = Fail(FindingReason.CertificateRejected, last, $"{Describe()}. The host has no certificate.") with
+        {
+            Fix = "List the host in spec.tls or on an HTTPS listener, or remove the redirect to HTTPS.",
+        };
+        return IsBehindOtherProxy
+            ? ToNotice(finding) with { Fix = "The CDN or tunnel must terminate TLS, and be a trusted proxy." }
+            : finding;
     }
 
     private Diagnostic DescribeFailure()
