@@ -21,6 +21,12 @@ public readonly record struct IpAddress(IpFamily Family, UInt128 Value) : ICompa
     /// <summary>Whether this is a loopback address (127.0.0.0/8 or ::1).</summary>
     public bool IsLoopback => Family == IpFamily.IPv4 ? (uint)(Value >> 24) == 127 : Value == 1;
 
+    /// <summary>Whether the address is in a range for private networks (RFC 1918, RFC 6598 and RFC 4193).</summary>
+    public bool IsPrivate => Family == IpFamily.IPv4
+        ? ((byte)(Value >> 24), (byte)(Value >> 16)) is (10, _) or (100, >= 64 and < 128) or (172, >= 16 and < 32)
+            or (192, 168)
+        : (byte)(Value >> 120) is 0xfc or 0xfd;
+
     /// <summary>Whether this is an IPv6 link-local address (fe80::/10, RFC 4291, section 2.5.6).</summary>
     public bool IsLinkLocal => Family == IpFamily.IPv6 && (uint)(Value >> 118) == 0xfe80 >> 6;
 

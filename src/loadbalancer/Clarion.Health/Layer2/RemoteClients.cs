@@ -8,15 +8,6 @@ namespace Clarion.Health.Layer2;
 /// </summary>
 internal static class RemoteClients
 {
-    /// <summary>The ranges of RFC 1918 and RFC 6598, which isolated networks use.</summary>
-    private static readonly ImmutableArray<Prefix> PrivateRanges =
-    [
-        Prefix.Create(IpAddress.ParseOrThrow("10.0.0.0"), 8),
-        Prefix.Create(IpAddress.ParseOrThrow("100.64.0.0"), 10),
-        Prefix.Create(IpAddress.ParseOrThrow("172.16.0.0"), 12),
-        Prefix.Create(IpAddress.ParseOrThrow("192.168.0.0"), 16),
-    ];
-
     /// <summary>
     /// Returns whether the source ranges admit other subnets or, without source ranges, whether the IP is public or its
     /// subnet has a router.
@@ -30,7 +21,7 @@ internal static class RemoteClients
             return true;
         if (sourceRanges.TrueForAll(ranges => ranges.Count > 0))
             return false;
-        return !PrivateRanges.Any(range => range.Contains(address.Address)) || cluster.Routers.Any(
+        return address.Address is not { Family: IpFamily.IPv4, IsPrivate: true } || cluster.Routers.Any(
             router => router.Family == IpFamily.IPv4 && link.IsOnLink(router));
     }
 

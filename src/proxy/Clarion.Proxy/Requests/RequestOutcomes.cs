@@ -12,6 +12,9 @@ internal static class RequestOutcomes
     /// <summary>The length limit for the first segment of a path, which the client chooses.</summary>
     private const int MaxSegmentLength = 32;
 
+    /// <summary>The size in bytes up to which a request body fits into the buffers of any server.</summary>
+    private const int MaxSmallBodyLength = 16 * 1024;
+
     /// <summary>A client that disconnects sooner has usually lost interest, for example by following a link.</summary>
     private static readonly TimeSpan MinHangDuration = TimeSpan.FromSeconds(1.5);
 
@@ -20,6 +23,11 @@ internal static class RequestOutcomes
 
     private static readonly Failure EndpointRedirectLoop =
         new(FailureCause.EndpointRedirectLoop, "The endpoint redirects to the URL that was requested.");
+
+    private static readonly Failure UntrustedProxyLoop = new(
+        FailureCause.RedirectLoop,
+        "A tunnel or proxy in front terminates TLS, but is not in clientIP.trustedProxies, so its visitors are "
+        + "redirected to HTTPS again.");
 
     /// <summary>Returns the status code, or 0 if the client got no response.</summary>
     public static int GetStatus(Exchange exchange) => HasResponse(exchange) ? exchange.Context.Response.StatusCode : 0;
@@ -60,6 +68,8 @@ internal static class RequestOutcomes
     /// <summary>Returns the failure that shows that the route is broken, or null if the request shows none.</summary>
     public static Failure? FindFailure(Exchange exchange)
     {
+        if (exchange.Reason == LocalReplyReason.HttpsRedirect && IsFromHttpsProxy(exchange))
+            return UntrustedProxyLoop;
         if (exchange.Reason is { } reason && !IndicatesBrokenRoute(reason))
             return null;
         if (!HasResponse(exchange))
@@ -77,6 +87,11 @@ internal static class RequestOutcomes
     /// <summary>Kestrel sets the status 499 for a request that is aborted before its response has started.</summary>
     private static bool HasResponse(Exchange exchange) => exchange.HasEndpointResponse
         || exchange.Context.Response.StatusCode != StatusCodes.Status499ClientClosedRequest;
+
+    /// <summary>Any client can send the header, so it counts only if it comes from a private network.</summary>
+    private static bool IsFromHttpsProxy(Exchange exchange) =>
+        exchange.ReceivedHeaders[ForwardedHeaders.Proto.Text] == "https"
+        && IpAddress.From(exchange.Downstream.Peer.Value).IsPrivate;
 
     private static Failure? FindHang(Exchange exchange)
     {
@@ -101,10 +116,13 @@ internal static class RequestOutcomes
             || response.Headers.Location is not [{ } location])
             return false;
         var origin = $"{request.Scheme}://{exchange.Host}";
-        var target = location.StartsWith(origin, StringComparison.Ordinal) ? location[origin.Length..] : location;
+        var target = location.AsSpan(location.StartsWith(origin, StringComparison.Ordinal) ? origin.Length : 0);
         return exchange.Reason == LocalReplyReason.Denied
-            ? target.Split('?')[0] == exchange.RawTarget.Split('?')[0]
-            : target == exchange.RawTarget && response.Headers.SetCookie.Count == 0;
+            ? RemoveQuery(target).SequenceEqual(RemoveQuery(exchange.RawTarget))
+            : target.SequenceEqual(exchange.RawTarget) && response.Headers.SetCookie.Count == 0;
+
+        static ReadOnlySpan<char> RemoveQuery(ReadOnlySpan<char> url) =>
+            url.IndexOf('?') is >= 0 and var index ? url[..index] : url;
     }
 
     private static Failure? RemoveIfCausedByClient(Exchange exchange, Failure failure) =>
@@ -126,7 +144,8 @@ internal static class RequestOutcomes
         FailureCause.RouteTimeout => exchange.Framing.HasBody || exchange.HasEndpointResponse,
         // A working endpoint can end the connection because of a slow or large body, or an unexpected upgrade.
         FailureCause.ConnectionClosed or FailureCause.ConnectionReset or FailureCause.InvalidResponse =>
-            exchange.Framing.HasBody || exchange.Upgrade is not null,
+            exchange is { IsUploading: true } or { Upgrade: not null }
+                or { Framing: { IsChunked: true } or { Length: > MaxSmallBodyLength } },
         FailureCause.BackendRemoved => true,
         _ => false,
     };

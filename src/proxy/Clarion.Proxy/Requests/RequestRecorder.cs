@@ -20,11 +20,23 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
         RecordFailures(exchange);
         var failure = RequestOutcomes.FindFailure(exchange);
         if (exchange.Listener is { } listener)
-            RecordResult(exchange, SiteNames.Find(listener, exchange.Rule, exchange.RoutableRequest.Host), failure);
+            RecordResult(exchange, FindSite(exchange, listener, failure), failure);
         RecordCheck(exchange, failure ?? exchange.Failure);
         RecordDroppedHeader(exchange);
         if (accessLog is not null && exchange.Rule is not { IsUnlogged: true })
             AccessLog.Write(accessLog, exchange);
+    }
+
+    /// <summary>A request has no rule yet if the authorization server of the Gateway fails.</summary>
+    private static string FindSite(Exchange exchange, GatewayListener listener, Failure? failure)
+    {
+        var rule = exchange.Rule;
+        if (rule is null && failure is not null)
+            rule = FindRule(listener, exchange.RoutableRequest.Host.ToString());
+        return SiteNames.Find(listener, rule, exchange.RoutableRequest.Host);
+
+        static HttpRule? FindRule(GatewayListener listener, string host) =>
+            listener.Rules.FirstOrDefault(rule => rule.Hostnames.Contains(host));
     }
 
     private static FailureKey CreateKey(Exchange exchange, Failure failure)

@@ -39,4 +39,10 @@ public sealed class IpAddressTests
     [InlineData("::ffff:10.0.0.1")]
     [InlineData("10.0.0.0/8")]
     public void Invalid_or_ambiguous_text_is_rejected(string text) => Assert.False(IpAddress.TryParse(text, out _));
+
+    [Theory]
+    [InlineData("10.0.0.0 100.64.0.0 100.127.255.255 172.16.0.0 172.31.255.255 192.168.0.1 fc00:: fdff::1", true)]
+    [InlineData("11.0.0.0 100.63.255.255 100.128.0.0 172.15.0.0 172.32.0.0 192.169.0.0 fe80::1 ::a00:1", false)]
+    public void Only_the_ranges_for_private_networks_are_private(string addresses, bool isPrivate) =>
+        Assert.All(addresses.Split(' '), text => Assert.Equal(isPrivate, IpAddress.ParseOrThrow(text).IsPrivate));
 }

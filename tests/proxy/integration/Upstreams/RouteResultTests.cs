@@ -147,6 +147,7 @@ public sealed partial class RouteResultTests : ProxyTest
     [Theory]
     [InlineData("GET / HTTP/1.1\r\nHost: a\r\n\r\n", "4/4")]
     [InlineData("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\nx", Unchanged)]
+    [InlineData("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\nxy", "4/4")]
     [InlineData("GET / HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n", Unchanged)]
     public async Task Closed_connection_is_a_failure_unless_the_endpoint_may_have_rejected_a_body_or_an_upgrade(
         string request, string expected)

@@ -13,10 +13,13 @@ public sealed class LoginTutorialTests(ClusterFixture fixture) : ClusterTest(fix
 {
     private const string Page = "getting-started/https.md";
     private const string SiteAddress = "10.89.0.250";
-    private const string ProviderAddress = "10.89.0.100:8080";
+    private const string ProviderAddress = "10.89.0.2:8080";
 
     /// <summary>The start of the page of the image that stands in for nginx. The page repeats the request.</summary>
     private const string ApplicationPage = "Hostname: app-";
+
+    /// <summary>The host that both the pods and the client can reach.</summary>
+    private static readonly LabHost ControlPlane = new("cp");
 
     private readonly string folder = Directory.CreateTempSubdirectory("clarion-login-").FullName;
 
@@ -34,7 +37,7 @@ public sealed class LoginTutorialTests(ClusterFixture fixture) : ClusterTest(fix
         Assert.Contains(
             ApplicationPage, await BrowseAsync("https://ann:YOUR_PASSWORD@app.example.com"), StringComparison.Ordinal);
 
-        await using var provider = Client.CreateCommand(
+        await using var provider = ControlPlane.CreateCommand(
             $"{SourceTree.Root}/tests/system/e2e/Sites/start-provider", folder, ProviderAddress).Start();
         await RunBlock("kind: Deployment");
         await RunBlock("kubectl annotate");
@@ -59,6 +62,7 @@ public sealed class LoginTutorialTests(ClusterFixture fixture) : ClusterTest(fix
             set -e
             mkdir {folder}/root
             cp --dereference {TestTools.GetPath("oauth2-proxy")} {folder}/root/oauth2-proxy
+            cp --dereference --parents /lib*/ld-linux*.so.? {folder}/root
             tests/rigs/cluster/cluster image quay.io/oauth2-proxy/oauth2-proxy:v7.15.1 --rootfs {folder}/root \
                 --entrypoint /oauth2-proxy
             """);
@@ -78,7 +82,7 @@ public sealed class LoginTutorialTests(ClusterFixture fixture) : ClusterTest(fix
         await RunShell(SchemalessCrd.CreateInstallScript("cert-manager.io", "Certificate", "Namespaced"));
         var step = RunBlock("kind: Certificate");
         await RunShell("kubectl wait --for=create certificate/wildcard -n clarion-gateway --timeout=60s");
-        await RunShell($"nsenter --net={new LabHost("cp").NetworkNamespace} "
+        await RunShell($"nsenter --net={ControlPlane.NetworkNamespace} "
             + $"tests/system/e2e/Certificates/issue-certificate certificate/wildcard {SiteAddress} {folder}/ca.crt");
         await step;
     }
@@ -96,6 +100,9 @@ public sealed class LoginTutorialTests(ClusterFixture fixture) : ClusterTest(fix
             + $"-w '%{{http_code}}' http://{address} -H 'Host: tunnel.example.com' -H 'X-Forwarded-Proto: https' "
             + "-H 'CF-Connecting-IP: 203.0.113.7'";
         await WaitForOutput("308", request);
+        await WaitForOutput(
+            "RedirectLoop", $"{request} >/dev/null; {{ clarion warnings -o json || true; }} "
+                + "| jq -r '.warnings[] | select(.object.name == \"tunnel\") | .finding.code'");
 
         await RunBlock("CF-Connecting-IP");
         await RunShell($"sed -i '/^ingress:/a \\  defaultPolicy: clarion-gateway/tunnel' {folder}/values.yaml");

@@ -30,6 +30,7 @@ public sealed class SiteMistakeTests(ClusterFixture fixture) : ClusterTest(fixtu
         ("no-login-site", "^RedirectUnreachable .*login.example.com"),
         ("lost-cookie", "^SignInCookieRejected .*http://lost-cookie"),
         ("no-chain", "^CertificateRejected .*without the intermediate"),
+        ("dns-typo", "^NameLeadsElsewhere .*10.89.0.25,"), ("no-pods", ""),
         ("elsewhere", "^NameLeadsElsewhere .*old-controller"),
     ];
 

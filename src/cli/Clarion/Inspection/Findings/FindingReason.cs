@@ -175,7 +175,8 @@ internal static class FindingReasons
             "Redirect HTTP to HTTPS before the login, and set the login server's cookie domain to the site's domain."),
         FindingReason.RedirectLoop => (
             "A rule redirects to a URL that it also matches, so the redirects never end.",
-            "Correct the redirect's target. Attach a redirect to HTTPS only to the HTTP listener, with sectionName."),
+            "Correct the redirect's target. Attach a redirect to HTTPS only to the HTTP listener, with sectionName. "
+            + "Behind a tunnel or a CDN, set clientIP.trustedProxies in a TrafficPolicy."),
         FindingReason.EndpointRedirectLoop => (
             "The application redirects endlessly, often because it receives HTTP from the proxy and requires HTTPS.",
             "Make the application trust X-Forwarded-Proto from the proxy, or turn off its redirect to HTTPS."),

@@ -42,15 +42,17 @@ internal static class TrafficPolicyFindings
 
     /// <summary>
     /// Returns the findings of the policies whose target does not exist and resembles one of some objects. Such a
-    /// finding is an error only if the policy has an access control.
+    /// finding is an error only if the policy has an access control and the objects have no login.
     /// </summary>
-    public static IEnumerable<Diagnostic> FindMisdirected(GatewayView view, IReadOnlyList<ObjectId> objects) =>
+    public static IEnumerable<Diagnostic> FindMisdirected(
+        GatewayView view, IReadOnlyList<ObjectId> objects, bool hasLogin) =>
         from policy in view.TrafficPolicies
         from problem in view.Served.Find(policy.Metadata.Key.ToObjectId("TrafficPolicy"))?.Problems ?? []
         where problem is { Code: nameof(RoutingReason.TargetNotFound), Related.IsEmpty: false }
         let intended = objects.FirstOrDefault(id => Resembles(view, problem.Related, id))
         where !intended.IsEmpty
-        let protects = policy.Spec is not { SourceRanges: null, BasicAuth: null, Jwt: null, ExternalAuth: null }
+        let protects = !hasLogin
+            && policy.Spec is not { SourceRanges: null, BasicAuth: null, Jwt: null, ExternalAuth: null }
         select new Diagnostic(
             RoutingReasons.Catalog[RoutingReason.TargetNotFound],
             $"{problem.Message} The policy therefore does not apply to {intended}.")
@@ -72,8 +74,10 @@ internal static class TrafficPolicyFindings
                 && missing.Kind == existing.Kind && missing.Name == existing.Name;
         }
 
+        // A suggestion can also be a much longer name with the same prefix, which is another object.
         return missing.Kind == existing.Kind
-            ? SpellingSuggestions.FindClosestMatch(missing.Name, [existing.Name]) is not null
+            ? existing.Name.Length <= missing.Name.Length + 2
+                && SpellingSuggestions.FindClosestMatch(missing.Name, [existing.Name]) is not null
             : missing.Name == existing.Name;
     }
 

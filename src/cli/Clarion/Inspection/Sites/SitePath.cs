@@ -158,7 +158,8 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
            where GetStage(finding) != PathStage.Certificate || certificate is { IsDefault: true }
            select finding,
         .. TrafficPolicyFindings.FindDenials(view, site.Rules),
-        .. TrafficPolicyFindings.FindMisdirected(view, [.. site.Routes.Select(route => route.Id), .. owners]),
+        .. TrafficPolicyFindings.FindMisdirected(
+            view, [.. site.Routes.Select(route => route.Id), .. owners], rules.All(rule => rule.RequiresIdentity)),
         .. GatewayFindings.FindForBackends(view, view.Served.GetBackends(rules).Select(entry => entry.Name)),
     ];
 

@@ -51,6 +51,7 @@ public sealed class SiteCheckTests
     [InlineData("302|Location: https://login.invalid/|Set-Cookie: a=b; Secure", "request: {reason: Denied}",
         ExitCode.ProblemFound, "cannot sign in")]
     [InlineData("302|Location: http://web.shop.svc/", "request: {}", ExitCode.ProblemFound, "visitors cannot reach")]
+    [InlineData("302|Location: http://web.shop/a;id=1", "request: {}", ExitCode.ProblemFound, "/a, which visitors")]
     [InlineData("500", "request: {reason: AuthFailed}", ExitCode.ProblemFound,
         "(?s)auth-url.*Protection +down.*Pods +ok")]
     [InlineData("502", "request: {cause: ConnectionRefused, endpoint: '10.0.0.1:8080'}, backend: 'shop/web:80'",
@@ -62,6 +63,18 @@ public sealed class SiteCheckTests
 
         Assert.True(exitCode == run.ExitCode, run.ToString());
         Assert.Matches(pattern, run.Output);
+    }
+
+    [Fact]
+    public async Task Earlier_failures_make_the_check_of_a_site_that_responds_inconclusive()
+    {
+        var (run, _) = await CheckAsync("app.example", "200", prepare: api => api
+            .Set("ProxyFailuresView/n1/consecutiveFailures", "{app.example: 9}")
+            .Set("ProxyFailuresView/n1/failingRoutes", """
+                [{route: HTTPRoute/shop/app, failures: 9, total: 9, ageSeconds: 0, cause: ReadTimeout, detail: Late.}]
+                """));
+
+        Assert.Matches("(?s)^Result: +inconclusive.*9 of the last 9.*check it again", run.Output);
     }
 
     [Fact]

@@ -33,12 +33,11 @@ internal sealed record CertificateVerdict(ChainState State, string Issuer)
             return result;
         if (leaf.Issuer.Contains("(STAGING)", StringComparison.Ordinal))
             return result with { State = ChainState.StagingCa };
-        if (!isPartial || built.Count > 1)
-            return result with { State = ChainState.PrivateCa };
-
-        // A public CA never signs a server's certificate with its root.
-        var isPublic = leaf.Extensions[TransparencyOid] is not null;
-        return result with { State = isPublic ? ChainState.MissingIntermediate : ChainState.UnknownIssuer };
+        if ((errors & ~(X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot)) != 0)
+            return result with { State = ChainState.Invalid };
+        if (isPartial && leaf.Extensions[TransparencyOid] is not null)
+            return result with { State = ChainState.MissingIntermediate };
+        return result with { State = isPartial && built.Count == 1 ? ChainState.UnknownIssuer : ChainState.PrivateCa };
     }
 
     /// <summary>Decides an <see cref="ChainState.UnknownIssuer"/> if one of some Secrets contains the issuer.</summary>
@@ -83,4 +82,7 @@ internal enum ChainState
     StagingCa,
     WrongName,
     NotTimeValid,
+
+    /// <summary>The chain has another error, such as a wrong signature.</summary>
+    Invalid,
 }

@@ -126,19 +126,23 @@ internal sealed class SiteCheck
         var evidence = new VisitEvidence(session, cluster.Snapshot, view, cancellationToken);
         report.Gaps.AddRange(await evidence.AddRecordsAsync(visits.SelectMany(list => list)));
 
-        var findings = sites.SelectMany(entry => entry.Path.Findings).Distinct();
-        report.Findings.AddRange(Finding.FindCauses(cluster, view, findings));
-        foreach (var ((site, path), siteVisits) in sites.Zip(visits))
+        var findings = new List<Diagnostic>();
+        foreach (var ((site, observedPath), siteVisits) in sites.Zip(visits))
         {
             var completed = await Task.WhenAll(siteVisits.Select(evidence.CompleteAsync));
-            var results = new VisitResults(completed.Select(visit => CreateEvaluator(site, path, visit)));
-            var subject = CheckedSubject.ForSite(site.Host, [EvaluatePath(path), .. results.Steps]);
+            var results = new VisitResults(completed.Select(visit => CreateEvaluator(site, observedPath, visit)));
+            var (path, doubts) = results.ReassessEarlierFailures(observedPath);
+            var subject = CheckedSubject.ForSite(site.Host, [EvaluatePath(path), .. results.Steps, .. doubts]);
+            if (IsScaledToZero(path) && subject.Result.Outcome != CheckOutcome.Failed)
+                subject = subject.AsScaledToZero();
             report.Subjects.Add(subject with { Service = path.Services is [var service, ..] ? service.Name : null });
+            findings.AddRange(path.Findings);
             report.Findings.AddRange(results.FindUnexplained(path, hasFailedAddress));
             if (argument is not null)
                 report.Sections.AddRange(PathSections.Create($"{argument}", results.AddTo(path, hasFailedAddress)));
         }
 
+        report.Findings.InsertRange(0, Finding.FindCauses(cluster, view, findings.Distinct()));
         if (argument is null)
             report.Sections.Add(PathSections.CreateSitesTable(cluster, view, sites.Select(entry => entry.Site)));
         report.Gaps.AddRange(view.ReadErrors);
@@ -150,6 +154,9 @@ internal sealed class SiteCheck
         if (connects && sites.Count > MaxSites)
             report.Gaps.Add($"Requests were sent to only {MaxSites} of the {sites.Count} sites.");
     }
+
+    private static bool IsScaledToZero(TrafficPath path) =>
+        path.Steps.Any(step => step is { Stage: PathStage.Pods, State: StepState.Idle });
 
     private static StepResult EvaluatePath(TrafficPath path)
     {
@@ -187,8 +194,7 @@ internal sealed class SiteCheck
     private async Task<Visit[]> VisitAllAsync(
         Site site, TrafficPath path, SiteVisitor visitor, CancellationToken cancellationToken)
     {
-        // A workload that was scaled to zero cannot respond.
-        if (path.Steps.Any(step => step is { Stage: PathStage.Pods, State: StepState.Idle }))
+        if (IsScaledToZero(path))
             return [];
 
         var rules = site.Rules.Where(rule => argument?.Scheme != "http" || rule.Protocol == ServedProtocol.Http)
@@ -198,7 +204,7 @@ internal sealed class SiteCheck
         var starts = rules.DistinctBy(rule => (rule.Owner, rule.Port))
             .Union(logins.DistinctBy(rule => (rule.Owner, rule.Port, rule.Route)).Take(MaxLoginRules));
         var otherAddresses = path.ResolvedAddresses.Except(site.GetAddresses(view))
-            .Where(address => !cluster.Snapshot.FindOwner(address).IsEmpty).Take(1).ToList();
+            .Where(address => address.IsPrivate || !cluster.Snapshot.FindOwner(address).IsEmpty).Take(1).ToList();
         return await Task.WhenAll(
             from rule in starts
             from address in IpAddress.ParseDistinct(view.GetAddresses(rule.Owner)).Concat(otherAddresses)

@@ -1,4 +1,3 @@
-using System.Net;
 using Clarion.Inspection.Sites;
 using Clarion.Translation.Views;
 
@@ -94,12 +93,15 @@ internal sealed class SiteVisitor(ClusterSnapshot snapshot, GatewayView view, Ti
         var own = resolved.Intersect(IpAddress.ParseDistinct(view.Owners.SelectMany(view.GetAddresses))).ToList();
         if (resolved.Length == 0 && site is { Host: not ServedRule.AnyHost })
             own.AddRange(site.GetAddresses(view));
-        var isInternal = resolved.Length == 0
-            ? !host.Contains('.') || $"{host}.".Contains(".svc.", StringComparison.Ordinal) || host == "0.0.0.0"
-            : resolved.All(IsInternal);
+        var isInternal = resolved.Length == 0 ? IsInternal(host) : resolved.All(IsInternal);
         return (own, isInternal ? VisitEnd.InternalHost : VisitEnd.OutsideHost);
     }
 
-    private bool IsInternal(IpAddress address) => IPAddress.IsLoopback(address.ToIPAddress())
+    private bool IsInternal(string host) =>
+        !host.Contains('.') || $"{host}.".Contains(".svc.", StringComparison.Ordinal) || host == "0.0.0.0"
+        || snapshot.Services.Items.Any(service => host == $"{service.Metadata.Name}.{service.Metadata.Namespace}");
+
+    private bool IsInternal(IpAddress address) => address.IsLoopback
+        || snapshot.Services.Items.Any(service => service.Spec.ClusterIP == $"{address}")
         || (snapshot.FindPod($"{address}") is not null && snapshot.FindOwner(address).IsEmpty);
 }

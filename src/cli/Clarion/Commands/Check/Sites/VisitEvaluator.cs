@@ -52,10 +52,11 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
         return [.. findings.OfType<Diagnostic>()];
     }
 
-    /// <summary>Omits the query, which can contain a token.</summary>
+    /// <summary>Omits the query and the path's parameters, which can contain a token.</summary>
     private static string Format(Uri url)
     {
-        var text = url.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped);
+        var text = url.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped)
+            .Split(';')[0];
         return text.Length > MaxShownUrlLength ? $"{text[..MaxShownUrlLength]}..." : text;
     }
 
@@ -89,7 +90,7 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
     private ObjectId GetRoute(SiteResponse response) =>
         response.Record?.Request.Route is { } route ? ObjectId.Parse(route) : visit.Rule.Route;
 
-    /// <summary>Evaluates a visit to another IP of the cluster, unless that IP forwards to the site.</summary>
+    /// <summary>Evaluates a visit to another IP of the cluster or the LAN, unless that IP forwards to the site.</summary>
     private Diagnostic? CheckName()
     {
         var address = visit.First.Request.Address;
@@ -97,15 +98,15 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
             && site.Routes.Any(entry => $"{entry.Id}" == route);
         if (hasReachedSite || site.GetAddresses(view).Contains(address))
             return null;
+        var owner = snapshot.FindOwner(address) is { IsEmpty: false } id ? $"{id}" : "no Service and no node";
         var finding = Finding.Create(
             DiagnosticSeverity.Error, FindingReason.NameLeadsElsewhere, visit.Rule.Route,
-            $"{visit.First.Request.Url.Host} resolves to {address}, which belongs to {snapshot.FindOwner(address)}. "
-            + Describe());
+            $"{visit.First.Request.Url.Host} resolves to {address}, which belongs to {owner}. {Describe()}");
         finding = finding with { Fix = $"Point the DNS record to {string.Join(" and ", site.GetAddresses(view))}." };
 
-        // During a migration, the old controller still serves the site.
+        // During a migration, the old controller still serves the site. A proxy in front may serve other networks.
         var works = last.Status is > 0 and < 500 and not 404 && visit.End != VisitEnd.Loop;
-        return works ? ToInconclusive(finding) : finding with { Effect = DiagnosticEffect.Down };
+        return works || IsBehindOtherProxy ? ToInconclusive(finding) : finding with { Effect = DiagnosticEffect.Down };
     }
 
     private Diagnostic? CheckLogin()
@@ -134,7 +135,7 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
         else
         {
             var isUnrecorded = visit.Rule.AuthBackends is not null
-                && last is { Record: null, Status: >= 200 and < 300 };
+                && last is { Record: null, Status: (>= 200 and < 300) or 404 };
             return isUnrecorded ? Doubt("No proxy has reported whether the login admitted this request.") : null;
         }
 
@@ -158,6 +159,7 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
         {
             ChainState.WrongName => ("is not valid for that name", null),
             ChainState.NotTimeValid => ("has expired or is not valid yet, or an intermediate certificate has", null),
+            ChainState.Invalid => ("has a chain with a wrong signature or a violated constraint", null),
             ChainState.StagingCa => ("comes from the staging server of Let's Encrypt", "Use the production issuer."),
             ChainState.MissingIntermediate =>
                 ($"is served without the intermediate certificate \"{issuer}\"", AppendFix),
@@ -177,6 +179,9 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
         return state switch
         {
             ChainState.MissingIntermediate => finding with { Effect = DiagnosticEffect.Degraded },
+
+            // A router with NAT shows the certificate to visitors, and a CDN does not.
+            ChainState.StagingCa or ChainState.NotTimeValid when IsBehindOtherProxy => ToInconclusive(finding),
             _ when IsBehindOtherProxy || state == ChainState.PrivateCa => ToNotice(finding),
             ChainState.UnknownIssuer => ToInconclusive(finding),
             _ => finding,
