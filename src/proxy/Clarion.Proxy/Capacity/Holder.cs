@@ -32,7 +32,10 @@ internal sealed record Newcomer(string Owner, double NamespaceShare, double Clie
 /// <summary>The states of a <see cref="Holder"/>, from the least protected to the most protected.</summary>
 internal enum HolderState
 {
-    /// <summary>The client has yet to send a handshake, headers or a body, or to accept response data.</summary>
+    /// <summary>
+    /// The client has yet to send a handshake, headers or a body, or to accept response data. A request that has not
+    /// been admitted yet is also in this state.
+    /// </summary>
     WaitingForClient,
 
     /// <summary>A server has yet to respond.</summary>

@@ -137,7 +137,8 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
                 return HolderState.WaitingForClient;
             if (HasEndpointResponse)
                 return HolderState.Established;
-            return IsUploading ? HolderState.WaitingForClient : HolderState.Busy;
+            // A request that has not been admitted waits for no server. It is queued behind its client's other work.
+            return IsUploading || permit.Bytes == 0 ? HolderState.WaitingForClient : HolderState.Busy;
         }
     }
 

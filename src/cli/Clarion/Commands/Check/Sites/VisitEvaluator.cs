@@ -106,7 +106,9 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
 
         // During a migration, the old controller still serves the site. A proxy in front may serve other networks.
         var works = last.Status is > 0 and < 500 and not 404 && visit.End != VisitEnd.Loop;
-        return works || IsBehindOtherProxy ? ToInconclusive(finding) : finding with { Effect = DiagnosticEffect.Down };
+        return works || IsBehindOtherProxy
+            ? ToInconclusive(finding)
+            : finding with { Effect = DiagnosticEffect.Down };
     }
 
     private Diagnostic? CheckLogin()
