@@ -39,7 +39,7 @@ public sealed record TrafficInterval(IReadOnlyList<int> Statuses, IReadOnlyList<
     public static TrafficInterval Empty { get; } = new([], []);
 }
 
-/// <summary>What a proxy did with one request.</summary>
+/// <summary>A proxy's record of one request.</summary>
 /// <param name="Time">The end of the request.</param>
 /// <param name="Status">The status code, or 0 if the client got no response.</param>
 /// <param name="Path">The first segment of the path. The rest is omitted, because it can contain a token.</param>
@@ -58,7 +58,7 @@ public sealed record RequestView(DateTimeOffset Time, int Status, string Path)
     public string? Endpoint { get; init; }
 }
 
-/// <summary>What a proxy did with a request of <c>clarion check</c>.</summary>
+/// <summary>A proxy's record of a request of <c>clarion check</c>.</summary>
 /// <param name="Id">The text that follows <see cref="UserAgentPrefix"/> in the request's User-Agent header.</param>
 /// <param name="Client">The client IP to which the proxy has applied its access controls.</param>
 /// <param name="Detail">A sentence that describes the failure, or null.</param>

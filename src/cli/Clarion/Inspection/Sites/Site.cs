@@ -128,7 +128,7 @@ internal sealed record Site(
             rulesByHost[HostKey.GetWildcard(host)].Select(rule => rule.Route);
     }
 
-    /// <summary>Of the rules of a listener that match the same requests, only the first one applies.</summary>
+    /// <summary>Keeps only the first of a listener's rules that match the same requests.</summary>
     private static IEnumerable<ServedRule> RemoveShadowed(IEnumerable<ServedRule> rules)
     {
         var seen = new HashSet<(ObjectId, string, string?)>();

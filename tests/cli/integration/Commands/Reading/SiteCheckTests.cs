@@ -66,7 +66,7 @@ public sealed class SiteCheckTests
     }
 
     [Fact]
-    public async Task Earlier_failures_make_the_check_of_a_site_that_responds_inconclusive()
+    public async Task Repaired_site_passes_despite_its_earlier_failures()
     {
         var (run, _) = await CheckAsync("app.example", "200", prepare: api => api
             .Set("ProxyFailuresView/n1/consecutiveFailures", "{app.example: 9}")
@@ -74,7 +74,7 @@ public sealed class SiteCheckTests
                 [{route: HTTPRoute/shop/app, failures: 9, total: 9, ageSeconds: 0, cause: ReadTimeout, detail: Late.}]
                 """));
 
-        Assert.Matches("(?s)^Result: +inconclusive.*9 of the last 9.*check it again", run.Output);
+        Assert.Matches("^Result: +passed", run.Output);
     }
 
     [Fact]

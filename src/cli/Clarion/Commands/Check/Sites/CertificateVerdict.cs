@@ -66,7 +66,7 @@ internal sealed record CertificateVerdict(ChainState State, string Issuer)
     }
 }
 
-/// <summary>What a client finds in a certificate chain.</summary>
+/// <summary>The state of a certificate chain for a client.</summary>
 internal enum ChainState
 {
     Trusted,

@@ -126,23 +126,21 @@ internal sealed class SiteCheck
         var evidence = new VisitEvidence(session, cluster.Snapshot, view, cancellationToken);
         report.Gaps.AddRange(await evidence.AddRecordsAsync(visits.SelectMany(list => list)));
 
-        var findings = new List<Diagnostic>();
-        foreach (var ((site, observedPath), siteVisits) in sites.Zip(visits))
+        var findings = sites.SelectMany(entry => entry.Path.Findings).Distinct();
+        report.Findings.AddRange(Finding.FindCauses(cluster, view, findings));
+        foreach (var ((site, path), siteVisits) in sites.Zip(visits))
         {
             var completed = await Task.WhenAll(siteVisits.Select(evidence.CompleteAsync));
-            var results = new VisitResults(completed.Select(visit => CreateEvaluator(site, observedPath, visit)));
-            var (path, doubts) = results.ReassessEarlierFailures(observedPath);
-            var subject = CheckedSubject.ForSite(site.Host, [EvaluatePath(path), .. results.Steps, .. doubts]);
+            var results = new VisitResults(completed.Select(visit => CreateEvaluator(site, path, visit)));
+            var subject = CheckedSubject.ForSite(site.Host, [EvaluatePath(path), .. results.Steps]);
             if (IsScaledToZero(path) && subject.Result.Outcome != CheckOutcome.Failed)
                 subject = subject.AsScaledToZero();
             report.Subjects.Add(subject with { Service = path.Services is [var service, ..] ? service.Name : null });
-            findings.AddRange(path.Findings);
             report.Findings.AddRange(results.FindUnexplained(path, hasFailedAddress));
             if (argument is not null)
                 report.Sections.AddRange(PathSections.Create($"{argument}", results.AddTo(path, hasFailedAddress)));
         }
 
-        report.Findings.InsertRange(0, Finding.FindCauses(cluster, view, findings.Distinct()));
         if (argument is null)
             report.Sections.Add(PathSections.CreateSitesTable(cluster, view, sites.Select(entry => entry.Site)));
         report.Gaps.AddRange(view.ReadErrors);

@@ -41,7 +41,7 @@ internal sealed class SiteResponse(SiteRequest request)
     /// <summary>The reason in the proxy's <c>Proxy-Status</c> header (RFC 9209), or null.</summary>
     public string? ProxyStatus { get; set; }
 
-    /// <summary>What the proxy has recorded about the request, or null if no proxy has a record.</summary>
+    /// <summary>The proxy's record of the request, or null if no proxy has one.</summary>
     public CheckRequestView? Record { get; set; }
 
     /// <summary>The reason for a response of the proxy or the login server, or null for the application's.</summary>

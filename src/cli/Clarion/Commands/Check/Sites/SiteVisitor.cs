@@ -1,3 +1,4 @@
+using Clarion.Api.Discovery;
 using Clarion.Inspection.Sites;
 using Clarion.Translation.Views;
 
@@ -14,7 +15,7 @@ internal sealed record Visit(
 
     public SiteResponse Last => Responses[^1];
 
-    /// <summary>What a connection from inside the pod has shown about the endpoint of the last request.</summary>
+    /// <summary>The state of the last request's endpoint, as seen from inside its pod.</summary>
     public PodPortState PodPort { get; init; }
 }
 
@@ -99,9 +100,9 @@ internal sealed class SiteVisitor(ClusterSnapshot snapshot, GatewayView view, Ti
 
     private bool IsInternal(string host) =>
         !host.Contains('.') || $"{host}.".Contains(".svc.", StringComparison.Ordinal) || host == "0.0.0.0"
-        || snapshot.Services.Items.Any(service => host == $"{service.Metadata.Name}.{service.Metadata.Namespace}");
+        || snapshot.EndpointSlices.Items.Select(slice => slice.Metadata).Any(
+            slice => host == $"{slice.Labels?.GetValueOrDefault(EndpointSlice.ServiceNameLabel)}.{slice.Namespace}");
 
     private bool IsInternal(IpAddress address) => address.IsLoopback
-        || snapshot.Services.Items.Any(service => service.Spec.ClusterIP == $"{address}")
         || (snapshot.FindPod($"{address}") is not null && snapshot.FindOwner(address).IsEmpty);
 }

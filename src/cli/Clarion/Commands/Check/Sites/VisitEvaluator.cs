@@ -90,7 +90,7 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
     private ObjectId GetRoute(SiteResponse response) =>
         response.Record?.Request.Route is { } route ? ObjectId.Parse(route) : visit.Rule.Route;
 
-    /// <summary>Evaluates a visit to another IP of the cluster or the LAN, unless that IP forwards to the site.</summary>
+    /// <summary>Evaluates a visit to another IP of the cluster or the LAN, unless it forwards to the site.</summary>
     private Diagnostic? CheckName()
     {
         var address = visit.First.Request.Address;

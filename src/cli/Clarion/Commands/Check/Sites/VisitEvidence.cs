@@ -8,7 +8,7 @@ using Clarion.Kubernetes.Client;
 
 namespace Clarion.Commands.Check.Sites;
 
-/// <summary>What a connection to a pod's port from inside the pod has shown.</summary>
+/// <summary>The state of a pod's port, as seen from inside the pod.</summary>
 internal enum PodPortState
 {
     /// <summary>The port was not probed, the user may not forward ports, or the port has sent no reply.</summary>

@@ -28,29 +28,6 @@ internal sealed class VisitResults(IEnumerable<VisitEvaluator> evaluators)
         Findings.Where(finding =>
             finding.Effect != DiagnosticEffect.Unverified && !IsExplained(finding, path, hasFailedAddress));
 
-    /// <summary>
-    /// If every visit has succeeded, the failed requests of other clients no longer prove a fault, because the site may
-    /// have been repaired. They can also concern other paths or pods, so they make the check inconclusive.
-    /// </summary>
-    public (TrafficPath Path, IEnumerable<StepResult> Doubts) ReassessEarlierFailures(TrafficPath path)
-    {
-        var steps = path.Steps.Where(step => step.Findings.Any(finding => finding.IsError)).ToList();
-        var errors = steps.SelectMany(step => step.Findings).Where(finding => finding.IsError).ToList();
-        if (visits.Count == 0 || Steps.Any(step => step.Status is StepStatus.Failed or StepStatus.Inconclusive)
-            || errors.Exists(finding => SitePath.GetRequestStage(finding) is null))
-            return (path, []);
-        var reassessed = path.Steps.Select(step => steps.Contains(step)
-            ? TrafficStep.Create(step.Stage, StepState.Unverified, step.Lines, step.Findings.Except(errors))
-            : step);
-        var doubts = errors.Select(finding => new StepResult(CheckStep.Request, StepStatus.Inconclusive, finding with
-        {
-            Severity = DiagnosticSeverity.Warning,
-            Fix = "The requests of this check succeeded. If you have repaired the site, check it again in a minute. "
-                + finding.Fix,
-        }));
-        return (path with { Steps = [.. reassessed] }, doubts);
-    }
-
     /// <summary>Returns a copy of a path with what the probes and the visits have shown.</summary>
     public TrafficPath AddTo(TrafficPath path, bool hasFailedAddress)
     {
