@@ -42,7 +42,12 @@ public sealed class SiteClientTests
 
         var certificate = await FetchCertificateAsync(leaf, served > 1 ? [issuer] : []);
 
-        Secret[] secrets = stored is null ? [] : [CreateSecret(stored == "root" ? root : issuer)];
+        Secret[] secrets = stored switch
+        {
+            null => [],
+            "root" => [CreateSecret(root)],
+            _ => [CreateSecret(issuer)],
+        };
         var state = certificate.State == ChainState.UnknownIssuer ? certificate.FindIssuer(secrets) : certificate;
         Assert.Equal(expected, $"{state.State}");
     }
