@@ -99,10 +99,12 @@ public sealed class LoginTutorialTests(ClusterFixture fixture) : ClusterTest(fix
         var request = $"nsenter --net --target={LabCluster.GetProcessIds(container)[0]} curl -s -m 5 -o /dev/null "
             + $"-w '%{{http_code}}' http://{address} -H 'Host: tunnel.example.com' -H 'X-Forwarded-Proto: https' "
             + "-H 'CF-Connecting-IP: 203.0.113.7'";
-        await WaitForOutput("308", request);
+        await WaitForOutput("403", request);
+        var loopingRequest = request.Replace("tunnel.example.com", "app.example.com", StringComparison.Ordinal);
         await WaitForOutput(
-            "RedirectLoop", $"{request} >/dev/null; {{ clarion warnings -o json || true; }} "
-                + "| jq -r '.warnings[] | select(.object.name == \"tunnel\") | .finding.code'");
+            "308 RedirectLoop", $"{loopingRequest}; {{ clarion warnings -o json || true; }} "
+                + "| jq -r '.warnings[] | select(.object.name == \"app\") | \" \" + .finding.code'",
+            seconds: 60);
 
         await RunBlock("CF-Connecting-IP");
         await RunShell($"sed -i '/^ingress:/a \\  defaultPolicy: clarion-gateway/tunnel' {folder}/values.yaml");
