@@ -159,8 +159,8 @@ public static class Annotations
     /// that its login admits anonymous clients from your network on purpose.
     /// </summary>
     /// <value>
-    /// A comma-separated list of reason codes, such as <c>NoNodeOnSubnet,PoolExhausted</c>. On a pool, a code that
-    /// cannot be acknowledged is reported.
+    /// A comma-separated list of reason codes, such as <c>NoNodeOnSubnet,PoolExhausted</c>. A code that cannot be
+    /// acknowledged is reported.
     /// </value>
     /// <remarks>Applies to: IPAddressPool, Ingress, HTTPRoute, GRPCRoute.</remarks>
     public const string Acknowledge = ClarionPrefix + "acknowledge";

@@ -11,15 +11,15 @@ internal static class IgnoredAnnotations
     public static IEnumerable<Diagnostic> Find(string kind, ObjectMeta metadata) =>
         from name in (metadata.Annotations?.Keys ?? []).Order(StringComparer.Ordinal)
         where Annotations.HasClarionOrMetalLbPrefix(name) || ForeignAnnotations.IsSupported(name)
-        where !IsRead(kind, name)
+        where !IsRead(kind, name, metadata.Annotations![name])
         select RoutingReason.SettingIgnored.ToDiagnostic(
             $"Annotation {name} has no effect on a {kind}.",
             GetRemedy(kind, name)).AtAnnotation(name);
 
-    private static bool IsRead(string kind, string name) => name switch
+    private static bool IsRead(string kind, string name, string value) => name switch
     {
         Annotations.AddressRecord => kind == "Gateway",
-        Annotations.Acknowledge => kind is "HTTPRoute" or "GRPCRoute",
+        Annotations.Acknowledge => kind is "HTTPRoute" or "GRPCRoute" && value == "OpenLogin",
         Annotations.AcknowledgeUnsupported => kind is not ("GatewayClass" or "BackendTLSPolicy" or "TrafficPolicy"),
         _ => false,
     };
@@ -28,6 +28,8 @@ internal static class IgnoredAnnotations
     {
         if (kind == "Gateway" && (Annotations.IsKnownServiceAnnotation(name) || ForeignAnnotations.IsSupported(name)))
             return "Move it to spec.infrastructure.annotations, which Clarion copies to the Gateway's Service.";
-        return "Correct the name or remove the annotation.";
+        return name == Annotations.Acknowledge && IsRead(kind, name, "OpenLogin")
+            ? "Set it to OpenLogin, or remove it."
+            : "Correct the name or remove the annotation.";
     }
 }

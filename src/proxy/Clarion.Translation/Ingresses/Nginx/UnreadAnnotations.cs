@@ -63,7 +63,8 @@ internal static class UnreadAnnotations
                 };
             }
             else if (annotation.StartsWith(Annotations.ClarionPrefix, StringComparison.Ordinal)
-                && annotation is not (Annotations.AcknowledgeUnsupported or Annotations.Acknowledge))
+                && (annotation, value) is not ((Annotations.AcknowledgeUnsupported, _)
+                    or (Annotations.Acknowledge, "OpenLogin")))
             {
                 problem = DescribeUnknown(annotation, name, value, suggests: false);
             }

@@ -142,8 +142,7 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
         }
 
         var annotations = site.Routes.FirstOrDefault(route => route.Id == finding.Subject).Object?.Metadata.Annotations;
-        var codes = annotations?.GetValueOrDefault(Annotations.Acknowledge)?.Split(',', StringSplitOptions.TrimEntries);
-        return codes?.Contains(finding.Code) == true
+        return annotations?.GetValueOrDefault(Annotations.Acknowledge) == finding.Code
             ? ToNotice(finding) with { Fix = "This is acknowledged. To test the login, run the check from outside." }
             : finding with { Effect = DiagnosticEffect.Degraded };
     }
