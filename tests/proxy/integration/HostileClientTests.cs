@@ -221,6 +221,10 @@ public sealed class HostileClientTests : ProxyTest
                 byte[] head = [.. EncodeField(":method", "HEAD"), 0x86, 0x84, .. EncodeField(":authority", "b")];
                 await SendAsync(Enumerable.Range(0, completedPerBatch)
                     .Select(_ => Http2Frames.Encode(1, 5, lastId += 2, head)));
+
+                // Kestrel has its own limit, which applies while 200 streams are still ending.
+                while (Proxy.Capacity.Connections.All.Any(connection => connection.HasRequests))
+                    await Task.Delay(TimeSpan.FromMilliseconds(1), TimeProvider.System, Cancellation);
             }
         });
 
