@@ -14,8 +14,9 @@ public sealed class HostilePeerTests : ProxyTest
 {
     private const string Body = "0123456789";
 
-    private const string Request =
-        $"POST / HTTP/1.1\r\nHost: a.example\r\nConnection: close\r\nContent-Length: 10\r\n\r\n{Body}";
+    /// <summary>The backend echoes the body after it has read all of it, so no chunk boundary divides it.</summary>
+    private const string Request = "POST / HTTP/1.1\r\nHost: a.example\r\nX-Action: later\r\n"
+        + $"Connection: close\r\nContent-Length: 10\r\n\r\n{Body}";
 
     public static MatrixTheoryData<PortProtocol, Tampering> Interruptions => new(
         [PortProtocol.Http, PortProtocol.Tls], [Tampering.HalfClose, Tampering.Close, Tampering.Reset]);
