@@ -17,6 +17,9 @@ internal static class EvictionPolicy
     /// <summary>A client's streams are protected from newcomers up to this fraction of all holders.</summary>
     private const int ClientDivisor = 64;
 
+    /// <summary>A namespace is small if it holds at most this fraction of the candidates for an eviction.</summary>
+    private const int NamespaceDivisor = 32;
+
     /// <summary>
     /// Chooses for a budget that is already exceeded. <see cref="ProxyLimits.GetMinimumCharge"/> leaves room for both
     /// reserves, so streams are reached only if they have grown since their admission.
@@ -76,9 +79,21 @@ internal static class EvictionPolicy
         var missing = Math.Min(amount, Sum(group) - protectedAmount);
         if (missing <= 0)
             return [];
-        var suspects = Narrow(GetSlowerHalf(group, missing), missing)
+        var suspects = Narrow(SpareSmallNamespaces(GetSlowerHalf(group, missing), missing), missing)
             .OrderByDescending(holder => holder.Size * (1 + holder.Delay.TotalMilliseconds));
         return TakeFirst(suspects, missing);
+    }
+
+    /// <summary>
+    /// Leaves out the namespaces that hold little, unless the amount needs them. Behind a tunnel, the address and the
+    /// delay do not tell their visitors from an attack on other namespaces.
+    /// </summary>
+    private static List<Holder> SpareSmallNamespaces(List<Holder> candidates, long amount)
+    {
+        var threshold = Sum(candidates) / NamespaceDivisor;
+        var large = candidates.GroupBy(holder => Quota.GetNamespace(holder.Owner).ToString())
+            .Where(members => Sum(members) > threshold).SelectMany(members => members).ToList();
+        return Sum(large) >= amount ? large : candidates;
     }
 
     private static List<Holder> TakeFirst(IEnumerable<Holder> ordered, long amount)

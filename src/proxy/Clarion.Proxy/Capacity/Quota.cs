@@ -54,7 +54,7 @@ internal sealed class Quota(long capacity, Action<IPAddress, string>? onRejected
     /// <param name="client">The client's key. See <see cref="ClientAddress.Key"/>.</param>
     /// <param name="bytes">The memory that the work needs.</param>
     /// <param name="permit">The permit, which must be disposed exactly once.</param>
-    /// <param name="headroom">The memory that must stay free even if the shares are small.</param>
+    /// <param name="headroom">The memory that must stay free even if the site's shares are small.</param>
     /// <param name="isTrustedProxy">Whether the client is exempt from its share, because it stands for many.</param>
     public bool TryAcquire(
         string owner, string? backend, IPAddress client, long bytes, out Permit permit, long headroom = 0,
@@ -69,8 +69,9 @@ internal sealed class Quota(long capacity, Action<IPAddress, string>? onRejected
             bool Fits()
             {
                 var clientBytes = isTrustedProxy ? 0 : counters[clientShare];
-                var held = counters[namespaceShare] + counters[backendShare] + (ClientWeight * clientBytes);
-                return HasRoom(bytes + Math.Max(headroom, held / ShareDivisor));
+                var siteBytes = counters[namespaceShare] + counters[backendShare];
+                var siteReserve = Math.Max(headroom, siteBytes / ShareDivisor);
+                return HasRoom(bytes + siteReserve + (ClientWeight * clientBytes / ShareDivisor));
             }
 
             Newcomer Describe() => new Newcomer(
