@@ -222,7 +222,10 @@ internal sealed class ClientConnection
             delay = IsRelayed ? GetIdleTime() : delay;
         }
 
-        return new Holder(Client.Key, Owner, state, size, delay, () => Close(reason));
+        return new Holder(Client.Key, Owner, state, size, delay, () => Close(reason))
+        {
+            HasNoRequest = current.Length == 0,
+        };
     }
 
     /// <summary>Releases the capacity of one request immediately, and resets the request soon afterwards.</summary>

@@ -125,7 +125,7 @@ internal static class EvictionPolicy
         return candidates;
     }
 
-    /// <summary>Narrows the candidates to the largest client, namespace and route, in the order of size.</summary>
+    /// <summary>Narrows the candidates to the largest client, namespace, route and stage, largest first.</summary>
     private static List<Holder> Narrow(List<Holder> candidates, long amount)
     {
         List<Func<Holder, object>> attributes =
@@ -133,6 +133,7 @@ internal static class EvictionPolicy
             holder => holder.Client,
             holder => Quota.GetNamespace(holder.Owner).ToString(),
             holder => holder.Owner,
+            holder => holder.HasNoRequest,
         ];
         while (attributes.Count > 0)
         {

@@ -13,6 +13,9 @@ internal sealed record Holder(
 {
     public bool IsStalled => Delay >= TimeSpan.FromSeconds(2);
 
+    /// <summary>Whether the holder is a connection without a request, for example during its handshake.</summary>
+    public bool HasNoRequest { get; init; }
+
     /// <inheritdoc cref="ClientAddress.IsTrustedProxy"/>
     public bool IsTrustedProxy { get; init; }
 }

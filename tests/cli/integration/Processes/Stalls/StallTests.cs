@@ -27,7 +27,7 @@ public sealed class StallTests
         "client/h1-chunked-buffered:tunnel",
         "client/h2-body-streamed:spread",
         "client/h2-body-large-headers:spread",
-        "client/websocket-idle:tunnel",
+        "client/relay-idle:tunnel",
         "endpoint/h1-request-body:spread",
         "auth/grpc-large-message:spread",
         "slowhttptest/body:clarion",
