@@ -131,7 +131,10 @@ public sealed class OverloadTests() : ProxyTest(memoryBytes: MemoryBytes)
             await client.GetStringAsync("http://b/", Cancellation);
         }
 
-        await WaitUntilAsync(() => Logs.Lines.Any(line => line.Contains("reason Evicted", StringComparison.Ordinal)));
+        // A request can end while its connection still holds the response, so its eviction is not in the access log.
+        await WaitUntilAsync(() => isUpload
+            ? Logs.Lines.Any(line => line.Contains("reason Evicted", StringComparison.Ordinal))
+            : GetShedCount("out_of_memory") > 0);
         await webSocket.SendAsync(new byte[1], WebSocketMessageType.Binary, true, Cancellation);
         Assert.Equal(1, (await webSocket.ReceiveAsync(new byte[1], Cancellation)).Count);
         webSocket.Abort();
