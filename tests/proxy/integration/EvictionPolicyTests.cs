@@ -32,7 +32,7 @@ public sealed class EvictionPolicyTests
         var hung = Create(100, HolderState.Busy, "a/www", delaySeconds: 50);
         var working = Create(45, HolderState.WaitingForClient, "b/www");
         var stalled = Create(15, HolderState.WaitingForClient, "b/www", delaySeconds: 9);
-        var newcomer = new Newcomer("a/www", NamespaceShare: 0.6, ClientShare: 0);
+        var newcomer = new Newcomer("a", NamespaceShare: 0.6, ClientShare: 0);
 
         AssertVictims(5, stalled, EvictionPolicy.ChooseFor(newcomer, [.. hung, .. working, .. stalled], 50));
     }
@@ -58,12 +58,44 @@ public sealed class EvictionPolicyTests
     }
 
     [Fact]
+    public void Handshake_behind_a_tunnel_is_kept_although_a_flood_of_rejected_connections_is_newer()
+    {
+        var streams = Create(1_200, HolderState.Established, "a/www", client: 1);
+        var visitors = Create(4, HolderState.WaitingForClient, "shared/front", client: 1, delaySeconds: 2);
+        var flood = Enumerable.Range(0, 4)
+            .SelectMany(site => Create(20, HolderState.WaitingForClient, $"n{site}/www", client: 1, delaySeconds: 1))
+            .ToList();
+        var newest = Create(50, HolderState.WaitingForClient, "n0/www", client: 1);
+
+        AssertVictims(42, flood, EvictionPolicy.Choose([.. streams, .. visitors, .. flood, .. newest], 42));
+    }
+
+    [Fact]
+    public void Stalled_backend_of_many_clients_is_blamed_instead_of_the_largest_client()
+    {
+        var stalled = Create(700, HolderState.Busy, "a/www", delaySeconds: 5);
+        var longPolls = Create(200, HolderState.Busy, "b/www", client: 999, delaySeconds: 60);
+
+        AssertVictims(28, stalled, EvictionPolicy.Choose([.. stalled, .. longPolls], 28));
+    }
+
+    [Fact]
+    public void Client_that_attacks_many_sites_is_blamed_instead_of_the_largest_site()
+    {
+        var attack = Enumerable.Range(0, 12)
+            .SelectMany(site => Create(60, HolderState.Busy, $"n{site}/www", client: 999, delaySeconds: 5)).ToList();
+        var longPolls = Create(200, HolderState.Busy, "b/www", delaySeconds: 60);
+
+        AssertVictims(28, attack, EvictionPolicy.Choose([.. attack, .. longPolls], 28));
+    }
+
+    [Fact]
     public void Visitor_of_a_full_site_displaces_the_idlest_streams_of_its_largest_client()
     {
         var users = Create(300, HolderState.Established, "a/www", delaySeconds: 900);
         var active = Create(100, HolderState.Established, "a/www", client: 999);
         var idle = Create(100, HolderState.Established, "a/www", client: 999, delaySeconds: 60);
-        var visitor = new Newcomer("a/www", NamespaceShare: 0.8, ClientShare: 0);
+        var visitor = new Newcomer("a", NamespaceShare: 0.8, ClientShare: 0);
 
         AssertVictims(16, idle, EvictionPolicy.ChooseFor(visitor, [.. users, .. active, .. idle], 16));
     }
@@ -72,10 +104,10 @@ public sealed class EvictionPolicyTests
     public void Streams_are_safe_from_large_clients_and_other_namespaces_and_behind_a_trusted_proxy()
     {
         var streams = Create(500, HolderState.Established, "a/www", client: 999);
-        var visitor = new Newcomer("a/www", NamespaceShare: 0.8, ClientShare: 0);
+        var visitor = new Newcomer("a", NamespaceShare: 0.8, ClientShare: 0);
 
         Assert.Empty(EvictionPolicy.ChooseFor(visitor with { ClientShare = 0.1 }, streams, 16));
-        Assert.Empty(EvictionPolicy.ChooseFor(visitor with { Owner = "b/www" }, streams, 16));
+        Assert.Empty(EvictionPolicy.ChooseFor(visitor with { Namespace = "b" }, streams, 16));
         Assert.Empty(EvictionPolicy.ChooseFor(visitor, streams.ConvertAll(s => s with { IsTrustedProxy = true }), 16));
         Assert.Empty(EvictionPolicy.ChooseFor(visitor, Create(500, HolderState.Established, "a/www"), 16));
     }

@@ -201,25 +201,39 @@ public sealed class OverloadTests() : ProxyTest(memoryBytes: MemoryBytes)
     {
         await ServeAsync(CreateRule());
         var sockets = new List<ClientWebSocket>();
-        for (var i = 0; await TryOpenAsync($"127.0.2.{1 + (i % 3)}"); i++)
-            continue;
+        var status = HttpStatusCode.SwitchingProtocols;
+        while (status == HttpStatusCode.SwitchingProtocols)
+            status = await OpenAsync($"127.0.2.{1 + (sockets.Count % 3)}");
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, status);
 
-        // These visitors need half of what the three addresses hold.
+        // These visitors need half of what the three addresses hold. Each attempt has a new address, because the
+        // quota can hash an address to the counter of a large share.
         var visitors = sockets.Count / 2;
         for (var i = 1; i <= visitors; i++)
         {
             await Eventually.WaitUntilAsync(
-                $"visitor {i} is admitted", TimeSpan.FromSeconds(30), _ => TryOpenAsync($"127.0.1.{i}"), Cancellation);
+                $"visitor {i} of {visitors} is admitted", TimeSpan.FromSeconds(30),
+                _ => OpenAsync($"127.1.{sockets.Count / 256}.{sockets.Count % 256}"),
+                result => result == HttpStatusCode.SwitchingProtocols, Cancellation);
         }
 
         sockets.ForEach(socket => socket.Dispose());
 
-        async Task<bool> TryOpenAsync(string source)
+        async Task<HttpStatusCode> OpenAsync(string source)
         {
             using var client = LoopbackClient.CreateHttpClient(source, Port);
-            sockets.Add(new ClientWebSocket());
-            var connecting = sockets[^1].ConnectAsync(new Uri("ws://a/"), client, Cancellation);
-            return await Record.ExceptionAsync(() => connecting) is null;
+            var socket = new ClientWebSocket { Options = { CollectHttpResponseDetails = true } };
+            sockets.Add(socket);
+            try
+            {
+                await socket.ConnectAsync(new Uri("ws://a/"), client, Cancellation);
+            }
+            catch (WebSocketException) when (socket.HttpStatusCode != 0)
+            {
+                // The status describes the rejection.
+            }
+
+            return socket.HttpStatusCode;
         }
     }
 

@@ -38,6 +38,7 @@ internal sealed class ClientConnection
     private long chargedBytes;
     private long bufferBytes;
     private string? closedReason;
+    private bool hasServedRequest;
     private bool hasEnded;
 
     /// <param name="onClosed">Called with the <see cref="CloseReason"/> when the proxy closes the connection.</param>
@@ -184,6 +185,7 @@ internal sealed class ClientConnection
     public void RemoveRequest(IRequestInFlight request)
     {
         WaitingSince = request.Transfer.LastActivity;
+        hasServedRequest = true;
         lock (gate)
         {
             requests.Remove(request);
@@ -206,7 +208,8 @@ internal sealed class ClientConnection
     {
         var current = GetRequests();
         var state = IsRelayed ? HolderState.Established : HolderState.WaitingForClient;
-        var delay = time.GetElapsedTime(WaitingSince);
+        // As in nginx, a keep-alive connection makes room for a new one, because its client only has to reconnect.
+        var delay = time.GetElapsedTime(WaitingSince) + (hasServedRequest ? Holder.StallDelay : TimeSpan.Zero);
         if (current.Length > 0)
         {
             state = current.Max(request => request.State);

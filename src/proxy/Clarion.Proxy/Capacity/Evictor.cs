@@ -1,6 +1,5 @@
 using Clarion.Proxy.Transport;
 
-
 namespace Clarion.Proxy.Capacity;
 
 /// <summary>Makes room for a newcomer in one budget. It is thread-safe.</summary>

@@ -11,7 +11,12 @@ namespace Clarion.Proxy.Capacity;
 internal sealed record Holder(
     IPAddress Client, string Owner, HolderState State, long Size, TimeSpan Delay, Action Evict)
 {
-    public bool IsStalled => Delay >= TimeSpan.FromSeconds(2);
+    /// <summary>The delay from which a holder is stalled.</summary>
+    public static readonly TimeSpan StallDelay = TimeSpan.FromSeconds(2);
+
+    public string Namespace { get; } = Quota.GetNamespace(Owner).ToString();
+
+    public bool IsStalled => Delay >= StallDelay;
 
     /// <summary>Whether the holder is a connection without a request, for example during its handshake.</summary>
     public bool HasNoRequest { get; init; }
@@ -21,10 +26,10 @@ internal sealed record Holder(
 }
 
 /// <summary>Work that does not fit into a <see cref="Quota"/>.</summary>
-/// <param name="Owner">The NAMESPACE/NAME of the route or Gateway.</param>
-/// <param name="NamespaceShare">The fraction of the quota that the owner's namespace already holds.</param>
+/// <param name="Namespace">The namespace of the route or Gateway.</param>
+/// <param name="NamespaceShare">The fraction of the quota that the namespace already holds.</param>
 /// <param name="ClientShare">The fraction of the quota that the client already holds.</param>
-internal sealed record Newcomer(string Owner, double NamespaceShare, double ClientShare)
+internal sealed record Newcomer(string Namespace, double NamespaceShare, double ClientShare)
 {
     public bool HasLargeNamespace => NamespaceShare > 1.0 / 8;
 

@@ -75,7 +75,9 @@ internal sealed class Quota(long capacity, Action<IPAddress, string>? onRejected
             }
 
             Newcomer Describe() => new Newcomer(
-                owner, (double)counters[namespaceShare] / capacity, (double)counters[clientShare] / capacity);
+                GetNamespace(owner).ToString(),
+                (double)counters[namespaceShare] / capacity,
+                (double)counters[clientShare] / capacity);
 
             if (!Fits() && evictor?.TryMakeRoom(Fits, Describe()) != true)
             {

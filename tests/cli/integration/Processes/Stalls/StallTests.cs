@@ -28,6 +28,7 @@ public sealed class StallTests
         "client/h2-body-streamed:spread",
         "client/h2-body-large-headers:spread",
         "client/relay-idle:tunnel",
+        "client/websocket-idle:tunnel",
         "endpoint/h1-request-body:spread",
         "auth/grpc-large-message:spread",
         "slowhttptest/body:clarion",
