@@ -1,5 +1,6 @@
 using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
+using Clarion.Translation.Validation;
 
 namespace Clarion.Translation.Ingresses.Nginx;
 
@@ -62,9 +63,15 @@ internal static class UnreadAnnotations
                         : IsAccessControlOfOtherProxy(annotation, name, reader.All)),
                 };
             }
+            else if (annotation == Annotations.Acknowledge && value != IgnoredAnnotations.OpenLogin)
+            {
+                problem = new AnnotationProblem(
+                    AnnotationProblemKind.NoEffect, annotation, value,
+                    $"The value \"{value}\" of annotation {annotation} has no effect on an Ingress.",
+                    $"Set it to {IgnoredAnnotations.OpenLogin}, or remove it.");
+            }
             else if (annotation.StartsWith(Annotations.ClarionPrefix, StringComparison.Ordinal)
-                && (annotation, value) is not ((Annotations.AcknowledgeUnsupported, _)
-                    or (Annotations.Acknowledge, "OpenLogin")))
+                && annotation is not (Annotations.Acknowledge or Annotations.AcknowledgeUnsupported))
             {
                 problem = DescribeUnknown(annotation, name, value, suggests: false);
             }

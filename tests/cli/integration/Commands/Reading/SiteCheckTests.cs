@@ -66,6 +66,20 @@ public sealed class SiteCheckTests
     }
 
     [Fact]
+    public async Task Pod_whose_port_cannot_be_probed_is_listed_as_not_checked()
+    {
+        var (run, _) = await CheckAsync(
+            "app.example", "400", "request: {status: 400, endpoint: '10.0.0.1:80'}, backend: 'shop/web:80'",
+            api => api.Add("""
+                {kind: EndpointSlice, addressType: IPv4, ports: [{port: 80}],
+                 metadata: {name: probed, namespace: shop, labels: {kubernetes.io/service-name: web}},
+                 endpoints: [{addresses: [10.0.0.1], targetRef: {kind: Pod, namespace: shop, name: web-1}}]}
+                """));
+
+        Assert.Matches("(?s)Not checked.*Port 80 of shop/web-1 was not probed", run.Output);
+    }
+
+    [Fact]
     public async Task Repaired_site_passes_despite_its_earlier_failures()
     {
         var (run, _) = await CheckAsync("app.example", "200", prepare: api => api

@@ -124,7 +124,7 @@ internal sealed class SiteCheck
             ? VisitAllAsync(entry.Site, entry.Path, visitor, cancellationToken)
             : Task.FromResult<Visit[]>([])));
         var evidence = new VisitEvidence(session, cluster.Snapshot, view, cancellationToken);
-        report.Gaps.AddRange(await evidence.AddRecordsAsync(visits.SelectMany(list => list)));
+        await evidence.AddRecordsAsync(visits.SelectMany(list => list));
 
         var findings = sites.SelectMany(entry => entry.Path.Findings).Distinct();
         report.Findings.AddRange(Finding.FindCauses(cluster, view, findings));
@@ -143,7 +143,7 @@ internal sealed class SiteCheck
 
         if (argument is null)
             report.Sections.Add(PathSections.CreateSitesTable(cluster, view, sites.Select(entry => entry.Site)));
-        report.Gaps.AddRange(view.ReadErrors);
+        report.Gaps.AddRange([.. evidence.Gaps.Distinct(), .. view.ReadErrors]);
         if (sites.Exists(entry => entry.Path.Steps[0] is { Stage: PathStage.Dns, State: not StepState.Ok }))
             report.Gaps.Add("Access by name was not tested, because the name does not resolve to the site's IPs.");
         if (argument is { Scheme: null, Port: null } && sites[0].Site.Rules is [_, ..] rules

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using Clarion.Api;
 using Clarion.Api.Core;
@@ -26,19 +27,21 @@ internal sealed class VisitEvidence(
     /// <summary>The time that a proxy may need to notice that the client has closed its connection.</summary>
     private static readonly TimeSpan RecordDelay = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>One sentence for each piece of evidence that could not be obtained, with the cause.</summary>
+    public ConcurrentQueue<string> Gaps { get; } = new();
+
     /// <summary>Sets <see cref="SiteResponse.Record"/>.</summary>
-    /// <returns>A message for each proxy that could not be queried.</returns>
-    public async Task<IReadOnlyList<string>> AddRecordsAsync(IEnumerable<Visit> visits)
+    public async Task AddRecordsAsync(IEnumerable<Visit> visits)
     {
         var missing = visits.SelectMany(visit => visit.Responses).Where(response => response.IsConnected).ToList();
-        IReadOnlyList<string> errors = [];
-        for (var attempt = 0; attempt < 2 && missing.Count > 0 && errors.Count == 0; attempt++)
+        for (var attempt = 0; attempt < 2 && missing.Count > 0 && Gaps.IsEmpty; attempt++)
         {
             if (attempt > 0)
                 await Task.Delay(RecordDelay, session.Time, cancellationToken);
             var proxies = await ProxyFailures.QueryFailingRoutesAsync(
                 session, view, cancellationToken, ProxyFailuresView.ChecksParameter);
-            errors = proxies.Errors;
+            foreach (var error in proxies.Errors)
+                Gaps.Enqueue(error);
 
             // A request can pass several proxies, and the one that the client has reached finishes last.
             var records = proxies.CheckRequests.ToLookup(record => record.Id);
@@ -46,8 +49,6 @@ internal sealed class VisitEvidence(
                 response.Record = records[response.Request.Id].MaxBy(record => record.Request.Time);
             missing.RemoveAll(response => response.Record is not null);
         }
-
-        return errors;
     }
 
     /// <summary>Examines the issuers and the pod that the visit leaves in doubt.</summary>
@@ -73,7 +74,10 @@ internal sealed class VisitEvidence(
             return [];
         var query = new ListQuery(ns, FieldSelector: $"type={Secret.Tls}");
         var result = await session.Client.ListAsync(Kinds.Secret, query, cancellationToken);
-        return result.TryGet(out var list, out _) ? list.Items : [];
+        if (result.TryGet(out var list, out var error))
+            return list.Items;
+        Gaps.Enqueue($"The certificate's issuer was not searched in {ns}. {CommandOutcome.ToSentence(error.Message)}");
+        return [];
     }
 
     private async Task<PodPortState> ProbeAsync(CheckRequestView record, string host)
@@ -87,7 +91,9 @@ internal sealed class VisitEvidence(
         var hello = ApplicationRequest.Create(ApplicationProtocol.Tls, IpAddress.From(endpoint.Address), 0, host);
         var result = await session.Client.ExchangeWithPodAsync(
             (pod, endpoint.Port), [.. hello, .. "\r\n\r\n"u8], ProbeTimeout, cancellationToken);
-        if (!result.TryGet(out var reply, out _) || reply.Length == 0)
+        if (!result.TryGet(out var reply, out var error))
+            Gaps.Enqueue($"Port {endpoint.Port} of {pod} was not probed. {CommandOutcome.ToSentence(error.Message)}");
+        if (reply is null or [])
             return PodPortState.Unknown;
 
         // A TLS record starts with the type alert or handshake, and the major version (RFC 8446, section 5.1).
