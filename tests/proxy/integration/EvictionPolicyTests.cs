@@ -71,6 +71,16 @@ public sealed class EvictionPolicyTests
     }
 
     [Fact]
+    public void Small_group_is_spared_even_if_most_of_the_tier_is_evicted()
+    {
+        var attack = Enumerable.Range(1, 12).SelectMany(site =>
+            Create(2 * site, HolderState.WaitingForClient, $"n{site}/www", client: site, delaySeconds: site)).ToList();
+        var visitor = Create(1, HolderState.WaitingForClient, "b/www", client: 999, delaySeconds: 60);
+
+        AssertVictims(120, attack, EvictionPolicy.Choose([.. attack, .. visitor], 120));
+    }
+
+    [Fact]
     public void Stalled_backend_of_many_clients_is_blamed_instead_of_the_largest_client()
     {
         var stalled = Create(700, HolderState.Busy, "a/www", delaySeconds: 5);

@@ -81,21 +81,30 @@ internal static class EvictionPolicy
             return [];
 
         // All new connections of a Gateway have one owner, so a visitor's handshake is in a large group during a burst.
-        var medianDelay = TakeFirst(suspects, Math.Max(amount, Sum(suspects) / 2))[^1].Delay;
-        suspects.RemoveAll(holder => holder.Delay < medianDelay);
+        // A quarter more than the amount must remain, so that the small groups can be spared.
+        var minDelay = TakeFirst(suspects, Math.Max(amount * 5 / 4, Sum(suspects) / 2))[^1].Delay;
+        suspects.RemoveAll(holder => holder.Delay < minDelay);
 
         // The attribute with the largest groups is the most likely cause, so it narrows the suspects first.
         foreach (var attribute in Attributes.OrderByDescending(key => GetMeanGroupSize(suspects.GroupBy(key))))
-        {
-            var groups = suspects.GroupBy(attribute).ToList();
-            var threshold = GetMeanGroupSize(groups) * 2 / 3;
-            var inLargeGroups = groups.Where(group => Sum(group) >= threshold).SelectMany(group => group).ToList();
-            if (Sum(inLargeGroups) >= amount)
-                suspects = inLargeGroups;
-        }
+            suspects = RemoveSmallGroups([.. suspects.GroupBy(attribute)], amount);
 
         var worstFirst = suspects.OrderByDescending(holder => holder.Size * (1 + holder.Delay.TotalMilliseconds));
         return TakeFirst(worstFirst, amount);
+    }
+
+    /// <summary>Leaves out the groups that are well below the mean, except those that the amount needs.</summary>
+    private static List<Holder> RemoveSmallGroups(List<IEnumerable<Holder>> groups, long amount)
+    {
+        var threshold = GetMeanGroupSize(groups) * 2 / 3;
+        var remaining = new List<Holder>();
+        foreach (var group in groups.OrderByDescending(Sum).TakeWhile(group => amount > 0 || Sum(group) >= threshold))
+        {
+            remaining.AddRange(group);
+            amount -= Sum(group);
+        }
+
+        return remaining;
     }
 
     /// <summary>Returns the mean size of the groups, in which each group counts as much as it holds.</summary>
