@@ -101,13 +101,26 @@ public sealed class SiteTrafficTests : ProxyTest
     {
         await ServeAsync(new ProxyPolicy { SourceRanges = new SourceRangeRule([]) });
 
-        foreach (var agent in new[] { "curl/8", "clarion-check/0123456789ABCDEF" })
-            await SendRawAsync($"GET / HTTP/1.1\r\nHost: a\r\nUser-Agent: {agent}\r\nConnection: close\r\n\r\n");
+        foreach (var id in new[] { "short", "0123456789ABCDEF" })
+            await SendRawAsync($"GET / HTTP/1.1\r\nHost: a\r\nClarion-Check: {id}\r\nConnection: close\r\n\r\n");
 
         var record = Assert.Single(Statistics.CheckRequests.ToList());
         Assert.Equal(
             ("0123456789ABCDEF", "127.0.0.1", "SourceNotAllowed", "HTTPRoute/a/www"),
             (record.Id, record.Client, record.Request.Reason, record.Request.Route));
+    }
+
+    [Fact]
+    public async Task Backend_does_not_receive_the_ID_of_a_check()
+    {
+        await ServeAsync(CreateRule());
+
+        var echo = await SendRawAsync(
+            "GET / HTTP/1.1\r\nHost: a\r\nClarion-Check: 0123456789ABCDEF\r\nOther: kept\r\nConnection: close\r\n\r\n");
+
+        Assert.Single(Statistics.CheckRequests.ToList());
+        Assert.Contains("kept", echo, StringComparison.Ordinal);
+        Assert.DoesNotContain("0123456789ABCDEF", echo, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -59,12 +59,13 @@ public sealed record RequestView(DateTimeOffset Time, int Status, string Path)
 }
 
 /// <summary>A proxy's record of a request of <c>clarion check</c>.</summary>
-/// <param name="Id">The text that follows <see cref="UserAgentPrefix"/> in the request's User-Agent header.</param>
+/// <param name="Id">The value of the request's header <see cref="IdHeader"/>.</param>
 /// <param name="Client">The client IP to which the proxy has applied its access controls.</param>
 /// <param name="Detail">A sentence that describes the failure, or null.</param>
 public sealed record CheckRequestView(string Id, RequestView Request, string Client, string? Detail)
 {
-    public const string UserAgentPrefix = "clarion-check/";
+    /// <summary>The proxy does not forward this header, so a backend cannot replay the ID to forge a record.</summary>
+    public const string IdHeader = "Clarion-Check";
 
     /// <summary>The number of characters in <see cref="Id"/>.</summary>
     public const int IdLength = 16;

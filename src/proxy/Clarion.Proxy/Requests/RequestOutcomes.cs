@@ -24,11 +24,6 @@ internal static class RequestOutcomes
     private static readonly Failure EndpointRedirectLoop =
         new(FailureCause.EndpointRedirectLoop, "The endpoint redirects to the URL that was requested.");
 
-    private static readonly Failure UntrustedProxyLoop = new(
-        FailureCause.RedirectLoop,
-        "A tunnel or proxy in front terminates TLS, but is not in clientIP.trustedProxies, so its visitors are "
-        + "redirected to HTTPS again.");
-
     /// <summary>Returns the status code, or 0 if the client got no response.</summary>
     public static int GetStatus(Exchange exchange) => HasResponse(exchange) ? exchange.Context.Response.StatusCode : 0;
 
@@ -41,7 +36,7 @@ internal static class RequestOutcomes
     public static RequestView Describe(Exchange exchange, Failure? failure)
     {
         var path = exchange.Target.AsSpan().TrimStart('/');
-        var end = path.IndexOfAny('/', '?', ';');
+        var end = path.IndexOfAny("/?;%");
         var segment = path[..Math.Min(end < 0 ? path.Length : end, MaxSegmentLength)];
         var printable = FailureLog.ToPrintable($"/{segment}");
         return new RequestView(exchange.Time.GetUtcNow(), GetStatus(exchange), printable)
@@ -69,7 +64,13 @@ internal static class RequestOutcomes
     public static Failure? FindFailure(Exchange exchange)
     {
         if (exchange.Reason == LocalReplyReason.HttpsRedirect && IsFromHttpsProxy(exchange))
-            return UntrustedProxyLoop;
+        {
+            return new Failure(
+                FailureCause.RedirectLoop,
+                $"{exchange.Downstream.Peer.Text} claims to terminate TLS, and is redirected to HTTPS again. If it is "
+                + "your tunnel or proxy, add it to clientIP.trustedProxies.");
+        }
+
         if (exchange.Reason is { } reason && !IndicatesBrokenRoute(reason))
             return null;
         if (!HasResponse(exchange))

@@ -100,14 +100,11 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
     /// <summary>Keeps the details of a request of <c>clarion check</c>, which the response must not reveal.</summary>
     private void RecordCheck(Exchange exchange, Failure? failure)
     {
-        const string Prefix = CheckRequestView.UserAgentPrefix;
-        if (exchange.ReceivedHeaders.UserAgent is not [{ } agent]
-            || agent.Length != Prefix.Length + CheckRequestView.IdLength
-            || !agent.StartsWith(Prefix, StringComparison.Ordinal))
+        if (exchange.ReceivedHeaders[CheckRequestView.IdHeader] is not [{ Length: CheckRequestView.IdLength } id])
             return;
         var hasEndpoint = exchange.EndpointAddress is not null;
         statistics.CheckRequests.Add(new CheckRequestView(
-            agent[Prefix.Length..], RequestOutcomes.Describe(exchange, failure), exchange.Client.Text,
+            id, RequestOutcomes.Describe(exchange, failure), exchange.Client.Text,
             failure is null ? null : FailureLog.ToPrintable(failure.Detail))
         {
             Backend = exchange.Backend,

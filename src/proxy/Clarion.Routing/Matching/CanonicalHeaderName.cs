@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections.Frozen;
+using Clarion.Api.Views;
 
 namespace Clarion.Routing.Matching;
 
@@ -20,7 +21,8 @@ public static class CanonicalHeaderName
     private static readonly FrozenSet<string> ReservedNames = FrozenSet.Create(
         StringComparer.OrdinalIgnoreCase,
         "Forwarded", "X-Real-IP", "Client-Cert", "Client-Cert-Chain", "X-Client-Verify", "X-Client-DN", "X-Scheme",
-        "X-Original-URI", "X-Original-URL", "X-Original-Method", "X-Sent-From", "Proxy", "X-Content-Length");
+        "X-Original-URI", "X-Original-URL", "X-Original-Method", "X-Sent-From", "Proxy", "X-Content-Length",
+        CheckRequestView.IdHeader);
 
     /// <summary>The prefixes of further reserved headers, including those of Envoy and Traefik.</summary>
     private static readonly string[] ReservedPrefixes =

@@ -155,7 +155,7 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
         .. from ingressClass in view.IngressSelector.Managed
            where owners.Contains(new ObjectId("IngressClass", ingressClass.Metadata.Name))
            from finding in IngressFindings.FindForClass(view, ingressClass)
-           where GetStage(finding) != PathStage.Certificate || certificate is { IsDefault: true }
+           where GetStage(finding) != PathStage.Certificate || certificate is null or { IsDefault: true }
            select finding,
         .. TrafficPolicyFindings.FindDenials(view, site.Rules),
         .. TrafficPolicyFindings.FindMisdirected(

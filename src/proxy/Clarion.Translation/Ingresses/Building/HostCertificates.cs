@@ -82,8 +82,8 @@ internal sealed class HostCertificates
                     ingress,
                     RoutingReason.InvalidCertificateRef,
                     $"spec.tls names no Secret for {host.Description}, and IngressClass {ingressClass.Name} has no "
-                        + "default certificate.",
-                    "Set secretName."));
+                        + "usable default certificate.",
+                    "Set secretName, or provide the default certificate of the class."));
             }
             else
             {

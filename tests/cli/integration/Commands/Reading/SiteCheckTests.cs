@@ -39,8 +39,12 @@ public sealed class SiteCheckTests
     [InlineData("302|Location: https://login.invalid/?token=1", "request: {reason: Denied}", ExitCode.Success,
         "for https://login.invalid/, which was not opened")]
     [InlineData("400", "request: {}", ExitCode.Inconclusive, "allowed hosts")]
-    [InlineData("403|Proxy-Status: clarion; details=\"SourceNotAllowed\"", "request: {}", ExitCode.Inconclusive,
+    [InlineData("403", "request: {reason: SourceNotAllowed}", ExitCode.Inconclusive,
         "address at the proxy is 192.0.2.9")]
+    [InlineData("403|Proxy-Status: clarion; details=\"SourceNotAllowed\"", "request: {}", ExitCode.Inconclusive,
+        "The application rejects")]
+    [InlineData("200|Content-Length: 5000", "request: {}", ExitCode.ProblemFound, "ended prematurely")]
+    [InlineData("302|Location: http://[bad", "request: {}", ExitCode.ProblemFound, "is not a URL")]
     [InlineData("200", "request: {}, isAuthorized: true", ExitCode.ProblemFound,
         "(?s)does not protect.*192.0.2.9.*Protection +degraded")]
     [InlineData("307|Location: /", "request: {endpoint: '10.0.0.1:80'}, backend: 'shop/web:80'", ExitCode.ProblemFound,
@@ -77,6 +81,38 @@ public sealed class SiteCheckTests
                 """));
 
         Assert.Matches("(?s)Not checked.*Port 80 of shop/web-1 was not probed", run.Output);
+    }
+
+    [Theory]
+    [InlineData("200")]
+    [InlineData("302|Location: https://elsewhere.invalid/")]
+    public async Task Site_with_a_login_is_inconclusive_without_a_record(string response)
+    {
+        var (run, _) = await CheckAsync("app.example", response, record: null, api => api.Add("""
+            {kind: TrafficPolicy, metadata: {name: login, namespace: shop},
+             spec: {targetRefs: [{group: gateway.networking.k8s.io, kind: HTTPRoute, name: app}],
+                    externalAuth: {backendRef: {name: web, port: 80}}}}
+            """));
+
+        Assert.True(run.ExitCode == ExitCode.Inconclusive, run.ToString());
+        Assert.Contains("whether the login admitted", run.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Missing_default_certificate_appears_in_the_check_of_a_site_that_needs_it()
+    {
+        await using var api = await RecordedApiServer.StartAsync("ingresses");
+        const string Annotations = "{ingress.clarion-lb.dev/default-certificate: shop/wildcard}";
+        api.Set("IngressClass/clarion/metadata/annotations", Annotations)
+            .Add("""
+                {kind: Ingress, metadata: {name: app, namespace: shop},
+                 spec: {ingressClassName: clarion, tls: [{hosts: [app.example]}], rules: [{host: app.example, http:
+                   {paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}}]}}
+                """);
+
+        var run = await RecordedCli.RunAsync(api, "check app.example --no-connect");
+
+        Assert.True(run.Output.Contains("shop/wildcard", StringComparison.Ordinal), run.ToString());
     }
 
     [Fact]
@@ -159,7 +195,7 @@ public sealed class SiteCheckTests
     }
 
     private static async Task<(CliRun Run, string[] Requests)> CheckAsync(
-        string arguments, string response, string record = "request: {}", Action<RecordedApiServer>? prepare = null)
+        string arguments, string response, string? record = "request: {}", Action<RecordedApiServer>? prepare = null)
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
@@ -180,7 +216,10 @@ public sealed class SiteCheckTests
         {
             requests.Enqueue(request);
             records.Add($"{{id: '{id}', client: 192.0.2.9, {record}}}");
-            api.Set("ProxyFailuresView/n1/checkRequests", $"[{string.Join(", ", records)}]");
+            if (record is null)
+                api.Remove("ProxyFailuresView");
+            else
+                api.Set("ProxyFailuresView/n1/checkRequests", $"[{string.Join(", ", records)}]");
         }
     }
 
@@ -197,9 +236,9 @@ public sealed class SiteCheckTests
                 lines.Add(line.Split(' ', ':'));
             onRequest(
                 $"{lines[0][0]} {lines[0][1]} {lines.Single(line => line[0] == "Host")[2]}",
-                lines.Single(line => line[0] == "User-Agent")[2].Split('/')[1]);
+                lines.Single(line => line[0] == "Clarion-Check")[2]);
             var parts = response.Split('|');
-            string[] headers = [$"HTTP/1.1 {parts[0]} X", .. parts[1..], "Content-Length: 0", "", ""];
+            string[] headers = [$"HTTP/1.1 {parts[0]} X", .. parts[1..], "Connection: close", "", ""];
             await stream.WriteAsync(Encoding.ASCII.GetBytes(string.Join("\r\n", headers)), CancellationToken.None);
         }
     }

@@ -205,7 +205,9 @@ internal sealed class SiteCheck
             .Where(address => address.IsPrivate || !cluster.Snapshot.FindOwner(address).IsEmpty).Take(1).ToList();
         return await Task.WhenAll(
             from rule in starts
-            from address in IpAddress.ParseDistinct(view.GetAddresses(rule.Owner)).Concat(otherAddresses)
+            // The owner of a route chooses its path and its DNS record, so other hosts get only a request for /.
+            let others = argument?.Path is not null || rule.Path is null or "/" ? otherAddresses : []
+            from address in IpAddress.ParseDistinct(view.GetAddresses(rule.Owner)).Concat(others)
             let url = CreateUrl(site, rule, address)
             where url is not null
             select visitor.VisitAsync(rule, address, url, cancellationToken));

@@ -30,7 +30,7 @@ internal sealed class SiteResponse(SiteRequest request)
     /// <summary>The status code, or 0 if there is an <see cref="Error"/>.</summary>
     public int Status { get; set; }
 
-    /// <summary>The reason why no response has arrived, or null.</summary>
+    /// <summary>The reason why no complete response has arrived, or null.</summary>
     public string? Error { get; set; }
 
     /// <summary>The absolute target of a redirect, or null if the response is not one.</summary>
@@ -38,21 +38,24 @@ internal sealed class SiteResponse(SiteRequest request)
 
     public IReadOnlyList<string> SetCookies { get; set; } = [];
 
-    /// <summary>The reason in the proxy's <c>Proxy-Status</c> header (RFC 9209), or null.</summary>
+    /// <summary>The reason in the <c>Proxy-Status</c> header (RFC 9209), which a backend can forge, or null.</summary>
     public string? ProxyStatus { get; set; }
 
     /// <summary>The proxy's record of the request, or null if no proxy has one.</summary>
     public CheckRequestView? Record { get; set; }
 
     /// <summary>The reason for a response of the proxy or the login server, or null for the application's.</summary>
-    public string? Reason => Record?.Request.Reason ?? ProxyStatus;
+    public string? Reason => Record is null ? ProxyStatus : Record.Request.Reason;
 }
 
-/// <summary>Sends one request of <c>clarion check</c>. It follows no redirect and reads no body.</summary>
+/// <summary>Sends one request of <c>clarion check</c>. It follows no redirect.</summary>
 internal sealed partial class SiteClient(TimeProvider time)
 {
     /// <summary>The time for one request. It exceeds the proxy's timeout for an authorization server.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(12);
+
+    /// <summary>The number of bytes at the start of a page that must arrive.</summary>
+    private const int MaxBodyLength = 64 * 1024;
 
     public async Task<SiteResponse> SendAsync(SiteRequest request, CancellationToken cancellationToken)
     {
@@ -62,7 +65,8 @@ internal sealed partial class SiteClient(TimeProvider time)
         using var handler = CreateHandler(result);
         using var invoker = new HttpMessageInvoker(handler);
         using var message = new HttpRequestMessage(HttpMethod.Get, request.Url);
-        message.Headers.UserAgent.ParseAdd(CheckRequestView.UserAgentPrefix + request.Id);
+        message.Headers.UserAgent.ParseAdd("clarion-check");
+        message.Headers.Add(CheckRequestView.IdHeader, request.Id);
         // Login servers redirect only the clients that accept HTML.
         message.Headers.Accept.ParseAdd("text/html, */*; q=0.8");
         if (request.Cookies.Length > 0)
@@ -70,18 +74,28 @@ internal sealed partial class SiteClient(TimeProvider time)
         try
         {
             using var response = await invoker.SendAsync(message, linked.Token);
+            await ReadBodyAsync(response.Content, linked.Token);
             ReadHeaders(response, result);
         }
-        catch (HttpRequestException exception)
+        catch (Exception exception) when (exception is HttpRequestException or IOException)
         {
             result.Error = exception.GetBaseException().Message.TrimEnd('.');
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            result.Error = $"No response within {Timeout.TotalSeconds:0} s";
+            result.Error = $"No complete response within {Timeout.TotalSeconds:0} s";
         }
 
         return result;
+    }
+
+    private static async Task ReadBodyAsync(HttpContent content, CancellationToken cancellationToken)
+    {
+        // Any other body can be a stream of events, which is silent for a long time.
+        if (content.Headers is { ContentLength: null, ContentType: null or { MediaType: not "text/html" } })
+            return;
+        await using var body = await content.ReadAsStreamAsync(cancellationToken);
+        await body.ReadAtLeastAsync(new byte[MaxBodyLength], MaxBodyLength, false, cancellationToken);
     }
 
     private static void ReadHeaders(HttpResponseMessage response, SiteResponse result)
@@ -90,9 +104,16 @@ internal sealed partial class SiteClient(TimeProvider time)
         result.SetCookies = GetValues("Set-Cookie");
         if (ProxyStatusPattern().Match(string.Join(',', GetValues("Proxy-Status"))) is { Success: true } match)
             result.ProxyStatus = match.Groups[1].Value;
-        if (result.Status is 301 or 302 or 303 or 307 or 308 && GetValues("Location") is [var target, ..]
-            && Uri.TryCreate(result.Request.Url, target, out var location))
+        if (result.Status is not (301 or 302 or 303 or 307 or 308) || GetValues("Location") is not [var target, ..])
+            return;
+        if (Uri.TryCreate(result.Request.Url, target, out var location))
+        {
             result.Location = location;
+            return;
+        }
+
+        result.Error = $"The Location header of the response {result.Status} is not a URL";
+        result.Status = 0;
 
         string[] GetValues(string name) =>
             response.Headers.NonValidated.TryGetValues(name, out var values) ? [.. values] : [];

@@ -104,5 +104,6 @@ internal sealed class SiteVisitor(ClusterSnapshot snapshot, GatewayView view, Ti
             slice => host == $"{slice.Labels?.GetValueOrDefault(EndpointSlice.ServiceNameLabel)}.{slice.Namespace}");
 
     private bool IsInternal(IpAddress address) => address.IsLoopback
+        || snapshot.Services.Items.Any(service => service.Spec.ClusterIPs?.Contains($"{address}") == true)
         || (snapshot.FindPod($"{address}") is not null && snapshot.FindOwner(address).IsEmpty);
 }

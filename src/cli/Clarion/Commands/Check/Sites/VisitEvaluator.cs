@@ -136,8 +136,9 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
         }
         else
         {
+            // Any client can displace the records with a flood.
             var isUnrecorded = visit.Rule.AuthBackends is not null
-                && last is { Record: null, Status: (>= 200 and < 300) or 404 };
+                && visit.Responses.Any(item => item is { Record: null, Status: (>= 200 and < 400) or 404 });
             return isUnrecorded ? Doubt("No proxy has reported whether the login admitted this request.") : null;
         }
 
@@ -240,6 +241,14 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
         var mayNeedCertificate = visit.Rule.Protocol == ServedProtocol.Tls || visit.Rule.RequestsClientCertificate;
         if (visit.PodPort == PodPortState.Tls && record is { UsesBackendTls: false })
             return FailWithDetail(FindingReason.BackendUsesTls, $"{record.Request.Endpoint} expects TLS.");
+        if (visit.PodPort == PodPortState.Cleartext && record is { Request.Cause: "TlsError" })
+        {
+            return FailWithDetail(FindingReason.RequestsFailing, $"{record.Request.Endpoint} does not use TLS.") with
+            {
+                Fix = "Remove backend-protocol or the BackendTLSPolicy, or select the application's TLS port.",
+            };
+        }
+
         return last switch
         {
             // Steps 2 to 5 judge the path to the IP.
@@ -283,6 +292,17 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
 
     private Diagnostic DescribeFailure()
     {
+        var hasLogin = visit.Responses.SkipLast(1).Any(response => response.Reason == "Denied");
+        if (hasLogin || last.Request.Url.IdnHost != visit.First.Request.Url.IdnHost)
+        {
+            // The pods of the checked site are not at fault.
+            var reason = hasLogin ? FindingReason.AuthFailing : FindingReason.RedirectUnreachable;
+            return Fail(reason, visit.First, Describe()) with
+            {
+                Fix = $"To find the cause, run \"clarion check {Format(last.Request.Url)}\".",
+            };
+        }
+
         var request = last.Record?.Request;
         var detail = last.Record?.Detail is { } text ? $"The proxy reports: {text}" : "";
         if (request is not { Cause: "ConnectionRefused", Endpoint: { } endpoint })

@@ -42,11 +42,8 @@ internal sealed class VisitEvidence(
                 session, view, cancellationToken, ProxyFailuresView.ChecksParameter);
             foreach (var error in proxies.Errors)
                 Gaps.Enqueue(error);
-
-            // A request can pass several proxies, and the one that the client has reached finishes last.
-            var records = proxies.CheckRequests.ToLookup(record => record.Id);
             foreach (var response in missing)
-                response.Record = records[response.Request.Id].MaxBy(record => record.Request.Time);
+                response.Record = proxies.CheckRequests.FirstOrDefault(record => record.Id == response.Request.Id);
             missing.RemoveAll(response => response.Record is not null);
         }
     }
