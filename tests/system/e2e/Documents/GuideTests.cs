@@ -14,7 +14,8 @@ public sealed partial class GuideTests(ClusterFixture fixture) : InstalledCluste
     private const string DryRunPrelude = """
         kubectl() {
             case $1 in annotate | apply | patch | delete) set -- "$@" --dry-run=server ;; esac
-            command kubectl "$@"
+            # In a pod, clarion check lacks permissions and is inconclusive.
+            command kubectl "$@" || [ "$1 $?" = 'exec 4' ]
         }
         """;
 
