@@ -81,6 +81,16 @@ public sealed class EvictionPolicyTests
     }
 
     [Fact]
+    public void Office_behind_NAT_is_kept_while_the_clients_of_a_distributed_attack_are_slower()
+    {
+        var office = Create(30, HolderState.WaitingForClient, "a/www", client: 9_999, delaySeconds: 5);
+        var slow = Create(970, HolderState.WaitingForClient, "a/www", delaySeconds: 9);
+        var fast = Create(1_000, HolderState.WaitingForClient, "a/www");
+
+        AssertVictims(62, slow, EvictionPolicy.Choose([.. office, .. slow, .. fast], 62));
+    }
+
+    [Fact]
     public void Stalled_backend_of_many_clients_is_blamed_instead_of_the_largest_client()
     {
         var stalled = Create(700, HolderState.Busy, "a/www", delaySeconds: 5);

@@ -209,7 +209,8 @@ internal sealed class ClientConnection
         var current = GetRequests();
         var state = IsRelayed ? HolderState.Established : HolderState.WaitingForClient;
         // As in nginx, a keep-alive connection makes room for a new one, because its client only has to reconnect.
-        var delay = time.GetElapsedTime(WaitingSince) + (hasServedRequest ? Holder.StallDelay : TimeSpan.Zero);
+        var isKeptAlive = hasServedRequest && BufferBytes < BacklogBytes;
+        var delay = time.GetElapsedTime(WaitingSince) + (isKeptAlive ? Holder.StallDelay : TimeSpan.Zero);
         if (current.Length > 0)
         {
             state = current.Max(request => request.State);

@@ -93,18 +93,13 @@ internal static class EvictionPolicy
         return TakeFirst(worstFirst, amount);
     }
 
-    /// <summary>Leaves out the groups that are well below the mean, except those that the amount needs.</summary>
+    /// <summary>Leaves out the groups that are well below both the mean and those that the amount needs.</summary>
     private static List<Holder> RemoveSmallGroups(List<IEnumerable<Holder>> groups, long amount)
     {
-        var threshold = GetMeanGroupSize(groups) * 2 / 3;
-        var remaining = new List<Holder>();
-        foreach (var group in groups.OrderByDescending(Sum).TakeWhile(group => amount > 0 || Sum(group) >= threshold))
-        {
-            remaining.AddRange(group);
-            amount -= Sum(group);
-        }
-
-        return remaining;
+        // In a distributed attack, the amount needs the smallest groups, so an office behind NAT does not stand out.
+        var smallestNeeded = groups.Select(Sum).OrderDescending().First(size => (amount -= size) <= 0);
+        var threshold = Math.Min(smallestNeeded, GetMeanGroupSize(groups)) * 2 / 3;
+        return [.. groups.Where(group => Sum(group) >= threshold).SelectMany(group => group)];
     }
 
     /// <summary>Returns the mean size of the groups, in which each group counts as much as it holds.</summary>
