@@ -33,7 +33,7 @@ public sealed class SiteMistakeTests(ClusterFixture fixture) : ClusterTest(fixtu
         ("dns-typo", "^NameLeadsElsewhere .*10.89.0.25,"), ("no-pods", ""),
         ("elsewhere", "^NameLeadsElsewhere .*old-controller"),
         ("cleartext-backend", "^RequestsFailing app .*does not use TLS"),
-        ("login-down", "^AuthFailing login-down .*clarion check http://no-pods"),
+        ("login-down", "^AuthFailing login-down .*clarion check 'http://no-pods"),
     ];
 
     /// <summary>The sites that work although a browser shows no page, and those that only seem to work.</summary>

@@ -44,6 +44,7 @@ public sealed class SiteCheckTests
     [InlineData("403|Proxy-Status: clarion; details=\"SourceNotAllowed\"", "request: {}", ExitCode.Inconclusive,
         "The application rejects")]
     [InlineData("200|Content-Length: 5000", "request: {}", ExitCode.ProblemFound, "ended prematurely")]
+    [InlineData("302|Location: https://a.invalid/|Content-Length: 9", "request: {}", ExitCode.Success, "not opened")]
     [InlineData("302|Location: http://[bad", "request: {}", ExitCode.ProblemFound, "is not a URL")]
     [InlineData("200", "request: {}, isAuthorized: true", ExitCode.ProblemFound,
         "(?s)does not protect.*192.0.2.9.*Protection +degraded")]

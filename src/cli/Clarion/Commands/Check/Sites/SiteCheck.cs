@@ -205,9 +205,7 @@ internal sealed class SiteCheck
             .Where(address => address.IsPrivate || !cluster.Snapshot.FindOwner(address).IsEmpty).Take(1).ToList();
         return await Task.WhenAll(
             from rule in starts
-            // The owner of a route chooses its path and its DNS record, so other hosts get only a request for /.
-            let others = argument?.Path is not null || rule.Path is null or "/" ? otherAddresses : []
-            from address in IpAddress.ParseDistinct(view.GetAddresses(rule.Owner)).Concat(others)
+            from address in IpAddress.ParseDistinct(view.GetAddresses(rule.Owner)).Concat(otherAddresses)
             let url = CreateUrl(site, rule, address)
             where url is not null
             select visitor.VisitAsync(rule, address, url, cancellationToken));
@@ -217,7 +215,10 @@ internal sealed class SiteCheck
     {
         var scheme = rule.Protocol == ServedProtocol.Http ? "http" : "https";
         var host = GetHostname(site) ?? (address.Family == IpFamily.IPv4 ? $"{address}" : $"[{address}]");
-        var text = $"{scheme}://{host}:{rule.Port}{argument?.Path ?? rule.Path}";
+        // The owner of a route chooses its path and its DNS record, so a node or a LAN host gets only a request for /.
+        var isService = site.GetAddresses(view).Contains(address)
+            || cluster.Snapshot.FindOwner(address).Kind == "Service";
+        var text = $"{scheme}://{host}:{rule.Port}{argument?.Path ?? (isService ? rule.Path : "/")}";
         return Uri.TryCreate(text, UriKind.Absolute, out var url) ? url : null;
     }
 }

@@ -74,7 +74,8 @@ internal sealed partial class SiteClient(TimeProvider time)
         try
         {
             using var response = await invoker.SendAsync(message, linked.Token);
-            await ReadBodyAsync(response.Content, linked.Token);
+            if ((int)response.StatusCode / 100 != 3)
+                await ReadBodyAsync(response.Content, linked.Token);
             ReadHeaders(response, result);
         }
         catch (Exception exception) when (exception is HttpRequestException or IOException)

@@ -297,10 +297,9 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
         {
             // The pods of the checked site are not at fault.
             var reason = hasLogin ? FindingReason.AuthFailing : FindingReason.RedirectUnreachable;
-            return Fail(reason, visit.First, Describe()) with
-            {
-                Fix = $"To find the cause, run \"clarion check {Format(last.Request.Url)}\".",
-            };
+            // A backend has chosen the URL, so it is quoted for the shell.
+            var url = Format(last.Request.Url).Replace("'", "%27", StringComparison.Ordinal);
+            return Fail(reason, visit.First, Describe()) with { Fix = $"To find the cause, run clarion check '{url}'" };
         }
 
         var request = last.Record?.Request;
