@@ -115,6 +115,8 @@ public sealed class OverloadTests() : ProxyTest(memoryBytes: MemoryBytes)
         using var client = LoopbackClient.CreateHttpClient(Attacker, Port);
         using var webSocket = new ClientWebSocket();
         await webSocket.ConnectAsync(new Uri("ws://b/"), client, Cancellation);
+        await client.GetStringAsync("http://b/", Cancellation);
+        var visitorConnections = Capacity.Connections.All.ToList();
         byte[] request =
         [
             .. Http2Frames.Preface,
@@ -135,6 +137,8 @@ public sealed class OverloadTests() : ProxyTest(memoryBytes: MemoryBytes)
         await WaitUntilAsync(() => isUpload
             ? Logs.Lines.Any(line => line.Contains("reason Evicted", StringComparison.Ordinal))
             : GetShedCount("out_of_memory") > 0);
+        // The client would hide the loss of its keep-alive connection, unless a request were in flight.
+        Assert.All(visitorConnections, connection => Assert.Null(connection.ClosedReason));
         await webSocket.SendAsync(new byte[1], WebSocketMessageType.Binary, true, Cancellation);
         Assert.Equal(1, (await webSocket.ReceiveAsync(new byte[1], Cancellation)).Count);
         webSocket.Abort();

@@ -125,6 +125,9 @@ internal sealed class ClientConnection
         }
     }
 
+    /// <summary>Whether the connection has served a request and is now idle, with no backlog.</summary>
+    public bool IsKeptAlive => hasServedRequest && BufferBytes < BacklogBytes && !HasRequests;
+
     /// <summary>Adds bytes to the connection and to the budget, or releases them if the number is negative.</summary>
     public void Charge(long bytes)
     {
@@ -208,9 +211,7 @@ internal sealed class ClientConnection
     {
         var current = GetRequests();
         var state = IsRelayed ? HolderState.Established : HolderState.WaitingForClient;
-        // As in nginx, a keep-alive connection makes room for a new one, because its client only has to reconnect.
-        var isKeptAlive = hasServedRequest && BufferBytes < BacklogBytes;
-        var delay = time.GetElapsedTime(WaitingSince) + (isKeptAlive ? Holder.StallDelay : TimeSpan.Zero);
+        var delay = time.GetElapsedTime(WaitingSince);
         if (current.Length > 0)
         {
             state = current.Max(request => request.State);

@@ -43,8 +43,7 @@ internal sealed class ClientConnections : IDisposable
         this.time = time;
         this.onRequestEvicted = onRequestEvicted;
         evictor = new Evictor(
-            () => Open.Select(connection => connection.ToHolder(1, CloseReason.TooManyConnections, time)),
-            (holders, amount, _) => EvictionPolicy.Choose(holders, amount));
+            () => Open.Select(GetSlotHolder), (holders, amount, _) => EvictionPolicy.Choose(holders, amount));
         limit = limits.MaxConnections;
         this.onClosed = (connection, reason) =>
         {
@@ -142,6 +141,16 @@ internal sealed class ClientConnections : IDisposable
                 onRequestEvicted(reason, request.Client.Value, request.Owner);
             }
         }
+    }
+
+    /// <summary>
+    /// Describes a connection for the connection limit. A keep-alive connection counts as stalled, because its client
+    /// only has to reconnect. As in nginx, this rule does not apply to memory, of which stalled transfers hold more.
+    /// </summary>
+    private Holder GetSlotHolder(ClientConnection connection)
+    {
+        var holder = connection.ToHolder(1, CloseReason.TooManyConnections, time);
+        return connection.IsKeptAlive ? holder with { Delay = holder.Delay + Holder.StallDelay } : holder;
     }
 
     /// <summary>

@@ -17,6 +17,12 @@ internal static class EvictionPolicy
     /// <summary>A client's streams are protected from newcomers up to this fraction of all holders.</summary>
     private const int ClientDivisor = 64;
 
+    /// <summary>The suspects hold at least this multiple of the amount, so that small groups can be spared.</summary>
+    private const double SuspectFactor = 1.25;
+
+    /// <summary>A group is small if it is below this fraction of a typical one.</summary>
+    private const double SmallGroupFraction = 2.0 / 3;
+
     /// <summary>
     /// The attributes that can reveal the cause of an overload, such as a client that attacks many sites, or a stalled
     /// backend that many innocent clients wait for.
@@ -81,8 +87,7 @@ internal static class EvictionPolicy
             return [];
 
         // All new connections of a Gateway have one owner, so a visitor's handshake is in a large group during a burst.
-        // A quarter more than the amount must remain, so that the small groups can be spared.
-        var minDelay = TakeFirst(suspects, Math.Max(amount * 5 / 4, Sum(suspects) / 2))[^1].Delay;
+        var minDelay = TakeFirst(suspects, Math.Max((long)(amount * SuspectFactor), Sum(suspects) / 2))[^1].Delay;
         suspects.RemoveAll(holder => holder.Delay < minDelay);
 
         // The attribute with the largest groups is the most likely cause, so it narrows the suspects first.
@@ -97,8 +102,8 @@ internal static class EvictionPolicy
     private static List<Holder> RemoveSmallGroups(List<IEnumerable<Holder>> groups, long amount)
     {
         // In a distributed attack, the amount needs the smallest groups, so an office behind NAT does not stand out.
-        var smallestNeeded = groups.Select(Sum).OrderDescending().First(size => (amount -= size) <= 0);
-        var threshold = Math.Min(smallestNeeded, GetMeanGroupSize(groups)) * 2 / 3;
+        var smallestNeeded = TakeFirst(groups.Select(Sum).OrderDescending(), amount, size => size)[^1];
+        var threshold = Math.Min(smallestNeeded, GetMeanGroupSize(groups)) * SmallGroupFraction;
         return [.. groups.Where(group => Sum(group) >= threshold).SelectMany(group => group)];
     }
 
@@ -109,15 +114,19 @@ internal static class EvictionPolicy
         return sizes.Sum(size => size * size) / sizes.Sum();
     }
 
-    private static List<Holder> TakeFirst(IEnumerable<Holder> ordered, long amount)
+    private static List<Holder> TakeFirst(IEnumerable<Holder> ordered, long amount) =>
+        TakeFirst(ordered, amount, holder => holder.Size);
+
+    /// <summary>Returns the first items whose sizes add up to the amount, or all of them.</summary>
+    private static List<T> TakeFirst<T>(IEnumerable<T> ordered, long amount, Func<T, long> getSize)
     {
-        var victims = new List<Holder>();
-        foreach (var holder in ordered.TakeWhile(_ => amount > 0))
+        var taken = new List<T>();
+        foreach (var item in ordered.TakeWhile(_ => amount > 0))
         {
-            victims.Add(holder);
-            amount -= holder.Size;
+            taken.Add(item);
+            amount -= getSize(item);
         }
 
-        return victims;
+        return taken;
     }
 }
