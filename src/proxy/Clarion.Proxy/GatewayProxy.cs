@@ -67,7 +67,9 @@ public sealed partial class GatewayProxy(
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var limits = ProxyLimits.CreateForProcess() with { Disk = new BodyDisk(MinFreeDiskPercent) };
+        var limits = ProxyLimits.CreateForProcess();
+        var maxBodyBytes = BodyDisk.GetMaxBytes(Path.GetTempPath(), limits.MemoryBytes);
+        limits = limits with { Disk = new BodyDisk(MinFreeDiskPercent, maxBodyBytes) };
         using var accessLog =
             accessLogOutput is null ? null : new LogBuffer(accessLogOutput, statistics.CountDroppedLogLines);
         await using var server = new ProxyServer(logger, statistics, time, accessLog, limits);

@@ -13,7 +13,8 @@ namespace Clarion.Proxy.Capacity;
 internal sealed class DiskQuota(BodyDisk disk)
 {
     /// <summary>The fix for a body that does not fit.</summary>
-    public const string Advice = "Free disk space on the proxy's node, or lower the proxy's --min-free-disk-percent";
+    public const string Advice = "Free disk space on the proxy's node, or lower the proxy's --min-free-disk-percent. "
+        + "If that disk is a tmpfs, raise the proxy's memory limit";
 
     private static readonly object AllBodies = new();
 

@@ -25,6 +25,15 @@ public sealed class DiskQuotaTests
         Assert.Equal(60 << 20, new BodyDisk(minFreePercent: 100).GetSpareBytes(usedBytes: 4 << 20));
 
     [Fact]
+    public void Bodies_on_a_tmpfs_get_a_quarter_of_the_memory_budget()
+    {
+        var disk = new BodyDisk(minFreePercent: 0, BodyDisk.GetMaxBytes("/dev/shm/", memoryBytes: 40 << 20));
+
+        Assert.Equal(6 << 20, disk.GetSpareBytes(usedBytes: 4 << 20));
+        Assert.Equal(long.MaxValue, BodyDisk.GetMaxBytes("/no/such/directory", memoryBytes: 40 << 20));
+    }
+
+    [Fact]
     public void File_has_no_name_that_could_outlive_the_process()
     {
         using var file = new BodyDisk(minFreePercent: 0).CreateFile();
