@@ -15,7 +15,7 @@ public sealed partial class GuideTests(ClusterFixture fixture) : InstalledCluste
         kubectl() {
             case $1 in annotate | apply | patch | delete) set -- "$@" --dry-run=server ;; esac
             # In a pod, clarion check lacks permissions and is inconclusive.
-            command kubectl "$@" || [ "$1 $?" = 'exec 4' ]
+            command kubectl "$@" || [[ "$? $*" == '4 exec '*'clarion check'* ]]
         }
         """;
 

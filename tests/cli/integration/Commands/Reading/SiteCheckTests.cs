@@ -31,7 +31,7 @@ public sealed class SiteCheckTests
         Assert.Equal(culprit, string.Join(", ", problems.Select(finding => finding!["object"]!["name"])));
     }
 
-    /// <param name="response">The status and the headers, separated by vertical bars.</param>
+    /// <param name="response">The status and the headers, separated by vertical bars. See <see cref="Pick"/>.</param>
     /// <param name="record">The YAML fields of the proxy's record, apart from its ID.</param>
     [Theory]
     [InlineData("401", "request: {}", ExitCode.Success, "^Result: +passed")]
@@ -57,6 +57,10 @@ public sealed class SiteCheckTests
         ExitCode.ProblemFound, "cannot sign in")]
     [InlineData("302|Location: http://web.shop.svc/", "request: {}", ExitCode.ProblemFound, "visitors cannot reach")]
     [InlineData("302|Location: http://web.shop/a;id=1", "request: {}", ExitCode.ProblemFound, "/a, which visitors")]
+    [InlineData("302|Location: /start then 503", "request: {reason: Denied} then request: {}, detail: Late.",
+        ExitCode.ProblemFound, "(?s)Late.*Protection +down.*Pods +ok")]
+    [InlineData("302|Location: /home then 503", "request: {reason: Denied} then request: {}, isAuthorized: true",
+        ExitCode.ProblemFound, "(?s)Protection +ok.*Pods +down")]
     [InlineData("500", "request: {reason: AuthFailed}", ExitCode.ProblemFound,
         "(?s)auth-url.*Protection +down.*Pods +ok")]
     [InlineData("502", "request: {cause: ConnectionRefused, endpoint: '10.0.0.1:8080'}, backend: 'shop/web:80'",
@@ -81,7 +85,7 @@ public sealed class SiteCheckTests
                  endpoints: [{addresses: [10.0.0.1], targetRef: {kind: Pod, namespace: shop, name: web-1}}]}
                 """));
 
-        Assert.Matches("(?s)Not checked.*Port 80 of shop/web-1 was not probed", run.Output);
+        Assert.Matches("(?s)Not checked.*Port 80 of shop/web-1 is unverified", run.Output);
     }
 
     [Theory]
@@ -205,7 +209,7 @@ public sealed class SiteCheckTests
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
         var requests = new ConcurrentQueue<string>();
         var records = new List<string>();
-        var server = ServeAsync(listener, response, OnRequest, stop.Token);
+        var server = ServeAsync(listener, OnRequest, stop.Token);
 
         var run = await RecordedCli.RunAsync(api, $"check {arguments}".TrimEnd());
 
@@ -213,19 +217,23 @@ public sealed class SiteCheckTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => server);
         return (run, [.. requests]);
 
-        void OnRequest(string request, string id)
+        string OnRequest(string request, string id)
         {
             requests.Enqueue(request);
-            records.Add($"{{id: '{id}', client: 192.0.2.9, {record}}}");
+            records.Add($"{{id: '{id}', client: 192.0.2.9, {Pick(record ?? "", requests.Count)}}}");
             if (record is null)
                 api.Remove("ProxyFailuresView");
             else
                 api.Set("ProxyFailuresView/n1/checkRequests", $"[{string.Join(", ", records)}]");
+            return Pick(response, requests.Count);
         }
     }
 
+    /// <summary>Returns A of "A then B" for the first request, and B for the others.</summary>
+    private static string Pick(string script, int requestNumber) => script.Split(" then ")[requestNumber == 1 ? 0 : ^1];
+
     private static async Task ServeAsync(
-        TcpListener listener, string response, Action<string, string> onRequest, CancellationToken cancellation)
+        TcpListener listener, Func<string, string, string> onRequest, CancellationToken cancellation)
     {
         while (true)
         {
@@ -235,7 +243,7 @@ public sealed class SiteCheckTests
             var lines = new List<string[]>();
             while (await reader.ReadLineAsync(cancellation) is { Length: > 0 } line)
                 lines.Add(line.Split(' ', ':'));
-            onRequest(
+            var response = onRequest(
                 $"{lines[0][0]} {lines[0][1]} {lines.Single(line => line[0] == "Host")[2]}",
                 lines.Single(line => line[0] == "Clarion-Check")[2]);
             var parts = response.Split('|');

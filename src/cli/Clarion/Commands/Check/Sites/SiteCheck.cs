@@ -216,6 +216,7 @@ internal sealed class SiteCheck
         var scheme = rule.Protocol == ServedProtocol.Http ? "http" : "https";
         var host = GetHostname(site) ?? (address.Family == IpFamily.IPv4 ? $"{address}" : $"[{address}]");
         // The owner of a route chooses its path and its DNS record, so a node or a LAN host gets only a request for /.
+        // A Service's IP is trusted, because the owner of a route cannot write the status that names it.
         var isService = site.GetAddresses(view).Contains(address)
             || cluster.Snapshot.FindOwner(address).Kind == "Service";
         var text = $"{scheme}://{host}:{rule.Port}{argument?.Path ?? (isService ? rule.Path : "/")}";

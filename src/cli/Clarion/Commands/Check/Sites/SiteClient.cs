@@ -92,7 +92,7 @@ internal sealed partial class SiteClient(TimeProvider time)
 
     private static async Task ReadBodyAsync(HttpContent content, CancellationToken cancellationToken)
     {
-        // Any other body can be a stream of events, which is silent for a long time.
+        // A body without a length that is not a page can be a stream of events, which is silent for a long time.
         if (content.Headers is { ContentLength: null, ContentType: null or { MediaType: not "text/html" } })
             return;
         await using var body = await content.ReadAsStreamAsync(cancellationToken);

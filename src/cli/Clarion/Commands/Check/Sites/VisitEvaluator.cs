@@ -116,7 +116,7 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
         // After a denial, the login server may admit requests for its own pages.
         var response = visit.Responses
             .TakeWhile(item => item.Reason != "Denied" && item.Request.Url.IdnHost == visit.First.Request.Url.IdnHost)
-            .FirstOrDefault(item => item.Record is { IsAuthorized: true } record && !IsLoginServer(record.Backend));
+            .FirstOrDefault(IsAdmitted);
         Diagnostic finding;
         if (response is not null)
         {
@@ -147,6 +147,10 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
             ? ToNotice(finding) with { Fix = "This is acknowledged. To test the login, run the check from outside." }
             : finding with { Effect = DiagnosticEffect.Degraded };
     }
+
+    /// <summary>Returns whether the login has admitted a request to the application.</summary>
+    private bool IsAdmitted(SiteResponse response) =>
+        response.Record is { IsAuthorized: true } record && !IsLoginServer(record.Backend);
 
     private bool IsLoginServer(string? backend) =>
         visit.Rule.AuthBackends?.Any(server => server.Split(' ')[0] == backend?.Split(' ')[0]) == true;
@@ -292,18 +296,19 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
 
     private Diagnostic DescribeFailure()
     {
-        var hasLogin = visit.Responses.SkipLast(1).Any(response => response.Reason == "Denied");
-        if (hasLogin || last.Request.Url.IdnHost != visit.First.Request.Url.IdnHost)
+        var detail = last.Record?.Detail is { } text ? $"The proxy reports: {text}" : "";
+        var isAtLogin = visit.Responses.SkipLast(1).Any(response => response.Reason == "Denied") && !IsAdmitted(last);
+        if (isAtLogin || last.Request.Url.IdnHost != visit.First.Request.Url.IdnHost)
         {
             // The pods of the checked site are not at fault.
-            var reason = hasLogin ? FindingReason.AuthFailing : FindingReason.RedirectUnreachable;
+            var reason = isAtLogin ? FindingReason.AuthFailing : FindingReason.RedirectUnreachable;
             // A backend has chosen the URL, so it is quoted for the shell.
             var url = Format(last.Request.Url).Replace("'", "%27", StringComparison.Ordinal);
-            return Fail(reason, visit.First, Describe()) with { Fix = $"To find the cause, run clarion check '{url}'" };
+            var finding = Fail(reason, visit.First, $"{Describe()}. {detail}".Trim());
+            return finding with { Fix = $"To find the cause, run clarion check '{url}'" };
         }
 
         var request = last.Record?.Request;
-        var detail = last.Record?.Detail is { } text ? $"The proxy reports: {text}" : "";
         if (request is not { Cause: "ConnectionRefused", Endpoint: { } endpoint })
             return Fail(TrafficFindings.Classify(last.Reason, request?.Cause), last, $"{Describe()}. {detail}".Trim());
         if (visit.PodPort != PodPortState.Unknown)

@@ -89,7 +89,7 @@ internal sealed class VisitEvidence(
         var result = await session.Client.ExchangeWithPodAsync(
             (pod, endpoint.Port), [.. hello, .. "\r\n\r\n"u8], ProbeTimeout, cancellationToken);
         if (!result.TryGet(out var reply, out var error))
-            Gaps.Enqueue($"Port {endpoint.Port} of {pod} was not probed. {CommandOutcome.ToSentence(error.Message)}");
+            Gaps.Enqueue($"Port {endpoint.Port} of {pod} is unverified. {CommandOutcome.ToSentence(error.Message)}");
         if (reply is null or [])
             return PodPortState.Unknown;
 
