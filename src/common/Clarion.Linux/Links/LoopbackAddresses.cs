@@ -16,7 +16,9 @@ public static class LoopbackAddresses
     private const ushort IFA_ADDRESS = 1;
     private const ushort IFA_LOCAL = 2;
     private const ushort IFA_CACHEINFO = 6;
-    private const byte IFA_F_NODAD = 2;
+    private const ushort IFA_FLAGS = 8;
+    private const int IFA_F_NODAD = 2;
+    private const int IFA_F_NOPREFIXROUTE = 0x200;
     private const byte RT_SCOPE_HOST = 254;
     private const int LoopbackIndex = 1;
 
@@ -32,7 +34,9 @@ public static class LoopbackAddresses
         // struct ifa_cacheinfo has the preferred lifetime, the valid lifetime and two timestamps.
         ReadOnlySpan<uint> lifetimes = [0, (uint)lifetime.TotalSeconds, 0, 0];
         return Send(CreateRequest(NetlinkMessage.RTM_NEWADDR, NetlinkMessage.NLM_F_CREATE | NLM_F_REPLACE, address)
-            .Add(IFA_CACHEINFO, MemoryMarshal.AsBytes(lifetimes)));
+            .Add(IFA_CACHEINFO, MemoryMarshal.AsBytes(lifetimes))
+            // The kernel's prefix route would outlive an IPv6 address, and keep this node from reaching the next owner.
+            .Add(IFA_FLAGS, IFA_F_NODAD | IFA_F_NOPREFIXROUTE));
     }
 
     /// <summary>Removes an address. A missing address is not an error.</summary>
@@ -49,7 +53,7 @@ public static class LoopbackAddresses
     {
         var family = address.Family == IpFamily.IPv4 ? LibC.AF_INET : LibC.AF_INET6;
         byte[] header =
-            [(byte)family, (byte)address.BitCount, IFA_F_NODAD, RT_SCOPE_HOST, .. BitConverter.GetBytes(LoopbackIndex)];
+            [(byte)family, (byte)address.BitCount, 0, RT_SCOPE_HOST, .. BitConverter.GetBytes(LoopbackIndex)];
         return new NetlinkRequest(type, flags, header).Add(IFA_LOCAL, address).Add(IFA_ADDRESS, address);
     }
 

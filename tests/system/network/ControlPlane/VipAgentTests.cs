@@ -33,6 +33,7 @@ public sealed class VipAgentTests : IAsyncDisposable
 
         await lan.KillAsync(lan.ApiServers[second]);
         await WaitForServiceAsync(except: second);
+        Assert.Contains(" dev eth0 ", await second.RunIpAsync($"route get {Vip6}"), StringComparison.Ordinal);
     }
 
     [Fact]
