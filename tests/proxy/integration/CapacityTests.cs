@@ -140,6 +140,16 @@ public sealed class CapacityTests
         Assert.Equal(1_500, await evicted.Task.WaitAsync(TestContext.Current.CancellationToken));
     }
 
+    [Theory]
+    [InlineData(new long[] { 40, 120, 121, 50, 120, 121 }, "..x..x")]
+    [InlineData(new long[] { 150, 150, 170, 171, 140, 161 }, "x..x.x")]
+    public void Garbage_is_collected_once_it_could_displace_the_budget(long[] mebibytes, string collections)
+    {
+        var limit = new GarbageLimit(availableBytes: 240 << 20, budgetBytes: 80 << 20);
+        var results = mebibytes.Select(size => limit.IsCollectionDue(size << 20) ? 'x' : '.');
+        Assert.Equal(collections, string.Concat(results));
+    }
+
     [Fact]
     public async Task Socket_buffers_of_the_cgroup_count_toward_the_memory_budget()
     {

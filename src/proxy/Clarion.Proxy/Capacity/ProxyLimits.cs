@@ -46,7 +46,7 @@ internal sealed record ProxyLimits(int MaxConnections, long MemoryBytes, long Re
 
     /// <summary>
     /// The <c>memory.stat</c> file of the container's cgroup (version 2), which reports the size of the kernel's socket
-    /// buffers, or null if the container has no such memory limit.
+    /// buffers and of the private memory, or null if the container has no such memory limit.
     /// </summary>
     public string? CgroupStatisticsFile { get; init; }
 

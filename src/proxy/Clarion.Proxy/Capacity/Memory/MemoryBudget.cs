@@ -31,6 +31,7 @@ internal sealed class MemoryBudget : IDisposable
     private readonly Thread thread;
     private readonly PerCoreCounter chargedBytes;
     private long socketBytes;
+    private long privateBytes;
     private long trimmedAt;
 
     /// <summary>The charge above which the thread samples the socket buffers and checks the limit.</summary>
@@ -91,11 +92,13 @@ internal sealed class MemoryBudget : IDisposable
 
     private void Run()
     {
+        var garbageLimit = new GarbageLimit(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, Limit);
         while (!stopped.IsSet)
         {
             if (!checkDue.Wait(SocketSampleInterval))
                 WaitForFirstCharge();
-            Volatile.Write(ref socketBytes, ReadSocketBytes());
+            SampleCgroup();
+            var unchargedBytes = privateBytes - chargedBytes.Sum;
             var usedBytes = UsedBytes;
             if (usedBytes > Limit)
             {
@@ -106,6 +109,8 @@ internal sealed class MemoryBudget : IDisposable
                 TrimNativeMemory();
             }
 
+            if (garbageLimit.IsCollectionDue(unchargedBytes))
+                GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
             var nextSampleBytes = chargedBytes.Estimate + (Limit / ResampleDivisor);
             Volatile.Write(ref nextCheckBytes, Math.Min(nextSampleBytes, Limit - socketBytes));
             Volatile.Write(ref isSignaled, 0);
@@ -128,27 +133,29 @@ internal sealed class MemoryBudget : IDisposable
             return;
 
         // From now on, every charge signals. The second test sees a charge that came earlier.
-        Volatile.Write(ref socketBytes, ReadSocketBytes());
+        SampleCgroup();
         Interlocked.Exchange(ref nextCheckBytes, long.MinValue);
         if (chargedBytes.Sum == 0)
             checkDue.Wait();
     }
 
-    private long ReadSocketBytes()
+    private void SampleCgroup()
     {
-        const string Prefix = "sock ";
         if (!File.Exists(statisticsFile))
-            return 0;
+            return;
         try
         {
-            var line = File.ReadLines(statisticsFile)
-                .FirstOrDefault(line => line.StartsWith(Prefix, StringComparison.Ordinal));
-            return line is null ? 0 : long.Parse(line.AsSpan(Prefix.Length), CultureInfo.InvariantCulture);
+            foreach (var fields in File.ReadLines(statisticsFile).Select(line => line.Split(' ')))
+            {
+                if (fields is ["sock", var sockets])
+                    Volatile.Write(ref socketBytes, long.Parse(sockets, CultureInfo.InvariantCulture));
+                else if (fields is ["anon", var anonymous])
+                    privateBytes = long.Parse(anonymous, CultureInfo.InvariantCulture);
+            }
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             // Clients can use up the file descriptors, and an exception on this thread would end the process.
-            return socketBytes;
         }
     }
 }
