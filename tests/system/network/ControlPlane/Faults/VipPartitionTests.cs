@@ -185,7 +185,7 @@ public sealed class VipPartitionTests(SharedControlPlane shared) : VipFaultTest(
 
         // A suspended kernel does not expire addresses.
         await first.RunIpAsync($"address change {Vip}/32 dev lo scope host valid_lft 600 preferred_lft 0");
-        await first.RunIpAsync($"address change {Vip6}/128 dev lo valid_lft 600 preferred_lft 0");
+        await first.RunIpAsync($"address change {Vip6}/128 dev lo valid_lft 600 preferred_lft 0 noprefixroute");
         var second = await WaitForOtherOwnerAsync(first);
         await ObserveAsync();
         using var watches = new IdleWatches();
