@@ -81,7 +81,8 @@ internal sealed class VipAddress(IpAddress address, bool isFirst, bool ignoresCo
     {
         if (IsHeld && now < renewAt && lifetime == appliedLifetime)
             return;
-        if (!CheckResult(LoopbackAddresses.Set(address, lifetime)))
+        var errno = IsHeld ? LoopbackAddresses.Set(address, lifetime) : LoopbackAddresses.TakeOver(address, lifetime);
+        if (!CheckResult(errno))
             return;
         if (renewAt is null)
             Log.Took(logger, address, explanation);

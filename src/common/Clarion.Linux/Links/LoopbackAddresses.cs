@@ -27,6 +27,16 @@ public static class LoopbackAddresses
         && entry.Subnet.Length == entry.Address.BitCount
         && entry.Flags.HasFlag(AddressFlags.Deprecated);
 
+    /// <summary>Adds an address that was on another host, and redirects this host's sockets to it.</summary>
+    /// <inheritdoc cref="Set" path="/param"/>
+    public static Errno TakeOver(IpAddress address, TimeSpan lifetime)
+    {
+        // Connected sockets cache their route. The kernel discards IPv6 routes only when an address is removed.
+        if (address.Family == IpFamily.IPv6 && Set(address, lifetime) == Errno.None)
+            Remove(address);
+        return Set(address, lifetime);
+    }
+
     /// <summary>Adds an address, or renews it without disturbing its connections.</summary>
     /// <param name="lifetime">The whole seconds after which the kernel removes the address.</param>
     public static Errno Set(IpAddress address, TimeSpan lifetime)
