@@ -142,13 +142,20 @@ public sealed class CapacityTests
 
     [Theory]
     [InlineData(new long[] { 40, 120, 121, 50, 120, 121 }, "..x..x")]
-    [InlineData(new long[] { 150, 150, 170, 171, 140, 161 }, "x..x.x")]
+    [InlineData(new long[] { 150, 150, 160, 161, 140, 151 }, "x..x.x")]
     public void Garbage_is_collected_once_it_could_displace_the_budget(long[] mebibytes, string collections)
     {
         var limit = new GarbageLimit(availableBytes: 240 << 20, budgetBytes: 80 << 20);
         var results = mebibytes.Select(size => limit.IsCollectionDue(size << 20) ? 'x' : '.');
         Assert.Equal(collections, string.Concat(results));
     }
+
+    [Theory]
+    [InlineData(100, 0)]
+    [InlineData(130, 10)]
+    [InlineData(230, 40)]
+    public void Memory_beyond_the_garbage_limit_takes_up_to_half_of_the_budget(long mebibytes, long excess) =>
+        Assert.Equal(excess << 20, new GarbageLimit(240 << 20, 80 << 20).GetExcessBytes(mebibytes << 20));
 
     [Fact]
     public async Task Socket_buffers_of_the_cgroup_count_toward_the_memory_budget()

@@ -12,7 +12,7 @@ internal sealed class GarbageLimit(long availableBytes, long budgetBytes)
     /// Another collection requires a growth of this fraction of the budget, because a large configuration can exceed
     /// the limit without any garbage.
     /// </summary>
-    private const int GrowthDivisor = 4;
+    private const int GrowthDivisor = 8;
 
     /// <summary>The room for socket buffers that fill during a collection, and for the collection itself.</summary>
     private const long ReserveBytes = 40 << 20;
@@ -21,6 +21,12 @@ internal sealed class GarbageLimit(long availableBytes, long budgetBytes)
 
     /// <summary>The lowest reading since the last collection.</summary>
     private long lowestBytes;
+
+    /// <summary>
+    /// Returns the memory beyond the limit, which counts toward the budget until it is collected. Traffic keeps at
+    /// least half of the budget, so that a proxy with a large configuration still serves requests.
+    /// </summary>
+    public long GetExcessBytes(long unchargedBytes) => Math.Clamp(unchargedBytes - maxBytes, 0, budgetBytes / 2);
 
     /// <summary>Records a reading, and returns whether the caller must collect the garbage now.</summary>
     /// <param name="unchargedBytes">The private memory of the process that is not charged to any connection.</param>

@@ -30,9 +30,11 @@ internal sealed class MemoryBudget : IDisposable
     private readonly string? statisticsFile;
     private readonly Thread thread;
     private readonly PerCoreCounter chargedBytes;
-    private long socketBytes;
-    private long privateBytes;
+    private readonly GarbageLimit garbageLimit;
     private long trimmedAt;
+
+    /// <summary>The kernel's socket buffers and the excess of <see cref="GarbageLimit"/>.</summary>
+    private long sampledBytes;
 
     /// <summary>The charge above which the thread samples the socket buffers and checks the limit.</summary>
     private long nextCheckBytes;
@@ -45,6 +47,7 @@ internal sealed class MemoryBudget : IDisposable
     {
         Limit = limit;
         chargedBytes = new PerCoreCounter(limit);
+        garbageLimit = new GarbageLimit(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, limit);
         this.evict = evict;
         this.statisticsFile = statisticsFile;
         // Eviction has a dedicated thread, because the traffic that exceeds the budget also saturates the thread pool.
@@ -55,13 +58,13 @@ internal sealed class MemoryBudget : IDisposable
     /// <summary>The budget, in bytes.</summary>
     public long Limit { get; }
 
-    /// <summary>The charged memory and the kernel's socket buffers, in bytes.</summary>
-    public long UsedBytes => chargedBytes.Sum + Volatile.Read(ref socketBytes);
+    /// <summary>The charged memory, the kernel's socket buffers and any excess of garbage, in bytes.</summary>
+    public long UsedBytes => chargedBytes.Sum + Volatile.Read(ref sampledBytes);
 
     /// <summary>
     /// Whether eviction has fallen behind by an eighth of the limit. The proxy then stops taking on more memory.
     /// </summary>
-    public bool IsExhausted => chargedBytes.Estimate + Volatile.Read(ref socketBytes) > Limit + (Limit / 8);
+    public bool IsExhausted => chargedBytes.Estimate + Volatile.Read(ref sampledBytes) > Limit + (Limit / 8);
 
     /// <summary>Waits until <see cref="IsExhausted"/> is false.</summary>
     public async Task WaitForRoomAsync(CancellationToken cancellationToken)
@@ -92,27 +95,23 @@ internal sealed class MemoryBudget : IDisposable
 
     private void Run()
     {
-        var garbageLimit = new GarbageLimit(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, Limit);
         while (!stopped.IsSet)
         {
             if (!checkDue.Wait(SocketSampleInterval))
                 WaitForFirstCharge();
             SampleCgroup();
-            var unchargedBytes = privateBytes - chargedBytes.Sum;
             var usedBytes = UsedBytes;
             if (usedBytes > Limit)
             {
                 // Socket buffers are not charged to connections. Assume that they are proportional to the charges.
-                var chargedFraction = (double)(usedBytes - socketBytes) / usedBytes;
+                var chargedFraction = (double)(usedBytes - sampledBytes) / usedBytes;
                 evict((long)(chargedFraction * (Limit - (Limit / HeadroomDivisor))));
                 stopped.Wait(EvictionPause);
                 TrimNativeMemory();
             }
 
-            if (garbageLimit.IsCollectionDue(unchargedBytes))
-                GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
             var nextSampleBytes = chargedBytes.Estimate + (Limit / ResampleDivisor);
-            Volatile.Write(ref nextCheckBytes, Math.Min(nextSampleBytes, Limit - socketBytes));
+            Volatile.Write(ref nextCheckBytes, Math.Min(nextSampleBytes, Limit - sampledBytes));
             Volatile.Write(ref isSignaled, 0);
         }
     }
@@ -139,23 +138,34 @@ internal sealed class MemoryBudget : IDisposable
             checkDue.Wait();
     }
 
+    /// <summary>Updates <see cref="sampledBytes"/>, and collects garbage if that is due.</summary>
     private void SampleCgroup()
     {
-        if (!File.Exists(statisticsFile))
+        if (ReadStatistics() is not { } statistics)
             return;
+        var unchargedBytes = statistics.GetValueOrDefault("anon") - chargedBytes.Sum;
+        var socketBytes = statistics.GetValueOrDefault("sock");
+        Volatile.Write(ref sampledBytes, socketBytes + garbageLimit.GetExcessBytes(unchargedBytes));
+        if (!garbageLimit.IsCollectionDue(unchargedBytes))
+            return;
+        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+        SampleCgroup();
+    }
+
+    private Dictionary<string, long>? ReadStatistics()
+    {
+        if (!File.Exists(statisticsFile))
+            return null;
         try
         {
-            foreach (var fields in File.ReadLines(statisticsFile).Select(line => line.Split(' ')))
-            {
-                if (fields is ["sock", var sockets])
-                    Volatile.Write(ref socketBytes, long.Parse(sockets, CultureInfo.InvariantCulture));
-                else if (fields is ["anon", var anonymous])
-                    privateBytes = long.Parse(anonymous, CultureInfo.InvariantCulture);
-            }
+            return File.ReadLines(statisticsFile).Select(line => line.Split(' '))
+                .Where(fields => fields is ["anon" or "sock", _])
+                .ToDictionary(fields => fields[0], fields => long.Parse(fields[1], CultureInfo.InvariantCulture));
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             // Clients can use up the file descriptors, and an exception on this thread would end the process.
+            return null;
         }
     }
 }
