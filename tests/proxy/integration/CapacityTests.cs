@@ -158,6 +158,25 @@ public sealed class CapacityTests
         Assert.Equal(excess << 20, new GarbageLimit(240 << 20, 80 << 20).GetExcessBytes(mebibytes << 20));
 
     [Fact]
+    public async Task New_connections_cause_a_sample_although_the_charges_do_not_grow()
+    {
+        var file = Path.GetTempFileName();
+        try
+        {
+            await File.WriteAllTextAsync(file, "sock 2000\n", TestContext.Current.CancellationToken);
+            var evicted = new TaskCompletionSource<long>(TaskCreationOptions.RunContinuationsAsynchronously);
+            using var budget = new MemoryBudget(1_600, bytes => evicted.TrySetResult(bytes), file);
+            for (var i = 0; i < 16; i++)
+                budget.OnAccepted();
+            await evicted.Task.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken);
+        }
+        finally
+        {
+            File.Delete(file);
+        }
+    }
+
+    [Fact]
     public async Task Socket_buffers_of_the_cgroup_count_toward_the_memory_budget()
     {
         var file = Path.GetTempFileName();

@@ -77,6 +77,7 @@ internal sealed class ClientConnections : IDisposable
     {
         var connection = new ClientConnection(client, Budget, onClosed) { WaitingSince = time.GetTimestamp() };
         connection.Charge(MemoryCosts.Connection);
+        Budget.OnAccepted();
         connections[connection] = true;
         if (Interlocked.Increment(ref openCount) > limit)
             evictor.TryMakeRoom(() => Count <= limit);

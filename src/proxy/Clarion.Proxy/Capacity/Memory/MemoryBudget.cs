@@ -17,6 +17,9 @@ internal sealed class MemoryBudget : IDisposable
     /// </summary>
     private const int ResampleDivisor = 32;
 
+    /// <summary>The charges do not grow while new connections replace evicted ones, so those are counted too.</summary>
+    private const int ConnectionsPerSample = 16;
+
     private static readonly TimeSpan SocketSampleInterval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The pause after an eviction, in which the closed connections release their memory.</summary>
@@ -39,6 +42,7 @@ internal sealed class MemoryBudget : IDisposable
     /// <summary>The charge above which the thread samples the socket buffers and checks the limit.</summary>
     private long nextCheckBytes;
     private int isSignaled;
+    private int acceptedCount;
 
     /// <param name="limit">The budget, in bytes.</param>
     /// <param name="evict">Closes connections until the open ones are charged at most the given bytes.</param>
@@ -77,9 +81,15 @@ internal sealed class MemoryBudget : IDisposable
     public void Charge(long bytes)
     {
         chargedBytes.Add(bytes);
-        var isCheckDue = bytes > 0 && chargedBytes.Estimate > Volatile.Read(ref nextCheckBytes);
-        if (isCheckDue && !stopped.IsSet && Interlocked.Exchange(ref isSignaled, 1) == 0)
-            checkDue.Release();
+        if (bytes > 0 && chargedBytes.Estimate > Volatile.Read(ref nextCheckBytes))
+            RequestCheck();
+    }
+
+    /// <summary>Records a new connection, whose socket buffer can already be full. It never blocks.</summary>
+    public void OnAccepted()
+    {
+        if (statisticsFile is not null && Interlocked.Increment(ref acceptedCount) % ConnectionsPerSample == 0)
+            RequestCheck();
     }
 
     public void Dispose()
@@ -91,6 +101,12 @@ internal sealed class MemoryBudget : IDisposable
         thread.Join();
         checkDue.Dispose();
         stopped.Dispose();
+    }
+
+    private void RequestCheck()
+    {
+        if (!stopped.IsSet && Interlocked.Exchange(ref isSignaled, 1) == 0)
+            checkDue.Release();
     }
 
     private void Run()
