@@ -1,5 +1,7 @@
+using System.Buffers;
 using System.Net;
 using System.Net.Sockets;
+using Clarion.Proxy.Protocols.Http;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
@@ -59,6 +61,22 @@ public sealed class RetryTests : ScriptedBackendTest
         await client.WriteAsync("rest"u8.ToArray(), Cancellation);
         using var reader = new StreamReader(client);
         Assert.Contains("\r\nhalfrest", await reader.ReadToEndAsync(Cancellation), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Data_that_arrives_after_the_decision_for_a_retry_does_not_prevent_it()
+    {
+        var part = new ReadOnlySequence<byte>(new byte[ReplayBuffer.MaxLength]);
+        var replay = new ReplayBuffer();
+        replay.Add(part, isLast: false);
+
+        Assert.True(replay.TryReserve());
+        replay.Add(part, isLast: false);
+        replay.EndReservation();
+        Assert.Equal(2 * part.Length, replay.Bytes.Length);
+
+        replay.Add(part, isLast: false);
+        Assert.False(replay.TryReserve());
     }
 
     [Fact]

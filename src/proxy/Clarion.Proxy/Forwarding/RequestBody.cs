@@ -42,6 +42,12 @@ internal sealed class RequestBody(Exchange exchange, ReplayBuffer? replay) : Htt
     public bool IsAbandoned { get; private set; }
 
     /// <summary>
+    /// Returns whether a response may be dropped for a retry. If so, the data that is read until
+    /// <see cref="StopAsync"/> cannot make the body too long to replay.
+    /// </summary>
+    public bool TryReserveReplay() => IsReplayable && replay?.TryReserve() != false;
+
+    /// <summary>
     /// Stops copying the body. This is necessary if the endpoint responds before it has received the whole body. After
     /// this method completes, nothing reads from the request, so Kestrel can safely reuse its buffers.
     /// </summary>
@@ -50,6 +56,7 @@ internal sealed class RequestBody(Exchange exchange, ReplayBuffer? replay) : Htt
         await stopSource.CancelAsync();
         if (Interlocked.Exchange(ref hasStarted, 1) != 0)
             await copyFinished.Task;
+        replay?.EndReservation();
     }
 
     protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>

@@ -9,6 +9,11 @@ internal sealed class ReplayBuffer
 
     private readonly ArrayBufferWriter<byte> bytes = new();
 
+    /// <summary>Orders the decision for a retry and the upload, which can run on different threads.</summary>
+    private readonly Lock gate = new();
+
+    private bool isReserved;
+
     public ReadOnlyMemory<byte> Bytes => bytes.WrittenMemory;
 
     /// <summary>Whether the end of the body has been read.</summary>
@@ -17,10 +22,25 @@ internal sealed class ReplayBuffer
     /// <summary>Whether the recording was discarded, because the body is too long or invalid.</summary>
     public bool IsDiscarded { get; set; }
 
+    /// <summary>Suspends the limit until <see cref="EndReservation"/>. The upload must be stopped meanwhile.</summary>
+    /// <returns>False if the recording was already discarded.</returns>
+    public bool TryReserve()
+    {
+        lock (gate)
+            return isReserved = !IsDiscarded;
+    }
+
+    public void EndReservation()
+    {
+        lock (gate)
+            isReserved = false;
+    }
+
     public void Add(ReadOnlySequence<byte> data, bool isLast)
     {
         IsComplete = isLast;
-        IsDiscarded |= bytes.WrittenCount + data.Length > MaxLength;
+        lock (gate)
+            IsDiscarded |= !isReserved && bytes.WrittenCount + data.Length > MaxLength;
         if (IsDiscarded)
         {
             bytes.Clear();
