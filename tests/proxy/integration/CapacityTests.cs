@@ -152,10 +152,19 @@ public sealed class CapacityTests
 
     [Theory]
     [InlineData(100, 0)]
-    [InlineData(130, 10)]
+    [InlineData(130, 20)]
     [InlineData(230, 40)]
-    public void Memory_beyond_the_garbage_limit_takes_up_to_half_of_the_budget(long mebibytes, long excess) =>
-        Assert.Equal(excess << 20, new GarbageLimit(240 << 20, 80 << 20).GetExcessBytes(mebibytes << 20));
+    public void Memory_that_survives_a_collection_takes_up_to_half_of_the_budget(long mebibytes, long reduction)
+    {
+        var limit = new GarbageLimit(availableBytes: 240 << 20, budgetBytes: 80 << 20);
+        Assert.True(limit.IsCollectionDue(235 << 20));
+        Assert.False(limit.IsCollectionDue(mebibytes << 20));
+        Assert.Equal(reduction << 20, limit.BudgetReductionBytes);
+
+        // New garbage must not shrink the budget further, because streams were admitted against it.
+        Assert.False(limit.IsCollectionDue((mebibytes + 10) << 20));
+        Assert.Equal(reduction << 20, limit.BudgetReductionBytes);
+    }
 
     [Fact]
     public async Task New_connections_cause_a_sample_although_the_charges_do_not_grow()

@@ -5,16 +5,26 @@ using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Capacity.Memory;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;
+using Clarion.Testing.Waiting;
 
 namespace Clarion.Tests.Integration.Proxy;
 
 /// <summary>Tests which connections the proxy closes when it reaches its memory budget or connection limit.</summary>
-public sealed class EvictionTests() : ProxyTest(memoryBytes: MemoryBytes)
+public sealed class EvictionTests : ProxyTest
 {
     private const int MemoryBytes = 8 << 20;
 
     private readonly int streamPort = FreePorts.Take(1)[0];
     private readonly List<IDisposable> resources = [];
+    private readonly string statisticsFile;
+
+    public EvictionTests()
+        : this(Path.GetTempFileName())
+    {
+    }
+
+    private EvictionTests(string statisticsFile)
+        : base(memoryBytes: MemoryBytes, statisticsFile: statisticsFile) => this.statisticsFile = statisticsFile;
 
     private ClientConnections Connections => Proxy.Capacity.Connections;
 
@@ -27,6 +37,7 @@ public sealed class EvictionTests() : ProxyTest(memoryBytes: MemoryBytes)
     public override ValueTask DisposeAsync()
     {
         resources.ForEach(resource => resource.Dispose());
+        File.Delete(statisticsFile);
         return base.DisposeAsync();
     }
 
@@ -38,7 +49,7 @@ public sealed class EvictionTests() : ProxyTest(memoryBytes: MemoryBytes)
         const int Evictions = 20;
         await ServeTlsAsync();
         while (Connections.Budget.UsedBytes < MemoryBytes / 2)
-            await (kind == "WebSocket" ? OpenWebSocketAsync() : OpenStreamAsync());
+            await OpenAsync(kind);
         var established = Connections.All.ToList();
 
         var hello = await CreateClientHelloAsync();
@@ -50,16 +61,29 @@ public sealed class EvictionTests() : ProxyTest(memoryBytes: MemoryBytes)
     }
 
     [Theory]
-    [InlineData("WebSocket")]
-    [InlineData("TLSRoute")]
-    public async Task New_streams_are_rejected_before_established_ones_are_evicted(string kind)
+    [InlineData("WebSocket", false)]
+    [InlineData("TLSRoute", false)]
+    [InlineData("WebSocket", true)]
+    [InlineData("TLSRoute", true)]
+    public async Task New_streams_are_rejected_before_established_ones_are_evicted(
+        string kind, bool hasLargeConfiguration)
     {
         await ServeTlsAsync();
+        if (hasLargeConfiguration)
+        {
+            var privateBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+            await File.WriteAllTextAsync(statisticsFile, $"anon {privateBytes}\n", Cancellation);
+            await OpenAsync(kind);
+            await Eventually.WaitUntilAsync(
+                "the budget is halved", TimeSpan.FromSeconds(30),
+                _ => Task.FromResult(Statistics.Capacity.GetLimits().MemoryBytes == MemoryBytes / 2), Cancellation);
+        }
+
         var rejected = 0;
 
         for (var i = 0; i < MemoryBytes / MemoryCosts.Tls && rejected < 5; i++)
         {
-            if (await Record.ExceptionAsync(kind == "WebSocket" ? OpenWebSocketAsync : OpenStreamAsync) is not null)
+            if (await Record.ExceptionAsync(() => OpenAsync(kind)) is not null)
                 rejected++;
         }
 
@@ -88,6 +112,8 @@ public sealed class EvictionTests() : ProxyTest(memoryBytes: MemoryBytes)
             // The proxy has evicted the connection.
         }
     }
+
+    private Task OpenAsync(string kind) => kind == "WebSocket" ? OpenWebSocketAsync() : OpenStreamAsync();
 
     private async Task OpenWebSocketAsync()
     {

@@ -17,15 +17,16 @@ public abstract class ProxyTest : IAsyncLifetime
 {
     /// <param name="maxConnections">The connection limit, or <c>null</c> for the default.</param>
     /// <param name="memoryBytes">The memory budget, or <c>null</c> for the default. Requests get a quarter.</param>
-    protected ProxyTest(int? maxConnections = null, long? memoryBytes = null)
-        : this(TimeProvider.System, null, maxConnections, memoryBytes)
+    /// <param name="statisticsFile">A file that replaces the <c>memory.stat</c> of the cgroup.</param>
+    protected ProxyTest(int? maxConnections = null, long? memoryBytes = null, string? statisticsFile = null)
+        : this(TimeProvider.System, null, maxConnections, memoryBytes, statisticsFile: statisticsFile)
     {
     }
 
     /// <param name="time">The clock for all timeouts of the proxy, except those of Kestrel and of the kernel.</param>
     private protected ProxyTest(
         TimeProvider time, AccessOptions? accessOptions = null, int? maxConnections = null, long? memoryBytes = null,
-        BodyDisk? disk = null)
+        BodyDisk? disk = null, string? statisticsFile = null)
     {
         var defaults = ProxyLimits.CreateForProcess();
         var limits = new ProxyLimits(
@@ -33,6 +34,7 @@ public abstract class ProxyTest : IAsyncLifetime
             (memoryBytes / 4) ?? defaults.RequestBytes)
         {
             Disk = disk ?? defaults.Disk,
+            CgroupStatisticsFile = statisticsFile,
             // Clients on different loops never share a connection to a backend, which would hide faults.
             Loop = EventLoop.Next(),
         };

@@ -42,7 +42,8 @@ internal sealed partial class ProxyCapacity : IDisposable
         Bodies = new DiskQuota(limits.Disk);
         var udpSessionBytes = limits.RequestBytes / 4;
         UdpSessions = new Quota(udpSessionBytes);
-        statistics.Capacity.Limits = new BudgetSizes(limits.MemoryBytes, limits.RequestBytes, udpSessionBytes);
+        statistics.Capacity.GetLimits =
+            () => new BudgetSizes(Connections.Budget.Limit, limits.RequestBytes, udpSessionBytes);
         statistics.Capacity.GetUsage =
             () => new BudgetSizes(Connections.Budget.UsedBytes, Requests.Used, UdpSessions.Used);
     }
@@ -80,6 +81,9 @@ internal sealed partial class ProxyCapacity : IDisposable
             owner, backend, client.Key, bytes, out permit, isStream ? Limits.StreamHeadroomBytes : 0,
             client.IsTrustedProxy);
 
+    /// <summary>Returns <see cref="ProxyLimits.GetMinimumCharge"/> for the current memory budget.</summary>
+    public long GetMinimumCharge(long memoryBytes) => Limits.GetMinimumCharge(memoryBytes, Connections.Budget.Limit);
+
     /// <summary>Counts a connection that was closed before it was served.</summary>
     public void CountClosed(string reason) => statistics.CountError(reason);
 
@@ -110,7 +114,8 @@ internal sealed partial class ProxyCapacity : IDisposable
         statistics.Capacity.CountShedding(reason);
         if (IsLogDue(reason))
         {
-            var limit = Limits.DescribeLimitToRaise(reason, Connections.Budget.UsedBytes, Connections.Count);
+            var usedBytes = Connections.Budget.UsedBytes + Connections.Budget.ReductionBytes;
+            var limit = Limits.DescribeLimitToRaise(reason, usedBytes, Connections.Count);
             LogShedding(logger, reason, client, owner, limit);
         }
     }

@@ -81,11 +81,12 @@ internal sealed record ProxyLimits(int MaxConnections, long MemoryBytes, long Re
     /// established stream would have to be evicted.
     /// </summary>
     /// <param name="memoryBytes">The memory of the work and of its connection.</param>
-    public long GetMinimumCharge(long memoryBytes) =>
-        (long)(RequestBytes * Math.Max((double)memoryBytes / MemoryBytes, 1.0 / MaxConnections) / AdmittedFraction);
+    /// <param name="budgetBytes">The current memory budget, which can be less than <see cref="MemoryBytes"/>.</param>
+    public long GetMinimumCharge(long memoryBytes, long budgetBytes) =>
+        (long)(RequestBytes * Math.Max((double)memoryBytes / budgetBytes, 1.0 / MaxConnections) / AdmittedFraction);
 
     /// <summary>Returns what an operator has to raise if the proxy sheds load for a reason.</summary>
-    /// <param name="usedBytes">The part of <see cref="MemoryBytes"/> that is in use.</param>
+    /// <param name="usedBytes">The part of <see cref="MemoryBytes"/> that is not available.</param>
     /// <param name="connectionCount">The number of client connections.</param>
     public string DescribeLimitToRaise(string sheddingReason, long usedBytes, int connectionCount)
     {

@@ -91,14 +91,13 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
     private bool TryAdmit(Exchange exchange, string? backend, long bytes)
     {
         exchange.ReplacePermit(default);
-        var limits = capacity.Limits;
         var connection = exchange.Downstream.Connection;
         var owner = exchange.Owner;
         connection.Owner = owner;
         var charge = bytes + exchange.HeaderBytes;
         // A WebSocket outlives the other requests on its connection.
         if (!exchange.SharesConnection || exchange.Upgrade is not null)
-            charge = Math.Max(charge, limits.GetMinimumCharge(charge + GetConnectionBytes(exchange)));
+            charge = Math.Max(charge, capacity.GetMinimumCharge(charge + GetConnectionBytes(exchange)));
         if (!capacity.TryAdmit(owner, backend, exchange.Client, charge, exchange.Upgrade is not null, out var permit))
         {
             exchange.SetLocalReply(StatusCodes.Status503ServiceUnavailable, LocalReplyReason.Overloaded);

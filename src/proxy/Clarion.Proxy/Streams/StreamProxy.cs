@@ -116,7 +116,7 @@ internal sealed class StreamProxy(ProxyCapacity capacity, RequestStatistics stat
     {
         // If the proxy terminates TLS, it may also use TLS to the backend.
         var bytes = MemoryCosts.Request + (connection.Grant!.Negotiated is null ? 0 : MemoryCosts.BackendTls);
-        var charge = Math.Max(MemoryCosts.Request, capacity.Limits.GetMinimumCharge(bytes + connection.ChargedBytes));
+        var charge = Math.Max(MemoryCosts.Request, capacity.GetMinimumCharge(bytes + connection.ChargedBytes));
         if (!capacity.TryAdmit(route, backend, connection.Client, charge, isStream: true, out var permit))
             return null;
         connection.RelayBytes = charge;

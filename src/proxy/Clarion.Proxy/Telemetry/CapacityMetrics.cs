@@ -20,12 +20,12 @@ internal sealed class CapacityMetrics
             null, "The part of each capacity budget that is in use.");
         meter.CreateObservableGauge(
             "clarion_gateway_capacity_limit_bytes",
-            () => Measure(Limits),
-            null, "The size of each capacity budget, which is derived from the container's memory limit.");
+            () => Measure(GetLimits()),
+            null, "The current size of each capacity budget, which depends on the container's memory limit.");
     }
 
-    /// <summary>The size of each budget. The sizes are zero until the proxy has started.</summary>
-    public BudgetSizes Limits { get; set; }
+    /// <summary>Returns the size of each budget. The sizes are zero until the proxy has started.</summary>
+    public Func<BudgetSizes> GetLimits { get; set; } = () => default;
 
     /// <summary>Returns the part of each budget that is in use.</summary>
     public Func<BudgetSizes> GetUsage { get; set; } = () => default;

@@ -23,17 +23,19 @@ internal sealed class GarbageLimit(long availableBytes, long budgetBytes)
     private long lowestBytes;
 
     /// <summary>
-    /// Returns the memory beyond the limit, which counts toward the budget until it is collected. Traffic keeps at
-    /// least half of the budget, so that a proxy with a large configuration still serves requests.
+    /// The part of the budget that uncharged memory can occupy before the next collection. It does not grow between
+    /// collections. Traffic keeps at least half, so that a proxy with a large configuration still serves requests.
     /// </summary>
-    public long GetExcessBytes(long unchargedBytes) => Math.Clamp(unchargedBytes - maxBytes, 0, budgetBytes / 2);
+    public long BudgetReductionBytes => Math.Min(ThresholdBytes - maxBytes, budgetBytes / 2);
+
+    private long ThresholdBytes => Math.Max(maxBytes, lowestBytes + (budgetBytes / GrowthDivisor));
 
     /// <summary>Records a reading, and returns whether the caller must collect the garbage now.</summary>
     /// <param name="unchargedBytes">The private memory of the process that is not charged to any connection.</param>
     public bool IsCollectionDue(long unchargedBytes)
     {
         lowestBytes = Math.Min(lowestBytes, unchargedBytes);
-        if (unchargedBytes <= Math.Max(maxBytes, lowestBytes + (budgetBytes / GrowthDivisor)))
+        if (unchargedBytes <= ThresholdBytes)
             return false;
         lowestBytes = unchargedBytes;
         return true;

@@ -17,7 +17,10 @@ internal sealed class MemoryBudget : IDisposable
     /// </summary>
     private const int ResampleDivisor = 32;
 
-    /// <summary>The charges do not grow while new connections replace evicted ones, so those are counted too.</summary>
+    /// <summary>
+    /// Socket buffers are also sampled after this many new connections, because the charges stay level while new
+    /// connections replace evicted ones.
+    /// </summary>
     private const int ConnectionsPerSample = 16;
 
     private static readonly TimeSpan SocketSampleInterval = TimeSpan.FromMilliseconds(500);
@@ -34,10 +37,10 @@ internal sealed class MemoryBudget : IDisposable
     private readonly Thread thread;
     private readonly PerCoreCounter chargedBytes;
     private readonly GarbageLimit garbageLimit;
+    private readonly long maxLimit;
     private long trimmedAt;
-
-    /// <summary>The kernel's socket buffers and the excess of <see cref="GarbageLimit"/>.</summary>
-    private long sampledBytes;
+    private long socketBytes;
+    private long reductionBytes;
 
     /// <summary>The charge above which the thread samples the socket buffers and checks the limit.</summary>
     private long nextCheckBytes;
@@ -49,7 +52,7 @@ internal sealed class MemoryBudget : IDisposable
     /// <param name="statisticsFile">See <see cref="ProxyLimits.CgroupStatisticsFile"/>.</param>
     public MemoryBudget(long limit, Action<long> evict, string? statisticsFile)
     {
-        Limit = limit;
+        maxLimit = limit;
         chargedBytes = new PerCoreCounter(limit);
         garbageLimit = new GarbageLimit(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, limit);
         this.evict = evict;
@@ -59,16 +62,19 @@ internal sealed class MemoryBudget : IDisposable
         thread.Start();
     }
 
-    /// <summary>The budget, in bytes.</summary>
-    public long Limit { get; }
+    /// <summary>The current budget, in bytes.</summary>
+    public long Limit => maxLimit - ReductionBytes;
 
-    /// <summary>The charged memory, the kernel's socket buffers and any excess of garbage, in bytes.</summary>
-    public long UsedBytes => chargedBytes.Sum + Volatile.Read(ref sampledBytes);
+    /// <summary>The latest value of <see cref="GarbageLimit.BudgetReductionBytes"/>.</summary>
+    public long ReductionBytes => Volatile.Read(ref reductionBytes);
+
+    /// <summary>The charged memory and the kernel's socket buffers, in bytes.</summary>
+    public long UsedBytes => chargedBytes.Sum + Volatile.Read(ref socketBytes);
 
     /// <summary>
     /// Whether eviction has fallen behind by an eighth of the limit. The proxy then stops taking on more memory.
     /// </summary>
-    public bool IsExhausted => chargedBytes.Estimate + Volatile.Read(ref sampledBytes) > Limit + (Limit / 8);
+    public bool IsExhausted => chargedBytes.Estimate + Volatile.Read(ref socketBytes) > Limit + (Limit / 8);
 
     /// <summary>Waits until <see cref="IsExhausted"/> is false.</summary>
     public async Task WaitForRoomAsync(CancellationToken cancellationToken)
@@ -115,19 +121,19 @@ internal sealed class MemoryBudget : IDisposable
         {
             if (!checkDue.Wait(SocketSampleInterval))
                 WaitForFirstCharge();
-            SampleCgroup();
+            SampleAndCollect();
             var usedBytes = UsedBytes;
             if (usedBytes > Limit)
             {
                 // Socket buffers are not charged to connections. Assume that they are proportional to the charges.
-                var chargedFraction = (double)(usedBytes - sampledBytes) / usedBytes;
+                var chargedFraction = (double)(usedBytes - socketBytes) / usedBytes;
                 evict((long)(chargedFraction * (Limit - (Limit / HeadroomDivisor))));
                 stopped.Wait(EvictionPause);
                 TrimNativeMemory();
             }
 
             var nextSampleBytes = chargedBytes.Estimate + (Limit / ResampleDivisor);
-            Volatile.Write(ref nextCheckBytes, Math.Min(nextSampleBytes, Limit - sampledBytes));
+            Volatile.Write(ref nextCheckBytes, Math.Min(nextSampleBytes, Limit - socketBytes));
             Volatile.Write(ref isSignaled, 0);
         }
     }
@@ -148,24 +154,26 @@ internal sealed class MemoryBudget : IDisposable
             return;
 
         // From now on, every charge signals. The second test sees a charge that came earlier.
-        SampleCgroup();
+        SampleAndCollect();
         Interlocked.Exchange(ref nextCheckBytes, long.MinValue);
         if (chargedBytes.Sum == 0)
             checkDue.Wait();
     }
 
-    /// <summary>Updates <see cref="sampledBytes"/>, and collects garbage if that is due.</summary>
-    private void SampleCgroup()
+    /// <summary>Samples the cgroup, and again after a collection if one is due.</summary>
+    private void SampleAndCollect()
     {
-        if (ReadStatistics() is not { } statistics)
-            return;
-        var unchargedBytes = statistics.GetValueOrDefault("anon") - chargedBytes.Sum;
-        var socketBytes = statistics.GetValueOrDefault("sock");
-        Volatile.Write(ref sampledBytes, socketBytes + garbageLimit.GetExcessBytes(unchargedBytes));
-        if (!garbageLimit.IsCollectionDue(unchargedBytes))
-            return;
-        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
-        SampleCgroup();
+        while (ReadStatistics() is { } statistics)
+        {
+            var isDue = garbageLimit.IsCollectionDue(statistics.GetValueOrDefault("anon") - chargedBytes.Sum);
+            // Traffic continues until the collection begins, so it must see this sample.
+            Volatile.Write(ref socketBytes, statistics.GetValueOrDefault("sock"));
+            Volatile.Write(ref reductionBytes, garbageLimit.BudgetReductionBytes);
+            if (!isDue)
+                return;
+            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+            _ = SystemCalls.TrimHeap(0);
+        }
     }
 
     private Dictionary<string, long>? ReadStatistics()
