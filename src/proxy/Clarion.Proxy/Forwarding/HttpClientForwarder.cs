@@ -37,7 +37,7 @@ internal static class HttpClientForwarder
         {
             using var response = await attempt.Upstream.Http.SendAsync(message, deadlineToken);
             if (attempt.RetriableStatusCodes?.Contains((int)response.StatusCode) == true
-                && body?.TryReserveReplay() != false)
+                && (body is null || body.TryReserveReplay()))
                 return AttemptResult.RetriableStatus;
             attempt.Exchange.HasEndpointResponse = true;
             await CopyResponseAsync(attempt.Exchange, response, deadlineToken, timer);

@@ -45,7 +45,7 @@ internal sealed class RequestBody(Exchange exchange, ReplayBuffer? replay) : Htt
     /// Returns whether a response may be dropped for a retry. If so, the data that is read until
     /// <see cref="StopAsync"/> cannot make the body too long to replay.
     /// </summary>
-    public bool TryReserveReplay() => IsReplayable && replay?.TryReserve() != false;
+    public bool TryReserveReplay() => IsReplayable && (replay is null || replay.TryReserve());
 
     /// <summary>
     /// Stops copying the body. This is necessary if the endpoint responds before it has received the whole body. After
@@ -162,6 +162,6 @@ internal sealed class RequestBody(Exchange exchange, ReplayBuffer? replay) : Htt
         }
 
         IsAbandoned = Fault is null;
-        replay?.IsDiscarded = true;
+        replay?.Discard();
     }
 }

@@ -87,7 +87,7 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
             while (!TryReadFinalHeaders(connection, attempt.Upgrade is not null, out statusLine))
                 connection.CommitReceived(await connection.ReceiveAsync());
             if (attempt.RetriableStatusCodes?.Contains(statusLine.Status) == true
-                && body?.TryReserveReplay() != false)
+                && (body is null || body.TryReserveReplay()))
                 return AttemptResult.RetriableStatus;
             // A 2xx response to an extended CONNECT would tell the client that the WebSocket is established.
             if (attempt.Upgrade is not null && statusLine.Status is >= 200 and < 300

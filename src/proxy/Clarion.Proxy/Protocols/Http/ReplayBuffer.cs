@@ -20,7 +20,13 @@ internal sealed class ReplayBuffer
     public bool IsComplete { get; private set; }
 
     /// <summary>Whether the recording was discarded, because the body is too long or invalid.</summary>
-    public bool IsDiscarded { get; set; }
+    public bool IsDiscarded { get; private set; }
+
+    public void Discard()
+    {
+        lock (gate)
+            IsDiscarded = true;
+    }
 
     /// <summary>Suspends the limit until <see cref="EndReservation"/>. The upload must be stopped meanwhile.</summary>
     /// <returns>False if the recording was already discarded.</returns>
