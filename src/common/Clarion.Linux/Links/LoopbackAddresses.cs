@@ -31,7 +31,8 @@ public static class LoopbackAddresses
     /// <inheritdoc cref="Set" path="/param"/>
     public static Errno TakeOver(IpAddress address, TimeSpan lifetime)
     {
-        // Connected sockets cache their route. The kernel discards IPv6 routes only when an address is removed.
+        // Connected sockets cache their route, and the kernel discards cached IPv6 routes only when an address is
+        // removed. If the removal fails, the address is still needed, and new connections reach it.
         if (address.Family == IpFamily.IPv6 && Set(address, lifetime) == Errno.None)
             Remove(address);
         return Set(address, lifetime);
