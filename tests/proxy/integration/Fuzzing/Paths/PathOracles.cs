@@ -22,7 +22,8 @@ internal sealed partial class PathOracles : IAsyncDisposable
         const readers = [
           target => new URL("http://a" + target).pathname,
           target => new URL(target, "http://a").pathname,
-          target => require("url").parse(target).pathname,
+          // A target such as //user@host has no path, which an application may read as the root.
+          target => require("url").parse(target).pathname ?? "/",
         ];
         const read = (reader, target) => {
           try {
