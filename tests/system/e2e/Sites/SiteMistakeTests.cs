@@ -41,6 +41,7 @@ public sealed class SiteMistakeTests(ClusterFixture fixture) : ClusterTest(fixtu
     [
         ("api-401", "^$", true), ("api-404", "^$", true), ("password", "^$", true), ("outside-login", "^$", true),
         ("cdn", "CDN or tunnel", true), ("private-ca", "^CertificateRejected .*private CA", true),
+        ("cdn-cookie", "^EndpointRedirectLoop .*Secure", true),
         ("open-login", "^OpenLogin open-login ", false), ("half-login", "^OpenLogin half-login .*port 443", false),
         ("misspelled", "^TargetNotFound misspelled ", false),
     ];
@@ -59,13 +60,10 @@ public sealed class SiteMistakeTests(ClusterFixture fixture) : ClusterTest(fixtu
             await CompareAsync(site, finding, passes);
         Assert.Empty(differences);
 
-        await RunShell("helm upgrade clarion deploy/chart -n metallb-system --reset-then-reuse-values "
-            + "--set 'gateway.proxy.extraArgs={--acess-log}'");
-        await WaitForOutput(
-            "error",
-            "{ clarion warnings -o json || true; } | jq -r '.warnings[] "
-                + "| select(.finding.detail | test(\"rollout of gateway-proxy.*--acess-log\")) | .severity'",
-            seconds: 90);
+        await AssertRolloutIsStuckAsync("gateway.proxy.extraArgs={--acess-log}", "gateway-proxy.*--acess-log");
+        await AssertRolloutIsStuckAsync("speaker.extraArgs={--typo}", "speaker.*--typo");
+        await AssertRolloutIsStuckAsync("speaker.priorityClassName=missing", "speaker.*PriorityClass");
+        await AssertRolloutIsStuckAsync("controller.priorityClassName=missing", "controller.*PriorityClass");
 
         async Task CompareAsync(string site, string expectedFinding, bool passes)
         {
@@ -93,6 +91,18 @@ public sealed class SiteMistakeTests(ClusterFixture fixture) : ClusterTest(fixtu
     {
         Directory.Delete(folder, recursive: true);
         return Task.CompletedTask;
+    }
+
+    /// <summary>Sets a wrong Helm value, and expects a plain check to report it until the rollback.</summary>
+    private async Task AssertRolloutIsStuckAsync(string value, string pattern)
+    {
+        var query = "{ clarion check --no-connect -o json || true; } | jq -c '[.warnings[] "
+            + $"| select(.finding.detail | test(\"rollout of {pattern}\")) | .severity]'";
+        await RunShell(
+            $"helm upgrade clarion deploy/chart -n metallb-system --reset-then-reuse-values --set '{value}'");
+        await WaitForOutput("""["error"]""", query, seconds: 90);
+        await RunShell("helm rollback clarion -n metallb-system");
+        await WaitForOutput("[]", query, seconds: 90);
     }
 
     private async Task<bool> CanOpenAsync(string site) =>

@@ -138,6 +138,10 @@ internal static class CheckCommand
         }
 
         report.Findings.AddRange(findings);
+
+        // The snapshot has the Events if a speaker is missing, and that finding already names the rejection.
+        var pods = cluster.Pods.Where(pod => !pod.IsSpeaker || cluster.Snapshot.CreationFailures.Count == 0);
+        await new RejectedRollouts(report, session, cancellationToken).CheckAsync([.. pods, .. gateways.Pods ?? []]);
         report.Gaps.AddRange([.. gateways.ReadErrors, .. vips.Unchecked]);
         SiteCheck.AddAll(report, cluster, gateways, ns);
 

@@ -101,7 +101,7 @@ internal static class FindingReasons
             "Remove the address from the pool, apply the manifest clarion-vip-rbac.yaml, or add the address to the "
             + "Helm value vip.addresses (controller option --vips)."),
         FindingReason.RolloutStuck => (
-            "A pod with the new version or settings does not become Ready, so the old pods keep running.",
+            "A pod with the new version or settings is rejected or not Ready, so the old pods keep running.",
             "Correct the Helm value that the pod's error names and upgrade again, or run helm rollback."),
         FindingReason.InputNotChecked => (
             "A part of the input of clarion migrate could not be read or has an unknown kind.",

@@ -36,11 +36,12 @@ internal static class InstallationFindings
             yield break;
         }
 
+        // CheckSpeakers reports the pods on the nodes that have no Ready speaker.
+        var pods = cluster.Pods.Where(pod => !pod.IsSpeaker || HasReadySpeaker(cluster, pod.Node)).ToList();
         Diagnostic[] findings =
         [
             .. CheckController(cluster), .. CheckSpeakers(cluster), .. NodeFindings.Find(cluster),
-            .. CheckCilium(cluster),
-            .. PodCauses.FindStuckRollouts([.. cluster.Pods.Where(pod => !pod.IsSpeaker)], snapshot.Timestamp),
+            .. CheckCilium(cluster), .. PodCauses.FindStuckRollouts(pods, snapshot.Timestamp),
         ];
         foreach (var finding in findings)
             yield return finding;
@@ -132,7 +133,7 @@ internal static class InstallationFindings
 
         var unready =
             from pod in speakers
-            where !pod.IsReady && (pod.Node is not { } node || cluster.FindSpeaker(node) is not { IsReady: true })
+            where !pod.IsReady && !HasReadySpeaker(cluster, pod.Node)
             let finding = Finding.Create(
                 DiagnosticSeverity.Error, FindingReason.SpeakerNotReady, new ObjectId("Pod", pod.Name),
                 $"The speaker on node {pod.Node ?? "<none>"} is not Ready ({pod.NotReadyReason})")
@@ -140,6 +141,9 @@ internal static class InstallationFindings
             select PodCauses.AddPodFailure(finding with { Cause = cause }, pod);
         return unready.Concat(CheckMissingSpeakers(cluster, speakers));
     }
+
+    private static bool HasReadySpeaker(ClusterView cluster, string? node) =>
+        node is not null && cluster.FindSpeaker(node) is { IsReady: true };
 
     /// <summary>Reports a creation failure that no newer speaker pod has made obsolete.</summary>
     private static IEnumerable<Diagnostic> CheckMissingSpeakers(ClusterView cluster, List<ComponentPod> speakers)

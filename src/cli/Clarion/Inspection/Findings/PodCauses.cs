@@ -26,9 +26,13 @@ internal static class PodCauses
         var createdAt = pod.Object.Metadata.CreationTimestamp;
         if (pod.IsReady || pod.Object.Metadata.DeletionTimestamp is not null)
             return false;
-        return (IsFailing(pod) || now - createdAt > MaxRolloutDelay) && pods.Any(other =>
-            other.IsReady && other.Component == pod.Component && other.Revision != pod.Revision
-            && other.Object.Metadata.CreationTimestamp < createdAt);
+        var ready = pods.Where(other => other.IsReady && other.Component == pod.Component).ToList();
+
+        // New speakers can take turns, so a pod is not overdue while others of its revision are becoming Ready.
+        var lastProgress = ready.Where(other => other.Revision == pod.Revision)
+            .Select(other => other.ReadinessChangedAt).Append(createdAt).Max();
+        return (IsFailing(pod) || now - lastProgress > MaxRolloutDelay) && ready.Exists(
+            other => other.Revision != pod.Revision && other.Object.Metadata.CreationTimestamp < createdAt);
     }
 
     /// <summary>Adds the newest error with which the API server has rejected a pod of a component.</summary>

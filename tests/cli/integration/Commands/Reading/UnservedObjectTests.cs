@@ -117,22 +117,76 @@ public sealed class UnservedObjectTests
     [InlineData("gateway-proxy", "controller-revision-hash: new", true)]
     [InlineData("gateway-controller", "pod-template-hash: new", true)]
     [InlineData("controller", "pod-template-hash: new", true)]
+    [InlineData("speaker", "controller-revision-hash: new", true)]
     [InlineData("gateway-proxy", "other: label", false)]
+    [InlineData("speaker", "other: label", false)]
     public async Task Crashing_pod_of_a_new_revision_is_a_stuck_rollout(string component, string label, bool isStuck)
     {
         await using var api = await RecordedApiServer.StartAsync("gateways");
-        foreach (var pod in new[] { "controller-5b", "gateway-controller-7c", "gateway-proxy-1" })
+        foreach (var pod in new[] { "controller-5b", "speaker-1", "gateway-controller-7c", "gateway-proxy-1" })
             api.Set($"Pod/{pod}/metadata/creationTimestamp", "2025-12-01T00:00:00Z");
         api.Add($$"""
             kind: Pod
             metadata: {name: new, namespace: metallb-system, creationTimestamp: "2025-12-31T23:59:50Z",
               labels: {app: metallb, component: {{component}}, {{label}} } }
+            spec: {nodeName: n1}
             status: {containerStatuses: [{lastState: {terminated: {exitCode: 2, message: Unknown option} } }]}
             """);
 
         var output = (await RecordedCli.RunAsync(api, "check --no-connect")).Output;
 
         Assert.Equal(isStuck, Regex.IsMatch(output, $"problem .*rollout of {component} is stuck.*Unknown option"));
+    }
+
+    [Theory]
+    [InlineData("23:59", false)]
+    [InlineData("23:55", true)]
+    public async Task Waiting_speaker_is_a_stuck_rollout_only_if_no_other_has_become_Ready_recently(
+        string otherReadyAt, bool isStuck)
+    {
+        await using var api = await RecordedApiServer.StartAsync("gateways");
+        api.Set("Pod/speaker-1/metadata/creationTimestamp", "2025-12-01T00:00:00Z");
+        foreach (var (node, status) in new[] { ("n1", "False"), ("n2", "True") })
+        {
+            api.Add($$"""
+                kind: Pod
+                metadata: {name: new-{{node}}, namespace: metallb-system, creationTimestamp: "2025-12-31T23:50:00Z",
+                  labels: {app: metallb, component: speaker, controller-revision-hash: new} }
+                spec: {nodeName: {{node}} }
+                status:
+                  conditions:
+                  - {type: Ready, status: "{{status}}", lastTransitionTime: "2025-12-31T{{otherReadyAt}}:00Z"}
+                """);
+        }
+
+        Assert.Equal(isStuck, (await ListFindingsAsync(api)).Contains("RolloutStuck Pod/metallb-system/new-n1"));
+    }
+
+    /// <param name="workload">The kind, name and fields of the object whose pod the API server has rejected.</param>
+    /// <param name="podCreatedAt">The time of the running pod's creation. The rejection is at 23:58:00.</param>
+    [Theory]
+    [InlineData("speaker-1", "DaemonSet speaker status: {desiredNumberScheduled: 1}", "23:00", "is stuck.*quota")]
+    [InlineData("gateway-proxy-1", "DaemonSet gateway-proxy status: {desiredNumberScheduled: 1}", "23:00", "is stuck")]
+    [InlineData("controller-5b", "ReplicaSet controller-6c spec: {replicas: 1}", "23:00", "is stuck.*quota")]
+    [InlineData("speaker-1", "DaemonSet speaker status: {desiredNumberScheduled: 2}", "23:59", "^$")]
+    [InlineData("controller-5b", "ReplicaSet controller-6c spec: {replicas: 0}", "23:00", "^$")]
+    [InlineData("speaker-1", "DaemonSet speaker status: {desiredNumberScheduled: 1, updatedNumberScheduled: 1}",
+        "23:00", "^$")]
+    [InlineData("speaker-1", "DaemonSet speaker isForbidden: true", "23:00", "was not checked.*forbidden")]
+    public async Task Rejected_pod_is_a_stuck_rollout_until_a_rollback_or_a_newer_pod(
+        string pod, string workload, string podCreatedAt, string pattern)
+    {
+        var parts = workload.Split(' ', 3);
+        await using var api = await RecordedApiServer.StartAsync("gateways");
+        api.Add($"{{kind: {parts[0]}, metadata: {{name: {parts[1]}, namespace: metallb-system}}, {parts[2]}}}")
+            .Set($"Pod/{pod}/metadata/creationTimestamp", $"2025-12-31T{podCreatedAt}:00Z")
+            .Forbid(parts[2] == "isForbidden: true" ? ["daemonsets"] : []);
+        EverydayMistakes.RejectPods(api, parts[1], "exceeded quota");
+        api.Set($"Event/{parts[1]}.1/involvedObject/kind", parts[0]);
+
+        var output = (await RecordedCli.RunAsync(api, "check --no-connect")).Output;
+
+        Assert.Matches(pattern, Regex.Match(output, "The rollout of .*").Value);
     }
 
     [Fact]

@@ -205,8 +205,9 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
                 + cookie);
         }
 
+        // A CDN or a tunnel usually serves HTTPS, over which browsers keep a Secure cookie.
         if (visit.End == VisitEnd.Loop)
-            return DescribeLoop();
+            return IsBehindOtherProxy && visit.RejectedCookie is not null ? ToNotice(DescribeLoop()) : DescribeLoop();
         var hasClosedPort = last is { IsConnected: false } && last != visit.First
             && last.Request.Address == visit.First.Request.Address;
         if (visit.End != VisitEnd.InternalHost && !hasClosedPort)
