@@ -244,22 +244,17 @@ def _wait_for_statuses(product, count):
 
 
 def _measure_changes(recorder, product, size, port):
-    """Measures the CPU time in the second after a change, less that of an idle second, and then checks the change."""
-    def measure(*items):
-        before = product.read_cpu_seconds()
-        for item in items:
-            product.update(item)
-        time.sleep(1)
-        return (product.read_cpu_seconds() - before) * 1000
-
+    """Measures all CPU time in the second after a change, and then checks the change."""
     def record(title, item, is_applied):
-        recorder.add(f"{size}: CPU time for {title}", product.name, measure(item) - idle, "ms")
+        before = product.read_cpu_seconds()
+        product.update(item)
+        time.sleep(1)
+        recorder.add(f"{size}: CPU time for {title}", product.name, (product.read_cpu_seconds() - before) * 1000, "ms")
         if not is_applied():
             raise ClusterError(f"The result is invalid, because {title} had no effect within a second.")
 
     ns, name = _get_key(1)
     host = _get_hosts(1)[0]
-    idle = min(measure() for _ in range(3))
     for _ in range(recorder.choose(5, quick=1)):
         secret = objects.certificate(ns, name, _get_hosts(1))
         chain = base64.b64decode(secret["data"]["tls.crt"]).decode()

@@ -59,7 +59,7 @@ def run_routes(recorder):
             for count in recorder.choose([100, 5_000], quick=[10, 100]):
                 hosts = [f"site-{index}.example.com" for index in range(existing_count, count)]
                 existing_count = count
-                api.load(INGRESSES, map(_create_ingress, hosts))
+                api.load(INGRESSES, map(_create_ingress, hosts), batch_size=1)
                 start_process("proxy", products.HOST, command)
                 for host in hosts:
                     _wait_until_served(host)
