@@ -67,8 +67,8 @@ public sealed partial class GuideTests(ClusterFixture fixture) : InstalledCluste
             var blocks = Guide.ReadBlocks(document)
                 .Select(block => TrailingExplanation().Replace(block.Text, ""))
                 .Distinct()
-                .Where(text => text.Split(' ') is ["kubectl" or "helm" or "clarion", not "gateway", ..])
-                .Where(text => !IngressCommand().IsMatch(text))
+                .Where(text => text.Split(' ') is ["kubectl" or "helm" or "clarion", _, ..])
+                .Where(text => !ProxyCommand().IsMatch(text))
                 .ToList();
             Assert.NotEmpty(blocks);
             foreach (var block in blocks)
@@ -123,8 +123,8 @@ public sealed partial class GuideTests(ClusterFixture fixture) : InstalledCluste
     private Task<string> RunBlock(string block) => RunShell(Guide.CreateScript(block, folder.FullName));
 
     /// <summary>Matches a command that needs an Ingress or a TrafficPolicy.</summary>
-    [GeneratedRegex(" (ingress|trafficpolicy)/NAME")]
-    private static partial Regex IngressCommand();
+    [GeneratedRegex("clarion gateway | (ingress|trafficpolicy)/NAME")]
+    private static partial Regex ProxyCommand();
 
     /// <summary>Matches the explanation that follows a command on the same line.</summary>
     [GeneratedRegex(@"(?<=\S)   +.*")]
