@@ -65,6 +65,8 @@ public sealed class SiteTrafficTests : ProxyTest
     [InlineData("/reset/secret?token=secret", "/reset")]
     [InlineData("/app;jsessionid=secret", "/app")]
     [InlineData("/?token=secret", "/")]
+    [InlineData("/bot1:secret/send", "/bot1")]
+    [InlineData("/a&token=secret", "/a")]
     [InlineData("/0123456789012345678901234567890123secret", "/01234567890123456789012345678901")]
     public async Task Site_keeps_its_last_failed_requests_with_only_the_first_path_segment(string target, string path)
     {

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Clarion.Api.Views;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Telemetry;
@@ -18,6 +19,9 @@ internal static class RequestOutcomes
     /// <summary>A client that disconnects sooner has usually lost interest, for example by following a link.</summary>
     private static readonly TimeSpan MinHangDuration = TimeSpan.FromSeconds(1.5);
 
+    /// <summary>The characters after which a path can contain a token.</summary>
+    private static readonly SearchValues<char> SegmentDelimiters = SearchValues.Create("/?;%&=:");
+
     private static readonly Failure RedirectLoop =
         new(FailureCause.RedirectLoop, "The redirect leads to the URL that was requested.");
 
@@ -36,7 +40,7 @@ internal static class RequestOutcomes
     public static RequestView Describe(Exchange exchange, Failure? failure)
     {
         var path = exchange.Target.AsSpan().TrimStart('/');
-        var end = path.IndexOfAny("/?;%");
+        var end = path.IndexOfAny(SegmentDelimiters);
         var segment = path[..Math.Min(end < 0 ? path.Length : end, MaxSegmentLength)];
         var printable = FailureLog.ToPrintable($"/{segment}");
         return new RequestView(exchange.Time.GetUtcNow(), GetStatus(exchange), printable)

@@ -38,6 +38,7 @@ internal sealed class RuleDescriber(GatewayObjects objects, TranslationResult re
             .Select(field => field.Policy.ToObjectId("TrafficPolicy")).Distinct().ToList();
         var action = GetAction(attached, effective);
         var protection = GetProtection(attached);
+        var path = http is null ? null : FindPath(http);
         return new ServedRule(
             attached.Route, attached.Owner, listener.Name, port.Port, GetProtocol(attached), [.. attached.Hosts],
             GetName(attached), action,
@@ -45,8 +46,8 @@ internal sealed class RuleDescriber(GatewayObjects objects, TranslationResult re
             action == RuleAction.Respond ? "fixed response" : protection.ToString())
         {
             Match = http is null ? null : string.Join(" or ", http.Matches.Select(FormatMatch)),
-            Path = http is null ? null : GetRequestPath(http),
-            IsConditional = http is not null && IsConditional(http),
+            Path = http is null ? null : PathEncoding.Encode(path ?? "/"),
+            IsConditional = http is not null && (path is null || IsConditional(http)),
             RequiresIdentity = protection.RequiresIdentity,
             Certificates = port.Protocol == PortProtocol.Tls ? listener.Certificates : null,
             RequestsClientCertificate = port.Protocol == PortProtocol.Tls && listener.ClientValidation is not null,
@@ -105,20 +106,17 @@ internal sealed class RuleDescriber(GatewayObjects objects, TranslationResult re
         return effective.Find(policy => policy.DirectResponse) is null ? RuleAction.Forward : RuleAction.Respond;
     }
 
-    private static bool IsPattern(HttpRule rule) =>
-        rule.Matches is [{ Path.Type: MatchTypes.RegexPrefix or "RegularExpression" }, ..];
-
-    private static bool IsConditional(HttpRule rule) => rule.IsGrpc || IsPattern(rule) || rule.Matches.Any(
+    private static bool IsConditional(HttpRule rule) => rule.IsGrpc || rule.Matches.Any(
         match => match is { Method: not (null or "GET") } or { Headers.Count: > 0 } or { QueryParams.Count: > 0 });
 
-    private static string GetRequestPath(HttpRule rule)
+    /// <returns>A path that the rule's first match accepts, or null if none was found for its expression.</returns>
+    private static string? FindPath(HttpRule rule) => rule.Matches switch
     {
-        var value = rule.Matches is [{ Path.Value: { } first }, ..] ? first : "/";
-        var path = IsPattern(rule) ? string.Concat(value.TakeWhile(IsLiteral)) : PathEncoding.Encode(value);
-        return path.StartsWith('/') ? path : "/";
-
-        static bool IsLiteral(char character) => char.IsAsciiLetterOrDigit(character) || character is '/' or '-' or '_';
-    }
+        [{ Path: { Type: MatchTypes.RegexPrefix or "RegularExpression", Value: { } pattern } }, ..] =>
+            PatternSamples.FindPath(pattern),
+        [{ Path.Value: ['/', ..] path }, ..] => path,
+        _ => "/",
+    };
 
     private static string FormatMatch(HttpRouteMatch match)
     {

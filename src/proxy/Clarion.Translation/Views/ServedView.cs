@@ -124,12 +124,12 @@ public sealed record ServedRule(
     /// <summary>The conditions of an HTTP rule, with nginx's modifiers for paths, such as <c>=/cart</c>.</summary>
     public string? Match { get; init; }
 
-    /// <summary>The path of an HTTP rule's first match, or the literal start of its regular expression.</summary>
+    /// <summary>The path of an HTTP rule's first match, or a sample for its regular expression.</summary>
     public string? Path { get; init; }
 
     /// <summary>
-    /// Whether a plain GET request for <see cref="Path"/> may not match, because the rule has a regular expression or
-    /// requires a method, a header, a query parameter or gRPC.
+    /// Whether a plain GET request for <see cref="Path"/> may not match, because the rule's expression has no sample,
+    /// or the rule requires a method, a header, a query parameter or gRPC.
     /// </summary>
     public bool IsConditional { get; init; }
 

@@ -30,10 +30,12 @@ public sealed class SiteMistakeTests(ClusterFixture fixture) : ClusterTest(fixtu
         ("no-login-site", "^RedirectUnreachable .*login.example.com"),
         ("lost-cookie", "^SignInCookieRejected .*http://lost-cookie"),
         ("no-chain", "^CertificateRejected .*without the intermediate"),
-        ("dns-typo", "^NameLeadsElsewhere .*10.89.0.25,"), ("no-pods", ""),
+        ("dns-typo", "^NameLeadsElsewhere .*10.89.0.25,"), ("no-pods", "^$|scaled"),
         ("elsewhere", "^NameLeadsElsewhere .*old-controller"),
         ("cleartext-backend", "^RequestsFailing app .*does not use TLS"),
         ("login-down", "^AuthFailing login-down .*clarion check 'http://no-pods"),
+        ("compressed", "^$"), ("false-encoding", "^RequestsFailing .*Content-Encoding"),
+        ("script-redirect", "^SiteUnverified .*not lead to a web page"), ("duplicate", "^PathNotServed duplicate-2 "),
     ];
 
     /// <summary>The sites that work although a browser shows no page, and those that only seem to work.</summary>
@@ -41,7 +43,9 @@ public sealed class SiteMistakeTests(ClusterFixture fixture) : ClusterTest(fixtu
     [
         ("api-401", "^$", true), ("api-404", "^$", true), ("password", "^$", true), ("outside-login", "^$", true),
         ("cdn", "CDN or tunnel", true), ("private-ca", "^CertificateRejected .*private CA", true),
-        ("cdn-cookie", "^EndpointRedirectLoop .*Secure", true),
+        ("cdn-cookie", "^EndpointRedirectLoop .*Secure", true), ("regex-only", "^$", true),
+        ("regex-login", "^OpenLogin regex-login-2 ", false),
+        ("bypassed-login", "^ProtectedPathHidden bypassed-login-2 ", false),
         ("open-login", "^OpenLogin open-login ", false), ("half-login", "^OpenLogin half-login .*port 443", false),
         ("misspelled", "^TargetNotFound misspelled ", false),
     ];

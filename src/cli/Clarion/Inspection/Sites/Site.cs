@@ -3,6 +3,7 @@ using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Routing.Patterns;
 using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
 using Clarion.Translation.Views;
 
 namespace Clarion.Inspection.Sites;
@@ -89,9 +90,15 @@ internal sealed record Site(
 
         // The winner can be the rule of a wider host, whose route is not one of the site's.
         var objects = IndexRoutes(view);
-        var routes = rules.Select(rule => rule.Route).Distinct().Where(objects.ContainsKey);
+        var losers = Routes.Select(route => route.Id)
+            .Where(id => !view.Served.RulesByRoute.Contains(id) || IsBypassed(view, id));
+        var routes = rules.Select(rule => rule.Route).Union(losers).Where(objects.ContainsKey);
         return this with { Rules = rules, Routes = [.. routes.Select(id => (id, objects[id]))] };
     }
+
+    /// <summary>Returns whether another Ingress gets the requests for a protected path of an Ingress.</summary>
+    private static bool IsBypassed(GatewayView view, ObjectId id) =>
+        view.Served.Find(id)?.Problems.Any(item => item.Code == nameof(RoutingReason.ProtectedPathHidden)) == true;
 
     private static bool IsCleartext(ServedRule rule) => rule.Protocol == ServedProtocol.Http;
 
@@ -107,9 +114,8 @@ internal sealed record Site(
             .Where(rule => rule.Protocol is not (ServedProtocol.Tcp or ServedProtocol.Udp))
             .SelectMany(rule => rule.Hosts, (rule, host) => (Host: host, Rule: rule))
             .ToLookup(entry => entry.Host, entry => entry.Rule);
-        var idleByHost = objects.Where(entry => !view.Served.RulesByRoute.Contains(entry.Key))
-            .SelectMany(entry => GetHosts(entry.Value), (entry, host) => (Host: host, Id: entry.Key))
-            .ToLookup(entry => entry.Host, entry => entry.Id);
+        var idleByHost = IndexHosts(id => !view.Served.RulesByRoute.Contains(id));
+        var bypassedByHost = IndexHosts(id => IsBypassed(view, id));
         foreach (var host in rulesByHost.Select(group => group.Key).Union(idleByHost.Select(group => group.Key))
             .Order(StringComparer.Ordinal))
         {
@@ -119,10 +125,20 @@ internal sealed record Site(
                 .ToHashSet();
             var idle = idleByHost[host].Where(id => namespaces.Count == 0 || namespaces.Contains(id.Namespace))
                 .Where(id => serving.Count == 0 || view.Served.Find(id) is not null);
-            var routes = serving.Union(idle).Where(objects.ContainsKey).Select(id => (id, objects[id])).ToList();
+
+            // With multi-tenancy, an object in another namespace must not change the state of a tenant's site.
+            var bypassed = bypassedByHost[host]
+                .Where(id => view.Served.View?.DomainCount is null || namespaces.Contains(id.Namespace));
+            var routes = serving.Union(idle).Union(bypassed).Where(objects.ContainsKey)
+                .Select(id => (id, objects[id])).ToList();
             if (routes.Count > 0)
                 yield return new Site(host, [.. RemoveShadowed(rulesByHost[host])], routes, view.Served);
         }
+
+        ILookup<string, ObjectId> IndexHosts(Func<ObjectId, bool> isIncluded) =>
+            objects.Where(entry => isIncluded(entry.Key))
+                .SelectMany(entry => GetHosts(entry.Value), (entry, host) => (Host: host, Id: entry.Key))
+                .ToLookup(entry => entry.Host, entry => entry.Id);
 
         IEnumerable<ObjectId> FindWildcardRoutes(string host) =>
             rulesByHost[HostKey.GetWildcard(host)].Select(rule => rule.Route);

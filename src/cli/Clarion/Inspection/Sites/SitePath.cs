@@ -167,7 +167,12 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
         from route in site.Routes
         from finding in FindInRoute(route.Id, route.Object)
             .Concat(TrafficPolicyFindings.FindForTarget(view, route.Id.Kind, route.Object.Metadata.Key))
-        select finding;
+        select IsAboutUnusedIngress(finding) ? finding with { Severity = DiagnosticSeverity.Warning } : finding;
+
+    /// <summary>Returns whether a finding is about an unused Ingress of a site that other objects serve.</summary>
+    private bool IsAboutUnusedIngress(Diagnostic finding) => finding.Effect == DiagnosticEffect.Rejected
+        && finding.Subject.Kind == "Ingress" && site.Rules.Count > 0
+        && !view.Served.RulesByRoute.Contains(finding.Subject);
 
     private IEnumerable<Diagnostic> FindInRoute(ObjectId id, Api.Meta.IObject item)
     {

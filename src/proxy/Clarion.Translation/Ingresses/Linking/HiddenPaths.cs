@@ -19,12 +19,6 @@ internal static class HiddenPaths
     /// <summary>The steps for parsing a character or visiting an instruction.</summary>
     private const int StepsPerSymbol = 16;
 
-    /// <summary>The number of choices of an alternation that get a sample.</summary>
-    private const int MaxChoices = 4;
-
-    /// <summary>The characters that can represent a character class in a sample.</summary>
-    private const string SampleCharacters = "z1abcdefghijklmnopqrstuvwxy023456789/-_.";
-
     public static List<IngressProblem> Find(MergedHost host)
     {
         var problems = new List<IngressProblem>();
@@ -113,21 +107,11 @@ internal static class HiddenPaths
         {
             var tree = PatternParser.ParseTree(location.Path.Pattern, maxCaptures: 0).Root!;
             steps.TrySpend((location.Path.Pattern.Length + tree.Size) * StepsPerSymbol);
-            paths = Enumerable.Range(0, MaxChoices).Select(choice => CreateSample(tree, choice));
+            paths = PatternSamples.Create(tree);
         }
 
         return paths.Where(path => path.StartsWith('/'));
     }
-
-    private static string CreateSample(PatternNode node, int choice) => node switch
-    {
-        PatternNode.Literal literal => $"{literal.Value}",
-        PatternNode.Class characters => $"{SampleCharacters.FirstOrDefault(characters.Members.Contains, 'Z')}",
-        PatternNode.Sequence sequence => string.Concat(sequence.Items.Select(item => CreateSample(item, choice))),
-        PatternNode.Alternation { Choices: var choices } => CreateSample(choices[choice % choices.Count], choice),
-        PatternNode.Repetition loop => string.Concat(Enumerable.Repeat(CreateSample(loop.Item, choice), loop.Min)),
-        _ => "",
-    };
 
     private static IngressProblem CreateUncheckedWarning(MergedHost host, IngressState ingress) => new(
         ingress,

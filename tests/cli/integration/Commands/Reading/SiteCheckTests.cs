@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Clarion.CommandLine;
 
 namespace Clarion.Tests.Integration.Commands.Reading;
@@ -39,6 +40,8 @@ public sealed class SiteCheckTests
     [InlineData("302|Location: https://login.invalid/?token=1", "request: {reason: Denied}", ExitCode.Success,
         "for https://login.invalid/, which was not opened")]
     [InlineData("400", "request: {}", ExitCode.Inconclusive, "allowed hosts")]
+    [InlineData("415", "request: {}", ExitCode.Inconclusive, "gRPC")]
+    [InlineData("302|Location: javascript:void(0)", "request: {}", ExitCode.Inconclusive, "not lead to a web page")]
     [InlineData("403", "request: {reason: SourceNotAllowed}", ExitCode.Inconclusive,
         "address at the proxy is 192.0.2.9")]
     [InlineData("403|Proxy-Status: clarion; details=\"SourceNotAllowed\"", "request: {}", ExitCode.Inconclusive,
@@ -118,6 +121,65 @@ public sealed class SiteCheckTests
         var run = await RecordedCli.RunAsync(api, "check app.example --no-connect");
 
         Assert.True(run.Output.Contains("shop/wildcard", StringComparison.Ordinal), run.ToString());
+    }
+
+    [Theory]
+    [InlineData("/api/v[0-9]+/.*", "/api/v1/")]
+    [InlineData("/(admin|metrics)/.+", "/admin/z")]
+    [InlineData("/api($|/)(.+)", "/api/z")]
+    [InlineData("/a$b", "/")]
+    public async Task Rule_with_an_expression_gets_a_request_that_it_matches(string expression, string path)
+    {
+        var (_, requests) = await CheckAsync("app.example", "200", prepare: api => api.Set(
+            "HTTPRoute/app/spec/rules", $$"""
+                [{matches: [{path: {type: RegularExpression, value: "{{expression}}"} }],
+                  backendRefs: [{name: web, port: 80}]}]
+                """.ReplaceLineEndings(" ")));
+
+        Assert.Equal([$"GET {path} app.example"], requests);
+    }
+
+    [Fact]
+    public async Task Rules_without_a_request_are_listed_as_not_checked()
+    {
+        var (run, _) = await CheckAsync("app.example", "200", prepare: api => api.Set("HTTPRoute/app/spec/rules", """
+            [{backendRefs: [{name: web, port: 80}]},
+              {matches: [{path: {type: PathPrefix, value: /api}}], backendRefs: [{name: web, port: 80}]}]
+            """));
+
+        Assert.Matches(@"(?s)^Result: +passed.*Not checked.*these rules of app.example: /api\.", run.Output);
+    }
+
+    /// <param name="otherHost">A further host of the second Ingress, or nothing.</param>
+    [Theory]
+    [InlineData("app.example", "shop", true, "", "problem")]
+    [InlineData("http://app.example/cart", "shop", true, "", "problem")]
+    [InlineData("app.example", "bank", true, "", "problem")]
+    [InlineData("app.example", "shop", true, "other.example", "problem")]
+    [InlineData("app.example", "shop", false, "", "notice")]
+    public async Task Duplicate_Ingress_appears_in_the_check_and_fails_it_only_if_its_protection_is_bypassed(
+        string argument, string ns, bool isProtected, string otherHost, string level)
+    {
+        await using var api = await RecordedApiServer.StartAsync("ingresses");
+        var annotations = isProtected ? "nginx.ingress.kubernetes.io/allowlist-source-range: 10.0.0.0/8" : "";
+        AddIngress("name: first, namespace: shop, creationTimestamp: 2025-01-01T00:00:00Z", "app.example");
+        AddIngress(
+            $"name: second, namespace: {ns}, creationTimestamp: 2025-02-01T00:00:00Z, annotations: {{{annotations}}}",
+            $"app.example {otherHost}");
+
+        var run = await RecordedCli.RunAsync(api, $"check {argument} --no-connect");
+
+        Assert.True(Regex.IsMatch(run.Output, $"{level} +Ingress/{ns}/second .*Ingress shop/first"), run.ToString());
+
+        void AddIngress(string metadata, string hosts)
+        {
+            const string Paths = "[{path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]";
+            var rules = hosts.Trim().Split(' ').Select(host => $"{{host: {host}, http: {{paths: {Paths}}}}}");
+            api.Add($$"""
+                {kind: Ingress, metadata: { {{metadata}} },
+                 spec: {ingressClassName: clarion, rules: [{{string.Join(", ", rules)}}]} }
+                """);
+        }
     }
 
     [Fact]

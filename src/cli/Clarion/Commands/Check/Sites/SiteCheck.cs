@@ -1,6 +1,7 @@
 using Clarion.Api.Networking;
 using Clarion.Checks.Evaluation;
 using Clarion.Commands.Explain;
+using Clarion.Health;
 using Clarion.Inspection.Findings;
 using Clarion.Inspection.Sites;
 using Clarion.Model.Services;
@@ -137,6 +138,14 @@ internal sealed class SiteCheck
                 subject = subject.AsScaledToZero();
             report.Subjects.Add(subject with { Service = path.Services is [var service, ..] ? service.Name : null });
             report.Findings.AddRange(results.FindUnexplained(path, hasFailedAddress));
+            var unvisited = site.MainRules.Select(rule => rule.Match).OfType<string>()
+                .Except(siteVisits.Select(visit => visit.Rule.Match ?? "")).ToList();
+            if (siteVisits.Length > 0 && unvisited.Count > 0)
+            {
+                report.Gaps.Add($"No request was sent for these rules of {site.Host}: {NameList.Format(unvisited)}. "
+                    + "To test a rule, pass a URL that it matches.");
+            }
+
             if (argument is not null)
                 report.Sections.AddRange(PathSections.Create($"{argument}", results.AddTo(path, hasFailedAddress)));
         }

@@ -82,6 +82,10 @@ internal sealed partial class SiteClient(TimeProvider time)
         {
             result.Error = exception.GetBaseException().Message.TrimEnd('.');
         }
+        catch (Exception exception) when (exception is InvalidDataException or InvalidOperationException)
+        {
+            result.Error = $"The page does not match its Content-Encoding ({exception.Message.TrimEnd('.')})";
+        }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             result.Error = $"No complete response within {Timeout.TotalSeconds:0} s";
@@ -125,6 +129,7 @@ internal sealed partial class SiteClient(TimeProvider time)
         UseProxy = false,
         UseCookies = false,
         AllowAutoRedirect = false,
+        AutomaticDecompression = DecompressionMethods.All,
         // The proxy records a request when it ends, so the rest of a stream must not be awaited.
         MaxResponseDrainSize = 0,
         ConnectCallback = (_, token) => ConnectAsync(result, token),

@@ -261,11 +261,12 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
             { Status: 0, Certificate: null } when LacksHttps(last.Request.Url) => DescribeMissingCertificate(),
             { Status: 0, Record: null } when mayNeedCertificate => Doubt("The host may require a client certificate."),
             { Status: 0 or >= 500, Reason: not ("RateLimited" or "ConnectionLimited") } => DescribeFailure(),
+            { Location.Scheme: not ("http" or "https") } => Doubt("The redirect does not lead to a web page."),
             { Status: < 400 or 401 } => null,
             { Reason: "SourceNotAllowed" } => Doubt(
                 $"The allow list rejects this machine, whose address at the proxy is {record?.Client ?? "unknown"}.",
                 "If visitors have that address, add it to the list. Otherwise, run the check from an allowed network."),
-            { Reason: "NoRoute" } when last != visit.First || !visit.Rule.IsConditional =>
+            { Reason: "NoRoute" } when !isOwnPage || !visit.Rule.IsConditional =>
                 Fail(FindingReason.RedirectUnreachable, last, $"{Describe()}. No rule matches that URL.") with
                 {
                     Fix = "Add a rule for the URL, or correct the redirect that leads to it.",
@@ -277,6 +278,7 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
             { Status: 404 } when isOwnPage && !RequiresPath => null,
             { Status: 400 } => Doubt(
                 "The application rejects the request.", "Check its allowed hosts, and whether its port expects TLS."),
+            { Status: 415 } => Doubt("The application may be a gRPC service.", "Test it with its own client."),
             _ => Doubt("The application rejects the request."),
         };
     }
