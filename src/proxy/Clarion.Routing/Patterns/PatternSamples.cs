@@ -9,6 +9,9 @@ internal static class PatternSamples
     /// <summary>The limit on the steps for confirming the samples of one pattern.</summary>
     private const int MaxSteps = 10_000;
 
+    /// <summary>The number of instructions up to which a path is searched. It also limits the path's length.</summary>
+    private const int MaxSize = 256;
+
     /// <summary>The characters that can represent a character class in a sample.</summary>
     private const string SampleCharacters = "z1abcdefghijklmnopqrstuvwxy023456789/-_.";
 
@@ -19,12 +22,12 @@ internal static class PatternSamples
     /// <summary>Returns a path that a pattern matches, or null if the pattern is invalid or none was found.</summary>
     public static string? FindPath(string pattern)
     {
-        if (PatternParser.Parse(pattern).Pattern is not { } parsed)
+        if (PatternParser.ParseTree(pattern, maxCaptures: 0).Root is not { Size: <= MaxSize } root)
             return null;
-        var compiled = new Pattern(parsed);
+        var compiled = new Pattern(ParsedPattern.Create(root));
         var meter = new MatchMeter(MaxSteps);
-        return Create(PatternParser.ParseTree(pattern, maxCaptures: 0).Root!)
-            .FirstOrDefault(sample => sample.StartsWith('/') && compiled.Matches(sample, meter));
+        return Create(root).Select(sample => sample.StartsWith('/') ? sample : $"/{sample}")
+            .FirstOrDefault(path => compiled.Matches(path, meter));
     }
 
     private static string Create(PatternNode node, int choice) => node switch

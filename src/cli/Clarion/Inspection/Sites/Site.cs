@@ -18,6 +18,9 @@ internal sealed record Site(
     IReadOnlyList<(ObjectId Id, IObject Object)> Routes,
     ServedState Served)
 {
+    /// <summary>The route or Ingress on the command line, or the default if the user has named none.</summary>
+    public ObjectId NamedRoute { get; init; }
+
     /// <summary>The namespaces of the routes and Ingresses, sorted.</summary>
     public IReadOnlyList<string> Namespaces =>
         [.. Routes.Select(route => route.Id.Namespace).Distinct().Order(StringComparer.Ordinal)];
@@ -90,7 +93,7 @@ internal sealed record Site(
 
         // The winner can be the rule of a wider host, whose route is not one of the site's.
         var objects = IndexRoutes(view);
-        var losers = Routes.Select(route => route.Id)
+        var losers = Routes.Select(route => route.Id).Where(id => argument.Path is null || id.Kind == "Ingress")
             .Where(id => !view.Served.RulesByRoute.Contains(id) || IsBypassed(view, id));
         var routes = rules.Select(rule => rule.Route).Union(losers).Where(objects.ContainsKey);
         return this with { Rules = rules, Routes = [.. routes.Select(id => (id, objects[id]))] };
@@ -127,7 +130,7 @@ internal sealed record Site(
                 .Where(id => serving.Count == 0 || view.Served.Find(id) is not null);
 
             // With multi-tenancy, an object in another namespace must not change the state of a tenant's site.
-            var bypassed = bypassedByHost[host]
+            var bypassed = bypassedByHost[host].Where(_ => serving.Exists(id => id.Kind == "Ingress"))
                 .Where(id => view.Served.View?.DomainCount is null || namespaces.Contains(id.Namespace));
             var routes = serving.Union(idle).Union(bypassed).Where(objects.ContainsKey)
                 .Select(id => (id, objects[id])).ToList();

@@ -170,8 +170,8 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
         select IsAboutUnusedIngress(finding) ? finding with { Severity = DiagnosticSeverity.Warning } : finding;
 
     /// <summary>Returns whether a finding is about an unused Ingress of a site that other objects serve.</summary>
-    private bool IsAboutUnusedIngress(Diagnostic finding) => finding.Effect == DiagnosticEffect.Rejected
-        && finding.Subject.Kind == "Ingress" && site.Rules.Count > 0
+    private bool IsAboutUnusedIngress(Diagnostic finding) => finding.Code == nameof(RoutingReason.PathNotServed)
+        && finding.Subject != site.NamedRoute && site.Rules.Count > 0
         && !view.Served.RulesByRoute.Contains(finding.Subject);
 
     private IEnumerable<Diagnostic> FindInRoute(ObjectId id, Api.Meta.IObject item)

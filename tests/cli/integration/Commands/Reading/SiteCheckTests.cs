@@ -128,6 +128,8 @@ public sealed class SiteCheckTests
     [InlineData("/(admin|metrics)/.+", "/admin/z")]
     [InlineData("/api($|/)(.+)", "/api/z")]
     [InlineData("/a$b", "/")]
+    [InlineData("/a{1000}", "/")]
+    [InlineData("/?admin", "/admin")]
     public async Task Rule_with_an_expression_gets_a_request_that_it_matches(string expression, string path)
     {
         var (_, requests) = await CheckAsync("app.example", "200", prepare: api => api.Set(
@@ -157,6 +159,7 @@ public sealed class SiteCheckTests
     [InlineData("app.example", "bank", true, "", "problem")]
     [InlineData("app.example", "shop", true, "other.example", "problem")]
     [InlineData("app.example", "shop", false, "", "notice")]
+    [InlineData("ingress/shop/second", "shop", false, "", "problem")]
     public async Task Duplicate_Ingress_appears_in_the_check_and_fails_it_only_if_its_protection_is_bypassed(
         string argument, string ns, bool isProtected, string otherHost, string level)
     {

@@ -73,7 +73,9 @@ internal sealed class SiteCheck
         var sites = (
             from site in Site.FindAll(view, id)
             let rules = site.Rules.Where(rule => rule.Route == id).ToList()
-            select rules.Count == 0 ? site : site with { Rules = rules, Routes = [(id, match)] }).ToList();
+            select rules.Count == 0
+                ? site with { NamedRoute = id }
+                : site with { Rules = rules, Routes = [(id, match)] }).ToList();
         var paths = await Task.WhenAll(sites.Select((site, index) => DnsStep.AddAsync(
             TrafficPath.ForSite(cluster, view, site), site.Host, index < MaxSites ? site.GetAddresses(view) : [],
             cluster.Snapshot, session.Time, cancellationToken)));
@@ -140,7 +142,7 @@ internal sealed class SiteCheck
             report.Findings.AddRange(results.FindUnexplained(path, hasFailedAddress));
             var unvisited = site.MainRules.Select(rule => rule.Match).OfType<string>()
                 .Except(siteVisits.Select(visit => visit.Rule.Match ?? "")).ToList();
-            if (siteVisits.Length > 0 && unvisited.Count > 0)
+            if (argument?.Path is null && siteVisits.Length > 0 && unvisited.Count > 0)
             {
                 report.Gaps.Add($"No request was sent for these rules of {site.Host}: {NameList.Format(unvisited)}. "
                     + "To test a rule, pass a URL that it matches.");

@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
@@ -69,6 +70,7 @@ internal sealed partial class SiteClient(TimeProvider time)
         message.Headers.Add(CheckRequestView.IdHeader, request.Id);
         // Login servers redirect only the clients that accept HTML.
         message.Headers.Accept.ParseAdd("text/html, */*; q=0.8");
+        message.Headers.AcceptEncoding.ParseAdd("gzip");
         if (request.Cookies.Length > 0)
             message.Headers.TryAddWithoutValidation("Cookie", request.Cookies);
         try
@@ -82,7 +84,7 @@ internal sealed partial class SiteClient(TimeProvider time)
         {
             result.Error = exception.GetBaseException().Message.TrimEnd('.');
         }
-        catch (Exception exception) when (exception is InvalidDataException or InvalidOperationException)
+        catch (InvalidDataException exception)
         {
             result.Error = $"The page does not match its Content-Encoding ({exception.Message.TrimEnd('.')})";
         }
@@ -99,7 +101,9 @@ internal sealed partial class SiteClient(TimeProvider time)
         // A body without a length that is not a page can be a stream of events, which is silent for a long time.
         if (content.Headers is { ContentLength: null, ContentType: null or { MediaType: not "text/html" } })
             return;
-        await using var body = await content.ReadAsStreamAsync(cancellationToken);
+        var encoded = await content.ReadAsStreamAsync(cancellationToken);
+        var isCompressed = content.Headers.ContentEncoding.LastOrDefault() == "gzip";
+        await using var body = isCompressed ? new GZipStream(encoded, CompressionMode.Decompress) : encoded;
         await body.ReadAtLeastAsync(new byte[MaxBodyLength], MaxBodyLength, false, cancellationToken);
     }
 
@@ -129,7 +133,6 @@ internal sealed partial class SiteClient(TimeProvider time)
         UseProxy = false,
         UseCookies = false,
         AllowAutoRedirect = false,
-        AutomaticDecompression = DecompressionMethods.All,
         // The proxy records a request when it ends, so the rest of a stream must not be awaited.
         MaxResponseDrainSize = 0,
         ConnectCallback = (_, token) => ConnectAsync(result, token),

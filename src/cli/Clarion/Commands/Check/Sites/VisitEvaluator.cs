@@ -206,8 +206,10 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
         }
 
         // A CDN or a tunnel usually serves HTTPS, over which browsers keep a Secure cookie.
+        var mayWorkOverHttps = IsBehindOtherProxy && visit.RejectedCookie is not null
+            && last.Request.Url.Scheme == "http";
         if (visit.End == VisitEnd.Loop)
-            return IsBehindOtherProxy && visit.RejectedCookie is not null ? ToNotice(DescribeLoop()) : DescribeLoop();
+            return mayWorkOverHttps ? ToNotice(DescribeLoop()) : DescribeLoop();
         var hasClosedPort = last is { IsConnected: false } && last != visit.First
             && last.Request.Address == visit.First.Request.Address;
         if (visit.End != VisitEnd.InternalHost && !hasClosedPort)
