@@ -103,12 +103,13 @@ internal sealed class AddressProbeState(InterfaceIndex index, IpAddress address,
     {
         if (lastProbeAt is null)
             return;
+        var hasRepliedInTime = isNew && suspicion is not null && Verdict.ConflictingMac is null;
         suspicion ??= new SuspectedConflict(now);
         if (suspicion.Replies.Count < MaxReplyingHosts)
             suspicion.Replies.Add(mac);
 
-        // A host that used the address first would have replied by now.
-        if (Verdict.IsAllowed && now - lastProbeAt >= ConflictDetector.LateReplyWindow)
+        // A host that used the address first would have replied by now. If one has, the next probe decides.
+        if (Verdict.IsAllowed && !hasRepliedInTime && now - lastProbeAt >= ConflictDetector.LateReplyWindow)
         {
             suspicion.IsContested = true;
             PutInService();

@@ -261,6 +261,26 @@ public sealed class ConflictDetectorTests
         Assert.Equal(new AddressVerdict(false, ExternalHostMac, false), link.GetVerdict(Address));
     }
 
+    /// <summary>keepalived repeats its gratuitous ARP shortly after it has taken an address.</summary>
+    [Theory]
+    [InlineData(60, 990)]
+    [InlineData(900, 300)]
+    public void Late_reply_blocks_the_address_even_if_the_host_announces_it_before_the_new_probe(
+        int replyMillis, int announcementDelayMillis)
+    {
+        var link = new SimulatedLink();
+        link.SetDesired(Address);
+        link.Advance(replyMillis);
+        link.Owners[Address] = ExternalHostMac;
+        link.Reply(Address, ExternalHostMac);
+        link.Advance(announcementDelayMillis);
+        link.Reply(Address, ExternalHostMac);
+
+        link.Advance(1_100);
+
+        Assert.Equal(new AddressVerdict(false, ExternalHostMac, false), link.GetVerdict(Address));
+    }
+
     [Fact]
     public void Single_late_reply_does_not_block_the_address()
     {
