@@ -30,7 +30,7 @@ public sealed class SiteMistakeTests(ClusterFixture fixture) : ClusterTest(fixtu
         ("no-login-site", "^RedirectUnreachable .*login.example.com"),
         ("lost-cookie", "^SignInCookieRejected .*http://lost-cookie"),
         ("no-chain", "^CertificateRejected .*without the intermediate"),
-        ("dns-typo", "^NameLeadsElsewhere .*10.89.0.25,"), ("no-pods", "^$|scaled"),
+        ("dns-typo", "^NameLeadsElsewhere .*10.89.0.25,"), ("no-pods", "^NoEndpoints "),
         ("elsewhere", "^NameLeadsElsewhere .*old-controller"),
         ("cleartext-backend", "^RequestsFailing app .*does not use TLS"),
         ("login-down", "^AuthFailing login-down .*clarion check 'http://no-pods"),
