@@ -52,17 +52,6 @@ Ignored because {{ $reason }}: {{ join ", " . }}
 {{- end }}
 {{- end }}
 
-{{/* Returns an IP as a string that sorts like the IP. The length differs between the IP families. */}}
-{{- define "clarion.sortableIP" -}}
-{{- $ip := trim . | lower }}
-{{- if contains "." $ip }}
-{{- range splitList "." $ip }}{{ printf "%03s" . }}{{ end }}
-{{- else }}
-{{- $missing := splitList ":" $ip | compact | len | sub 8 | max 0 | int }}
-{{- range replace "::" (print ":" (repeat $missing "0:")) $ip | splitList ":" | compact }}{{ printf "%04s" . }}{{ end }}
-{{- end }}
-{{- end }}
-
 {{/* Renders labels or annotations. Kubernetes requires strings, so numbers and booleans are converted. */}}
 {{- define "clarion.strings" -}}
 {{- $strings := dict }}
