@@ -2,7 +2,8 @@
 # docs/reference/helm-values.md is generated from the comments directly above the keys.
 
 # Free IPs for Services, as CIDRs or ranges, such as `[192.168.1.240-192.168.1.250]`. The controller maintains an
-# IPAddressPool and an L2Advertisement named `clarion` for them. Removing the value leaves both in place.
+# IPAddressPool and an L2Advertisement named `clarion` for them. Removing the value leaves both in place. A CIDR must
+# start at its network address.
 addresses: []
 
 # The container image, which all components share.
@@ -46,12 +47,11 @@ controller:
   extraArgs: []
   # Additional containers for the controller pods.
   extraContainers: []
-  # Resource requests and limits of the controller container. The default reserves no CPU time, because the
-  # new pod would evict an application from a full node. A memory limit below a default request also lowers that
-  # request.
+  # Resource requests and limits of the controller container. The default requests no CPU time, because the
+  # new pod would evict an application from a full node. A CPU limit without a request adds a request of zero. A limit
+  # below a default request also lowers that request.
   resources: &resources
     requests:
-      cpu: "0"
       memory: 64Mi
   # Pod security context of the controller pods.
   securityContext:
@@ -148,7 +148,6 @@ speaker:
   # to ARP requests too late. A CPU request protects the speaker on a busy node, and an update needs room for it twice.
   resources:
     requests:
-      cpu: "0"
       memory: 48Mi
   # Pod security context of the speaker pods. The speaker container always runs as UID 0.
   securityContext: {}
@@ -209,10 +208,11 @@ gateway:
     # Additional command-line options for `clarion gateway-proxy`, such as `--access-log`.
     extraArgs: []
     # Resource requests and limits of the proxy container. The proxy derives its capacity from the memory limit, and
-    # sheds load before it reaches that limit. The limit must be at least `256Mi` for that.
+    # sheds load before it reaches that limit. The limit must be at least `256Mi` for that. Without the CPU request,
+    # one busy pod on the node slows down every site.
     resources:
       requests:
-        cpu: "0"
+        cpu: 100m
         memory: 64Mi
       limits:
         memory: 1Gi

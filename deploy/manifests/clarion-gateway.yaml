@@ -310,7 +310,7 @@ spec:
             limits:
               memory: 1Gi
             requests:
-              cpu: "0"
+              cpu: 100m
               memory: 64Mi
           args:
             - gateway-proxy
@@ -437,7 +437,6 @@ spec:
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
             requests:
-              cpu: "0"
               memory: 64Mi
           args:
             - gateway-controller

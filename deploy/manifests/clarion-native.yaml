@@ -3624,7 +3624,6 @@ spec:
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
             requests:
-              cpu: "0"
               memory: 48Mi
           args:
             - speaker
@@ -3773,7 +3772,6 @@ spec:
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
             requests:
-              cpu: "0"
               memory: 64Mi
           args:
             - controller

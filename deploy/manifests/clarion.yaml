@@ -3614,7 +3614,6 @@ spec:
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
             requests:
-              cpu: "0"
               memory: 48Mi
           args:
             - speaker
@@ -3763,7 +3762,6 @@ spec:
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
             requests:
-              cpu: "0"
               memory: 64Mi
           args:
             - controller

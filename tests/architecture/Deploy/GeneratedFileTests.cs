@@ -23,9 +23,9 @@ public sealed class GeneratedFileTests
 
     [Theory]
     [InlineData("clarion.yaml")]
-    [InlineData("clarion-ingress.yaml")]
-    public void No_component_reserves_CPU_time_so_that_it_fits_on_a_full_node(string manifest) => Assert.Equal(
-        Enumerable.Repeat("cpu: \"0\"", 2),
+    [InlineData("clarion-ingress.yaml", "cpu: 100m")]
+    public void Only_the_proxy_requests_CPU_time(string manifest, params string[] expected) => Assert.Equal(
+        expected,
         File.ReadLines(Repository.GetPath($"deploy/manifests/{manifest}")).Select(line => line.Trim())
             .Where(line => line.StartsWith("cpu:", StringComparison.Ordinal)));
 

@@ -113,23 +113,30 @@ public sealed class MetalLbValuesTests
         Assert.DoesNotContain("hidden", exception.Message, StringComparison.Ordinal);
     }
 
+    /// <summary>The expected requests are those of the controllers, the speaker and the proxy.</summary>
     [Theory]
-    [InlineData("""{"limits": {"cpu": "50m", "memory": "32Mi"}}""", "0 32Mi")]
-    [InlineData("""{"limits": {"cpu": 0.05, "memory": "50M"}}""", "0 50M")]
-    [InlineData("""{"limits": {"cpu": 1, "memory": "0.1Gi"}}""", "0 64Mi", "0 48Mi")]
-    [InlineData("""{"limits": {"cpu": "2000m", "memory": "1e8"}}""", "0 64Mi", "0 48Mi")]
-    [InlineData("""{"limits": {"cpu": "50m", "memory": 50000000}, "requests": {"cpu": "10m"}}""", "10m 50000000")]
-    public void No_limit_raises_a_request_and_a_low_limit_lowers_it_in_every_component(
-        string resources, string expected, string? expectedForSpeaker = null)
+    [InlineData("{}", "none 64Mi", "none 48Mi", "100m 64Mi")]
+    [InlineData("""{"limits": {"memory": "32Mi"}}""", "none 32Mi", "none 32Mi", "100m 32Mi")]
+    [InlineData("""{"limits": {"cpu": "50m", "memory": "32Mi"}}""", "0 32Mi", "0 32Mi", "50m 32Mi")]
+    [InlineData("""{"limits": {"cpu": 0.05, "memory": "50M"}}""", "0 50M", "0 50M", "0.05 50M")]
+    [InlineData("""{"limits": {"cpu": 1, "memory": "0.1Gi"}}""", "0 64Mi", "0 48Mi", "100m 64Mi")]
+    [InlineData("""{"limits": {"cpu": "2000m", "memory": "1e8"}}""", "0 64Mi", "0 48Mi", "100m 64Mi")]
+    [InlineData(
+        """{"limits": {"cpu": "50m", "memory": 50000000}, "requests": {"cpu": "10m"}}""",
+        "10m 50000000", "10m 50000000", "10m 50000000")]
+    public void Only_the_proxy_requests_CPU_time_and_a_limit_never_raises_a_request(
+        string resources, string controllers, string speaker, string proxy)
     {
         string[] components = ["controller", "speaker", "gateway.controller", "gateway.proxy"];
         var objects = Render(
             ["--set=gateway.enabled=true", .. components.Select(name => $"--set-json={name}.resources={resources}")]);
 
-        var requests = objects.SelectMany(GetContainers).Select(container => container["resources"]!["requests"]!);
+        var requests = objects.SelectMany(GetContainers).ToDictionary(
+            container => (string)container["name"]!, container => container["resources"]!["requests"]!);
         Assert.Equal(
-            [expectedForSpeaker ?? expected, expected, expected, expected],
-            requests.Select(item => $"{item["cpu"]} {item["memory"]}").Order(StringComparer.Ordinal));
+            [controllers, speaker, controllers, proxy],
+            components.Select(name => requests[name.Replace('.', '-')])
+                .Select(item => $"{item["cpu"] ?? "none"} {item["memory"]}"));
     }
 
     [Fact]
