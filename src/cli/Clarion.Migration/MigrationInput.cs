@@ -5,7 +5,6 @@ namespace Clarion.Migration;
 
 /// <summary>The objects to migrate, and the functions that are implemented outside the core.</summary>
 /// <param name="Namespace">Clarion's namespace, in which the converted configuration is created.</param>
-/// <param name="ParseYaml">Parses YAML that is embedded in a string. It returns the value or an error message.</param>
 /// <param name="Validate">
 /// Validates objects as one configuration, in which earlier objects take precedence. Each result has the position of
 /// its object in the list.
@@ -14,7 +13,7 @@ namespace Clarion.Migration;
 public sealed record MigrationInput(
     IReadOnlyList<InputObject> Objects,
     string Namespace,
-    Func<string, (JsonNode? Root, string? Error)> ParseYaml,
+    YamlParser ParseYaml,
     Func<IReadOnlyList<JsonObject>, IEnumerable<(int Index, Diagnostic Diagnostic)>> Validate,
     Func<IReadOnlyList<JsonObject>, IEnumerable<(int Index, Diagnostic Diagnostic)>> Translate)
 {
@@ -42,3 +41,7 @@ public sealed record MigrationInput(
     /// <summary>The entries of <see cref="Migrator.GetReferences"/> that do not exist in the cluster.</summary>
     public IReadOnlySet<SourceResource> AbsentReferences { get; init; } = ImmutableHashSet<SourceResource>.Empty;
 }
+
+/// <summary>Parses YAML that is embedded in a string, and returns the value or an error message.</summary>
+/// <param name="typedKeys">The only keys with numbers and Booleans, or null if every scalar can be one.</param>
+public delegate (JsonNode? Root, string? Error) YamlParser(string text, IReadOnlySet<string>? typedKeys = null);

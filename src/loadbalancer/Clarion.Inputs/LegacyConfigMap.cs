@@ -17,9 +17,12 @@ public static class LegacyConfigMap
         var version = configMap.Metadata.ResourceVersion ?? "";
         if (configMap.Metadata.Unreadable is { } field)
             return new LegacyDocument(name, version, null, $"{field} has the wrong type");
-        return YamlText.TryParse(
-            configMap.Data?.GetValueOrDefault(LegacyDocument.DataKey) ?? "", out var root, out var error)
+        return Parse(name, version, configMap.Data?.GetValueOrDefault(LegacyDocument.DataKey) ?? "");
+    }
+
+    /// <summary>Parses the value of the ConfigMap's key <c>config</c>.</summary>
+    public static LegacyDocument Parse(string name, string version, string text) =>
+        YamlText.TryParse(text, out var root, out var error, LegacyDocument.TypedKeys)
             ? new LegacyDocument(name, version, root, null)
             : new LegacyDocument(name, version, null, error.ToString());
-    }
 }

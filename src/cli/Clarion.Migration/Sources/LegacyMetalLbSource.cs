@@ -35,7 +35,7 @@ internal sealed class LegacyMetalLbSource : IMigrationSource
         var document = new LegacyDocument("config", "", root, null);
         if (root.AsString() is { } text)
         {
-            var (parsed, error) = context.Input.ParseYaml(text);
+            var (parsed, error) = context.Input.ParseYaml(text, LegacyDocument.TypedKeys);
             document = document with { Root = parsed, Error = error };
         }
 

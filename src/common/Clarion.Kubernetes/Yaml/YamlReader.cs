@@ -5,14 +5,22 @@ using SharpYaml.Events;
 namespace Clarion.Kubernetes.Yaml;
 
 /// <summary>Builds JSON nodes from SharpYaml parser events. Errors are thrown with their position.</summary>
-/// <param name="maxNodes">The maximum number of nodes in a document after alias expansion.</param>
+/// <param name="maxNodes">The maximum number of nodes after alias expansion.</param>
 /// <param name="warn">
 /// Receives each key whose value a later one replaces, as in kubectl. If it is null, a duplicate key is an error.
 /// </param>
-internal sealed class YamlReader(string text, int maxNodes, Action<Mark, string>? warn)
+/// <param name="typedKeys">The only keys with numbers and Booleans, or null if every scalar can be one.</param>
+internal sealed class YamlReader(
+    string text, int maxNodes, Action<Mark, string>? warn, IReadOnlySet<string>? typedKeys)
 {
-    /// <summary>The maximum nesting depth. Kubernetes objects are about ten levels deep.</summary>
-    private const int MaxDepth = 100;
+    /// <summary>
+    /// The maximum nesting depth after alias expansion. It is below the limit of System.Text.Json, which is 64.
+    /// Kubernetes objects are about ten levels deep, and large CRDs about 40.
+    /// </summary>
+    private const int MaxDepth = 60;
+
+    /// <summary>How many times longer aliases can make a document. kubectl has the same limit.</summary>
+    private const int MaxExpansionFactor = 100;
 
     /// <summary>YAML's limit for an implicit key. An alias could otherwise repeat a very long key at no cost.</summary>
     private const int MaxAliasKeyChars = 1024;
@@ -21,7 +29,10 @@ internal sealed class YamlReader(string text, int maxNodes, Action<Mark, string>
     private readonly EventReader events = new(Parser.CreateParser(new StringReader(text), 2 * MaxDepth));
     private readonly Dictionary<string, (int Position, JsonNode? Value)> anchors = new(StringComparer.Ordinal);
     private YamlLineMap? lines;
-    private int nodeCount;
+    private long expandedChars;
+
+    /// <summary>The number of nodes that have been read, after alias expansion.</summary>
+    public int NodeCount { get; private set; }
 
     /// <summary>Reads a stream that contains at most one document. Returns null if it is empty.</summary>
     public JsonNode? ReadSingleDocument()
@@ -43,7 +54,6 @@ internal sealed class YamlReader(string text, int maxNodes, Action<Mark, string>
         if (events.Allow<DocumentStart>() is null)
             return false;
         lines = lineMap;
-        nodeCount = 0;
         anchors.Clear();
         root = ReadNode(0, "");
         events.Expect<DocumentEnd>();
@@ -53,21 +63,26 @@ internal sealed class YamlReader(string text, int maxNodes, Action<Mark, string>
     private static YamlException CreateException(ParsingEvent parsingEvent, string message) =>
         new(parsingEvent.Start, parsingEvent.End, message);
 
-    private JsonNode? ReadNode(int depth, string path)
+    /// <param name="key">The key whose value the node is, or null if the node is not part of a mapping.</param>
+    private JsonNode? ReadNode(int depth, string path, string? key = null)
     {
         var parsingEvent = events.Expect<ParsingEvent>();
-        if (depth > MaxDepth)
-            throw CreateException(parsingEvent, $"nested deeper than {MaxDepth}");
-        AddNodeCount(parsingEvent, 1);
+        CountNode(parsingEvent, depth);
         lines?.AddValue(path, parsingEvent);
         return parsingEvent switch
         {
-            AnchorAlias alias => Expand(alias),
-            Scalar scalar => RegisterAnchor(scalar, YamlScalar.Resolve(scalar)),
+            AnchorAlias alias => Expand(alias, depth),
+            Scalar scalar => ReadScalar(scalar, key),
             SequenceStart sequence => RegisterAnchor(sequence, ReadSequence(depth, path)),
             MappingStart mapping => RegisterAnchor(mapping, ReadMapping(depth, path)),
             _ => throw CreateException(parsingEvent, "expected a value"),
         };
+    }
+
+    private JsonNode? ReadScalar(Scalar scalar, string? key)
+    {
+        var isTyped = typedKeys is null || (key is not null && typedKeys.Contains(key));
+        return RegisterAnchor(scalar, isTyped ? YamlScalar.Resolve(scalar) : YamlScalar.ResolveAsString(scalar));
     }
 
     private JsonArray ReadSequence(int depth, string path)
@@ -99,7 +114,7 @@ internal sealed class YamlReader(string text, int maxNodes, Action<Mark, string>
                 warn(key.Start, $"duplicate key \"{name}\" replaces the earlier value");
             }
 
-            mapping[name] = ReadNode(depth + 1, lines?.AddMember(path, name, key) ?? "");
+            mapping[name] = ReadNode(depth + 1, lines?.AddMember(path, name, key) ?? "", name);
         }
 
         return mapping;
@@ -108,8 +123,8 @@ internal sealed class YamlReader(string text, int maxNodes, Action<Mark, string>
     private string ResolveKey(ParsingEvent key)
     {
         if (key is Scalar scalar)
-            return YamlScalar.FormatKey(RegisterAnchor(scalar, YamlScalar.Resolve(scalar)));
-        if (key is not AnchorAlias alias || Expand(alias) is not JsonValue value)
+            return YamlScalar.FormatKey(ReadScalar(scalar, key: null));
+        if (key is not AnchorAlias alias || Expand(alias, depth: 0) is not JsonValue value)
             throw CreateException(key, "a key must be a scalar");
         return YamlScalar.FormatKey(value) is { Length: <= MaxAliasKeyChars } name
             ? name
@@ -146,31 +161,54 @@ internal sealed class YamlReader(string text, int maxNodes, Action<Mark, string>
         return value;
     }
 
-    private JsonNode? Expand(AnchorAlias alias)
+    private JsonNode? Expand(AnchorAlias alias, int depth)
     {
         if (!anchors.TryGetValue(alias.Value, out var anchor))
             throw CreateException(alias, $"alias *{alias.Value} has no anchor before it");
-        AddNodeCount(alias, CountNodes(anchor.Value));
+        CountCopy(alias, anchor.Value, depth);
         return anchor.Value?.DeepClone();
     }
 
-    private void AddNodeCount(ParsingEvent parsingEvent, int count)
+    /// <summary>Counts the copy that an alias stands for against the limits, before it takes up memory.</summary>
+    private void CountCopy(AnchorAlias alias, JsonNode? node, int depth)
     {
-        nodeCount += count;
-        if (nodeCount > maxNodes)
-            throw CreateException(parsingEvent, $"more than {maxNodes} values after expanding aliases");
+        CountNode(alias, depth);
+        expandedChars++;
+        switch (node)
+        {
+            case JsonObject mapping:
+                foreach (var (name, member) in mapping)
+                {
+                    expandedChars += name.Length;
+                    CountCopy(alias, member, depth + 1);
+                }
+
+                break;
+            case JsonArray array:
+                foreach (var item in array)
+                    CountCopy(alias, item, depth + 1);
+                break;
+            case JsonValue value when value.TryGetValue<string>(out var scalar):
+                expandedChars += scalar.Length;
+                break;
+        }
+
+        if (expandedChars > (long)MaxExpansionFactor * text.Length)
+            throw CreateException(alias, $"aliases make the document more than {MaxExpansionFactor} times as long");
     }
 
-    private static int CountNodes(JsonNode? node) => node switch
+    private void CountNode(ParsingEvent parsingEvent, int depth)
     {
-        JsonObject mapping => 1 + mapping.Sum(member => CountNodes(member.Value)),
-        JsonArray array => 1 + array.Sum(CountNodes),
-        _ => 1,
-    };
+        if (depth > MaxDepth)
+            throw CreateException(parsingEvent, $"the document is nested deeper than {MaxDepth} levels");
+        if (++NodeCount > maxNodes)
+            throw CreateException(parsingEvent, $"there are more than {maxNodes} values after expanding aliases");
+    }
 }
 
 /// <summary>One document of a YAML stream. The root is null if the document is empty.</summary>
-public sealed record YamlDocument(JsonNode? Root, YamlLineMap Lines);
+/// <param name="Text">The document's part of the stream.</param>
+public sealed record YamlDocument(JsonNode? Root, YamlLineMap Lines, string Text);
 
 /// <summary>A YAML parse error with its one-based line and column.</summary>
 public sealed record YamlError(long Line, long Column, string Message)

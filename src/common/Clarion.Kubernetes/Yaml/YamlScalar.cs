@@ -24,6 +24,10 @@ internal static partial class YamlScalar
         _ => JsonValue.Create(scalar.Value),
     };
 
+    /// <summary>Resolves a scalar as Go does for a string field: a number or a Boolean keeps its text.</summary>
+    public static JsonValue? ResolveAsString(Scalar scalar) =>
+        scalar.Tag is null && !IsNull(scalar.Value) ? JsonValue.Create(scalar.Value) : Resolve(scalar);
+
     public static bool IsMergeKey(Scalar scalar) =>
         scalar.Value == "<<" && scalar is { Tag: null, Style: ScalarStyle.Plain } or { Tag: TagPrefix + "merge" };
 
@@ -42,9 +46,11 @@ internal static partial class YamlScalar
             : throw CreateException(scalar, "the !!binary value is not valid base64");
     }
 
+    private static bool IsNull(string text) => text is "" or "~" or "null" or "Null" or "NULL";
+
     private static JsonValue? ResolvePlain(Scalar scalar) => scalar.Value switch
     {
-        "" or "~" or "null" or "Null" or "NULL" => null,
+        var text when IsNull(text) => null,
         "y" or "Y" or "yes" or "Yes" or "YES" or "true" or "True" or "TRUE" or "on" or "On" or "ON" =>
             JsonValue.Create(true),
         "n" or "N" or "no" or "No" or "NO" or "false" or "False" or "FALSE" or "off" or "Off" or "OFF" =>

@@ -11,20 +11,31 @@ public static class YamlText
     public const int MaxLengthChars = 1024 * 1024;
 
     /// <summary>The maximum length of a user's file. The rendered manifests of a large cluster are shorter.</summary>
-    private const int MaxFileLengthChars = 256 * 1024 * 1024;
+    public const int MaxFileLengthChars = 256 * 1024 * 1024;
 
-    /// <summary>The maximum number of nodes after alias expansion, which prevents a "billion laughs" attack.</summary>
+    /// <summary>
+    /// The maximum number of nodes in a document after alias expansion, which prevents a "billion laughs" attack. A
+    /// stream can have one more node for each of its characters.
+    /// </summary>
     private const int MaxNodes = 200_000;
 
     /// <summary>Writes a value as YAML, ending with a line break.</summary>
     public static string Write(JsonNode? node) => YamlWriter.Write(node);
 
     /// <summary>Parses a single document. An empty document yields null, and a duplicate key is an error.</summary>
-    public static bool TryParse(string text, out JsonNode? node, [NotNullWhen(false)] out YamlError? error)
+    /// <param name="typedKeys">
+    /// If set, only these keys have numbers and Booleans. Other scalars keep their text, as they do when a Go program
+    /// decodes YAML directly into a struct.
+    /// </param>
+    public static bool TryParse(
+        string text,
+        out JsonNode? node,
+        [NotNullWhen(false)] out YamlError? error,
+        IReadOnlySet<string>? typedKeys = null)
     {
         JsonNode? result = null;
-        error = CheckLength(text, MaxLengthChars)
-            ?? RunParser(text, firstLine: 1, warn: null, reader => result = reader.ReadSingleDocument());
+        error = CheckLength(text, MaxLengthChars) ?? RunParser(
+            text, firstLine: 1, part => result = new YamlReader(part, MaxNodes, null, typedKeys).ReadSingleDocument());
         node = result;
         return error is null;
     }
@@ -54,9 +65,10 @@ public static class YamlText
         var documents = new List<YamlDocument>();
         var problems = new List<YamlError>();
         var firstLine = 1;
+        var remainingNodes = MaxNodes + text.Length;
         foreach (var part in YamlSplitter.Split(text))
         {
-            if (RunParser(part, firstLine, Warn, ReadDocuments) is { } error)
+            if (RunParser(part, firstLine, ReadDocuments) is { } error)
                 problems.Add(error);
             firstLine += part.AsSpan().Count('\n');
         }
@@ -67,14 +79,17 @@ public static class YamlText
         void Warn(Mark position, string message) =>
             problems.Add(CreateError(firstLine, position, message) with { IsWarning = true });
 
-        void ReadDocuments(YamlReader reader)
+        void ReadDocuments(string part)
         {
+            var reader = new YamlReader(part, remainingNodes, Warn, typedKeys: null);
             var lines = new YamlLineMap(firstLine);
             while (reader.TryReadNext(lines, out var root))
             {
-                documents.Add(new YamlDocument(root, lines));
+                documents.Add(new YamlDocument(root, lines, part));
                 lines = new YamlLineMap(firstLine);
             }
+
+            remainingNodes -= reader.NodeCount;
         }
     }
 
@@ -84,16 +99,14 @@ public static class YamlText
     private static YamlError CreateError(int firstLine, Mark position, string message) =>
         new(firstLine + position.Line, position.Column + 1, message);
 
-    private static YamlError? RunParser(string text, int firstLine, Action<Mark, string>? warn, Action<YamlReader> read)
+    private static YamlError? RunParser(string text, int firstLine, Action<string> read)
     {
         // The parser treats NUL as the end of the text, which would hide everything after it.
         if (text.Contains('\0'))
             return new YamlError(firstLine, 1, "the text contains a NUL character");
         try
         {
-            // A large document can be a List, so its node limit grows with its length.
-            var maxNodes = text.Length > MaxLengthChars ? text.Length : MaxNodes;
-            read(new YamlReader(text.TrimStart(YamlSplitter.ByteOrderMark), maxNodes, warn));
+            read(text.TrimStart(YamlSplitter.ByteOrderMark));
             return null;
         }
         catch (YamlException exception)

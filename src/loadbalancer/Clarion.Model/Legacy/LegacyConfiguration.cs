@@ -37,6 +37,15 @@ public sealed record LegacyDocument(string Name, string Version, JsonNode? Root,
     public const string DataKey = "config";
 
     /// <summary>
+    /// The keys that have a number or a Boolean. MetalLB decodes all other scalars into strings, so that an unquoted
+    /// password such as <c>012345</c> keeps its text.
+    /// </summary>
+    public static readonly IReadOnlySet<string> TypedKeys = ImmutableHashSet.Create(
+        "my-asn", "peer-asn", "peer-port", "ebgp-multihop", "auto-assign", "avoid-buggy-ips", "aggregation-length",
+        "aggregation-length-v6", "localpref", "receive-interval", "transmit-interval", "detect-multiplier",
+        "echo-interval", "minimum-ttl", "echo-mode", "passive-mode");
+
+    /// <summary>
     /// Returns whether a YAML document has a top-level key that identifies it as MetalLB's legacy format.
     /// </summary>
     public static bool IsLegacy(JsonNode? root) =>

@@ -159,8 +159,8 @@ internal sealed class MigrateCommand : DocumentedCommand
         return plan.GetExitCode();
     }
 
-    private static (JsonNode? Root, string? Error) ParseYaml(string text) =>
-        YamlText.TryParse(text, out var root, out var error) ? (root, null) : (null, error.ToString());
+    private static (JsonNode? Root, string? Error) ParseYaml(string text, IReadOnlySet<string>? typedKeys) =>
+        YamlText.TryParse(text, out var root, out var error, typedKeys) ? (root, null) : (null, error.ToString());
 
     private static IEnumerable<(int Index, Diagnostic Diagnostic)> Translate(IReadOnlyList<JsonObject> objects)
     {

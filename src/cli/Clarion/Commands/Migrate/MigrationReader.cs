@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Clarion.Inspection.Findings;
 using Clarion.Kubernetes.Client;
-using Clarion.Kubernetes.Yaml;
 using Clarion.Migration;
 using Clarion.Schemas;
 
@@ -195,8 +194,8 @@ internal sealed class MigrationReader
 
     private void ReadText(string file, string text)
     {
-        var documents = YamlText.ParseFile(text, out var errors);
-        foreach (var (root, lines) in documents)
+        var documents = ManifestText.Parse(text, out var errors);
+        foreach (var (root, lines, _) in documents)
             Collect(root, "", path => $"{file}:{lines.GetLine(path)}");
         foreach (var error in errors)
         {

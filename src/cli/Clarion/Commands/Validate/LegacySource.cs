@@ -17,14 +17,13 @@ internal sealed record LegacySource(ManifestObject Source, YamlLineMap? ConfigLi
     /// <summary>Extracts the legacy configuration from an object, or returns null if the object has none.</summary>
     public static LegacySource? FromManifest(ManifestObject manifest)
     {
-        if (ManifestReader.IsBareLegacyConfiguration(manifest.Json))
+        if (ManifestText.IsBareLegacyConfiguration(manifest.Json))
             return new LegacySource(manifest, null, new LegacyDocument(LegacyConfigMap.Name, "", manifest.Json, null));
         if (manifest is not { Kind: "ConfigMap", ApiVersion: "v1" }
             || manifest.Json.GetObject("data")?[LegacyDocument.DataKey].AsString() is not { } text)
             return null;
-        var root = YamlText.TryParse(text, out var parsed, out var error) ? parsed : null;
         var lines = YamlText.ParseAll(text, out _) is [var first, ..] ? first.Lines : manifest.Lines;
-        return new LegacySource(manifest, lines, new LegacyDocument(manifest.Name, "", root, error?.ToString()));
+        return new LegacySource(manifest, lines, LegacyConfigMap.Parse(manifest.Name, "", text));
     }
 
     /// <summary>Gets whether the ConfigMap has the name that the controller and the speakers look for.</summary>

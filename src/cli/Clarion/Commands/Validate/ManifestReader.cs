@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Clarion.Kubernetes.Yaml;
-using Clarion.Model.Legacy;
 using Clarion.Model.Validation;
 
 namespace Clarion.Commands.Validate;
@@ -15,8 +14,8 @@ internal static class ManifestReader
     public static IReadOnlyList<ManifestObject> Read(string file, string text, List<ManifestDiagnostic> findings)
     {
         var objects = new List<ManifestObject>();
-        var documents = YamlText.ParseFile(text, out var errors);
-        foreach (var (root, lines) in documents)
+        var documents = ManifestText.Parse(text, out var errors);
+        foreach (var (root, lines, _) in documents)
         {
             if (root is JsonObject json)
             {
@@ -33,12 +32,6 @@ internal static class ManifestReader
         findings.AddRange(errors.Select(error => Locate(file, error)));
         return objects;
     }
-
-    /// <summary>
-    /// Returns whether a document is the <c>config</c> value of a legacy ConfigMap rather than a Kubernetes object.
-    /// </summary>
-    public static bool IsBareLegacyConfiguration(JsonObject root) =>
-        root["kind"] is null && LegacyDocument.IsLegacy(root);
 
     private static ManifestDiagnostic Locate(string file, YamlError error)
     {
@@ -65,7 +58,7 @@ internal static class ManifestReader
                         findings);
             }
         }
-        else if (missingField is null || IsBareLegacyConfiguration(manifest.Json))
+        else if (missingField is null || ManifestText.IsBareLegacyConfiguration(manifest.Json))
         {
             objects.Add(manifest);
         }

@@ -106,14 +106,14 @@ public sealed class YamlTextTests
         for (var level = 1; level < 10; level++)
             yaml.Append($"a{level}: &a{level} [{string.Join(',', Enumerable.Repeat($"*a{level - 1}", 10))}]\n");
         Assert.False(YamlText.TryParse(yaml.ToString(), out _, out var error));
-        Assert.Contains("more than 200000 values", error.Message, StringComparison.Ordinal);
+        Assert.Contains("more than 100 times as long", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public void Parser_rejects_documents_that_are_too_deep_or_too_long()
     {
-        Assert.False(YamlText.TryParse(new string('[', 102) + new string(']', 102), out _, out var tooDeepError));
-        Assert.Contains("nested deeper than 100", tooDeepError.Message, StringComparison.Ordinal);
+        Assert.False(YamlText.TryParse(new string('[', 62) + new string(']', 62), out _, out var tooDeepError));
+        Assert.Contains("nested deeper than 60", tooDeepError.Message, StringComparison.Ordinal);
         Assert.False(YamlText.TryParse(new string(' ', (1024 * 1024) + 1), out _, out var tooLongError));
         Assert.Contains("longer than", tooLongError.Message, StringComparison.Ordinal);
     }
