@@ -77,8 +77,8 @@ class LifecycleTestCase(KubeadmTestCase):
         """Waits until a client behind the router gets a response from each site, and returns the sites' IPs."""
         return {site: eventually(self._request_site, site) for site in sites}
 
-    def get_pod_images(self):
-        return set(kubectl("get", "pods", "--all-namespaces", "--selector=app=metallb",
+    def get_pod_images(self, selector="app=metallb"):
+        return set(kubectl("get", "pods", "--all-namespaces", f"--selector={selector}",
                            "--output=jsonpath={.items[*].spec.containers[*].image}").split())
 
     def _request_site(self, site):

@@ -1,19 +1,29 @@
-"""Upgrades from the previous build to this one and rolls back, while clients send requests to every kind of IP."""
+"""Upgrades from the first release, rolls back and mixes the builds, while clients send requests to every kind of IP."""
 import contextlib
 import filecmp
+import json
 import shutil
 
 import builds
+import features
 import guide
 from guide import VIP
-from kubeadm_case import eventually, log, shell
+from kubeadm_case import eventually, kubectl, log, shell
 from lifecycle_case import LifecycleTestCase
 from testcluster import kubeadm
 from traffic import Traffic
 
+GENERATED_SECRETS = {
+    "clarion-gossip", "clarion-webhook", "clarion-gateway-authority", "clarion-gateway-proxy", "clarion-gateway-viewer",
+}
+STORED_RESOURCES = [
+    "ipaddresspools", "l2advertisements", "bgpadvertisements", "bgppeers", "trafficpolicies", "services", "secrets",
+    "ingressclasses", "ingresses", "gatewayclasses", "gateways", "httproutes",
+]
+
 
 class UpgradeTests(LifecycleTestCase):
-    def test_upgrade_and_rollback_keep_every_IP_and_lose_no_request(self):
+    def test_upgrade_and_rollback_keep_every_IP_key_and_object_and_lose_no_request(self):
         self.start_nodes(2)
         previous = builds.publish_previous()
         current = builds.publish_current()
@@ -34,6 +44,16 @@ class UpgradeTests(LifecycleTestCase):
         self.replace_vip_agents()
         self.verify_installation()
 
+        # These steps come last, because Helm would conflict with the changed images.
+        with self.expect_no_failed_request():
+            log("previous proxies with the current gateway controller")
+            self.replace_image("deployment/gateway-controller", current)
+            self.verify_proxies_follow("current-controller")
+            log("current proxies with the previous gateway controller")
+            self.replace_image("daemonset/gateway-proxy", current)
+            self.replace_image("deployment/gateway-controller", previous)
+            self.verify_proxies_follow("previous-controller")
+
     def install(self):
         self.follow("installation.md#gateway-api-crds")
         self.follow("installation.md#install-with-helm")
@@ -41,13 +61,46 @@ class UpgradeTests(LifecycleTestCase):
         self.follow("installation.md#gateway-api-with-helm")
         self.apply("sites.yaml")
         self.apply("gateway.yaml")
+        features.create()
         self.addresses = self.wait_for_sites()
+        self.stored_objects = self.read_stored_objects()
+        self.assertLessEqual(
+            GENERATED_SECRETS,
+            {name for (kind, _, name), (_, content) in self.stored_objects.items() if kind == "Secret" and content})
         self.verify_installation()
 
     def verify_installation(self):
         eventually(lambda: self.assertEqual({self.build.image}, self.get_pod_images()))
+        self.verify_sites_and_objects()
+
+    def verify_sites_and_objects(self):
         eventually(lambda: self.follow("upgrades.md#verification"))
         self.assertEqual(self.addresses, self.wait_for_sites())
+        eventually(features.verify, self.addresses)
+        objects = self.read_stored_objects()
+        changed = [key for key, value in self.stored_objects.items() if objects.get(key) != value]
+        self.assertEqual([], changed)
+
+    def read_stored_objects(self):
+        """Returns the UID and the content of each object, by its kind, namespace and name."""
+        items = json.loads(kubectl("get", ",".join(STORED_RESOURCES), "--all-namespaces", "--output=json"))["items"]
+        return {
+            (item["kind"], item["metadata"].get("namespace"), item["metadata"]["name"]):
+                (item["metadata"]["uid"], item.get("spec") or item.get("data"))
+            for item in items if item.get("type") != "helm.sh/release.v1"
+        }
+
+    def replace_image(self, workload, build):
+        """Waits until the replaced pods have exited, so that they can neither lead nor serve."""
+        component = workload.split("/")[1]
+        kubectl("set", "image", "--namespace=clarion-gateway", workload, f"{component}={build.image}")
+        eventually(lambda: self.assertEqual({build.image}, self.get_pod_images(f"component={component}")))
+
+    def verify_proxies_follow(self, name):
+        """Adds a site, which only a proxy that accepts the gateway controller's snapshot can serve."""
+        kubectl("create", "ingress", name, "--class=clarion", f"--rule={name}.example.com/*=layer2:80")
+        eventually(features.assert_status, self.addresses["ingress/web"], f"http://{name}.example.com/", [], 200)
+        self.verify_sites_and_objects()
 
     def replace_vip_agents(self):
         """Starts with the node that is not the owner, so that the VIP moves between agents of different builds."""
