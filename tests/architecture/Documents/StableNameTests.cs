@@ -15,13 +15,10 @@ public sealed class StableNameTests
     /// <summary>Matches the code span in the first column of a table.</summary>
     private const string FirstColumn = @"^\| `([^`]+)`";
 
-    /// <summary>Matches the names of stable flows, which the policy exempts.</summary>
-    private const string StableFlowsName = "(?i)stable.?flows|--flow-|clarion_flows_";
-
     [Fact]
     public void No_stable_name_disappears()
     {
-        var current = FindNames().Where(name => !Regex.IsMatch(name, StableFlowsName)).ToList();
+        var current = FindNames().ToList();
         var listed = File.ReadAllLines(Repository.GetPath(ListPath));
         if (Environment.GetEnvironmentVariable("CLARION_UPDATE") == "1")
         {
@@ -30,7 +27,7 @@ public sealed class StableNameTests
         }
 
         Rule.AssertNoViolations(listed.Except(current).Select(
-            name => $"The stable {name} is missing. Restore it, or delete it from {ListPath} after its deprecation."));
+            name => $"The stable {name} is missing. Restore it, or add an upgrade step and edit {ListPath}."));
         Rule.AssertNoViolations(current.Except(listed).Select(
             name => $"The {name} is new. Run: CLARION_UPDATE=1 ./test --suite architecture"));
     }
