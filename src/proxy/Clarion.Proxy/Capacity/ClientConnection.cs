@@ -12,15 +12,6 @@ namespace Clarion.Proxy.Capacity;
 /// </summary>
 internal sealed class ClientConnection
 {
-    /// <summary>The <c>TCP_INFO</c> socket option (linux/tcp.h).</summary>
-    private const int TcpInfo = 11;
-
-    /// <summary>The offset of <c>tcpi_last_data_sent</c>, in milliseconds, in <c>struct tcp_info</c>.</summary>
-    private const int LastDataSentOffset = 44;
-
-    /// <summary>The offset of <c>tcpi_last_data_recv</c>, in milliseconds, in <c>struct tcp_info</c>.</summary>
-    private const int LastDataReceivedOffset = 52;
-
     /// <summary>The charge of a connection that has ended. It stays negative whatever is charged later.</summary>
     private const long Released = long.MinValue / 2;
 
@@ -38,6 +29,7 @@ internal sealed class ClientConnection
     private long chargedBytes;
     private long bufferBytes;
     private string? closedReason;
+    private volatile bool hasRequests;
     private bool hasServedRequest;
     private bool hasEnded;
 
@@ -115,15 +107,8 @@ internal sealed class ClientConnection
     /// <summary>The <see cref="CloseReason"/>, or null if the proxy has not closed the connection.</summary>
     public string? ClosedReason => Volatile.Read(ref closedReason);
 
-    /// <summary>Whether any request is in flight.</summary>
-    public bool HasRequests
-    {
-        get
-        {
-            lock (gate)
-                return requests.Count > 0;
-        }
-    }
+    /// <summary>Whether any request is in flight. It takes no lock, so it can be read under Kestrel's locks.</summary>
+    public bool HasRequests => hasRequests;
 
     /// <summary>Whether the connection has served a request and is now idle, with no backlog.</summary>
     public bool IsKeptAlive => hasServedRequest && BufferBytes < BacklogBytes && !HasRequests;
@@ -180,6 +165,7 @@ internal sealed class ClientConnection
         lock (gate)
         {
             requests.Add(request);
+            hasRequests = true;
             Headers.OnRequestStarted(request.HeaderBytes, requests.Count, isNewStream);
             return requests.Count;
         }
@@ -192,6 +178,7 @@ internal sealed class ClientConnection
         lock (gate)
         {
             requests.Remove(request);
+            hasRequests = requests.Count > 0;
             if (request.EvictedBytes > 0)
                 Budget.Charge(-request.EvictedBytes);
             if (hasEnded)
@@ -283,22 +270,7 @@ internal sealed class ClientConnection
     }
 
     /// <summary>Returns the time since data was last sent or received, which the kernel records.</summary>
-    public TimeSpan GetIdleTime()
-    {
-        Span<byte> tcpInfo = stackalloc byte[LastDataReceivedOffset + sizeof(uint)];
-        try
-        {
-            Socket.Socket.GetRawSocketOption((int)SocketOptionLevel.Tcp, TcpInfo, tcpInfo);
-        }
-        catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
-        {
-            // The connection was closed concurrently. The zeroed buffer reports it as not idle.
-        }
-
-        return TimeSpan.FromMilliseconds(
-            Math.Min(BitConverter.ToUInt32(tcpInfo[LastDataSentOffset..]),
-                BitConverter.ToUInt32(tcpInfo[LastDataReceivedOffset..])));
-    }
+    public TimeSpan GetIdleTime() => TcpTransfer.Read(Socket.Socket).IdleTime;
 
     /// <summary>Makes the connection share its CPU time with the client's other connections in the namespace.</summary>
     private void UpdateFlow() => Socket.Flow =

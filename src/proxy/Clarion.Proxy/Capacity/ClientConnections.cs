@@ -16,6 +16,12 @@ internal sealed class ClientConnections : IDisposable
     public static readonly TimeSpan IdleTimeout = TimeSpan.FromHours(1);
 
     /// <summary>
+    /// The time that requests, WebSockets and connections get to finish, from the start of the shutdown or from the
+    /// removal of their route.
+    /// </summary>
+    public static readonly TimeSpan GracePeriod = TimeSpan.FromMinutes(5);
+
+    /// <summary>
     /// The interval of the idle check and of <see cref="HeaderMeter.Expire"/>. It is at least Kestrel's request header
     /// timeout, so that an incomplete header block stays charged until Kestrel drops it.
     /// </summary>

@@ -3,7 +3,6 @@ using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Requests;
-using Clarion.Proxy.Transport;
 using Clarion.Proxy.Transport.Kestrel;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting.Server;
@@ -35,21 +34,15 @@ internal sealed class HttpServer : IDisposable
     /// <summary>How long Kestrel may take to finish a connection after its socket has closed.</summary>
     private static readonly TimeSpan AbandonDelay = TimeSpan.FromSeconds(2);
 
-    /// <summary>The silence that ends <see cref="LingerAsync"/>. It is nginx's <c>lingering_timeout</c>.</summary>
-    private static readonly TimeSpan LingerTimeout = TimeSpan.FromSeconds(5);
-
-    private static readonly TimeSpan LingerPollInterval = TimeSpan.FromMilliseconds(250);
-
-    /// <summary>The time for a client to accept the end of the output. It is nginx's <c>send_timeout</c>.</summary>
-    private static readonly TimeSpan FinishTimeout = TimeSpan.FromSeconds(60);
-
     private readonly VirtualEndPoint http1 = new("HTTP/1.1");
     private readonly VirtualEndPoint http2 = new("HTTP/2");
     private readonly ClientConnections connections;
     private readonly TimeProvider time;
     private readonly IHost host;
     private readonly IServer kestrel;
-    private volatile bool isStopping;
+
+    /// <summary>The token of <see cref="StopAsync"/>. Once it is canceled, no connection may linger.</summary>
+    private CancellationToken stopToken;
 
     /// <param name="maxHeaderBytes">
     /// The size limit for the request line and, separately, for the headers, in bytes.
@@ -80,7 +73,10 @@ internal sealed class HttpServer : IDisposable
         var client = downstream.Connection;
         if (isHttp2)
             client.Charge(MemoryCosts.Http2Connection);
-        var connection = new SocketConnection(client.Socket, new MeteredMemoryPool(client), isHttp2);
+        var connection = new SocketConnection(client.Socket, new MeteredMemoryPool(client), isHttp2)
+        {
+            CanLingerAfterAbort = () => !isHttp2 && !client.HasRequests && !stopToken.IsCancellationRequested,
+        };
         connection.Features.Set(downstream);
         return (isHttp2 ? http2 : http1).HandOverAsync(connection, cancellationToken);
     }
@@ -89,7 +85,7 @@ internal sealed class HttpServer : IDisposable
     /// <param name="cancellationToken">Aborts the remaining requests when canceled.</param>
     public Task StopAsync(CancellationToken cancellationToken)
     {
-        isStopping = true;
+        stopToken = cancellationToken;
         return kestrel.StopAsync(cancellationToken);
     }
 
@@ -127,10 +123,7 @@ internal sealed class HttpServer : IDisposable
         try
         {
             await WaitForEndAsync(next(connection), client, connection.ConnectionClosed);
-            await connection.FinishAsync().WaitAsync(FinishTimeout, time)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (isStopping && connection.IsHttp2)
-                await LingerAsync(client);
+            await LingeringClose.RunAsync(connection, client.Socket, time);
         }
         finally
         {
@@ -141,16 +134,6 @@ internal sealed class HttpServer : IDisposable
             connections.Remove(client);
         }
     };
-
-    /// <summary>
-    /// Keeps a finished connection open until it is silent or the shutdown aborts it. An HTTP/2 client sends window
-    /// updates while it reads. A closed socket would respond with a reset, and discard the end of the last response.
-    /// </summary>
-    private static async Task LingerAsync(ClientConnection client)
-    {
-        while (!client.Socket.Disconnected.IsCancellationRequested && client.GetIdleTime() < LingerTimeout)
-            await Task.Delay(LingerPollInterval, RealTime.Clock);
-    }
 
     /// <summary>
     /// Waits until Kestrel has finished a connection, or until the socket is closed and no request is in flight.

@@ -47,6 +47,21 @@ internal sealed class ClientSocket(Socket socket, EventLoop loop) : LoopSocket(s
     /// </summary>
     public ValueTask FinishAsync() => RunAsWriteAsync(TryFinish, CancellationToken.None);
 
+    /// <summary>Discards the input without decrypting it, as a read, until it ends or the socket is closed.</summary>
+    public async Task DiscardInputAsync()
+    {
+        var discard = new SocketOperation<int>(this, (out length) => (length = TryDiscard()) != WouldBlock);
+        try
+        {
+            while (await discard.ReadAsync(CancellationToken.None) > 0)
+                continue;
+        }
+        catch (IOException)
+        {
+            // The connection has been closed or reset, so no more input can arrive.
+        }
+    }
+
     public override int TryReceive(Span<byte> buffer)
     {
         if (tls is null)
@@ -113,9 +128,14 @@ internal sealed class ClientSocket(Socket socket, EventLoop loop) : LoopSocket(s
     {
         if (!TryShutdownSend())
             return false;
-        using var buffer = MemoryPool<byte>.Shared.Rent(MaxDiscardedLength);
-        base.TryReceive(buffer.Memory.Span);
+        TryDiscard();
         return true;
+    }
+
+    private int TryDiscard()
+    {
+        using var buffer = MemoryPool<byte>.Shared.Rent(MaxDiscardedLength);
+        return base.TryReceive(buffer.Memory.Span);
     }
 
     /// <returns>True if no record is left.</returns>

@@ -10,6 +10,7 @@ namespace Clarion.Proxy.Transport.Kestrel;
 internal sealed class SocketConnection : ConnectionContext, IDuplexPipe, IMemoryPoolFeature
 {
     private readonly ClientSocket socket;
+    private readonly SocketPipeReader input;
     private readonly SocketPipeWriter output;
 
     /// <param name="pool">The source of all buffers, including those of Kestrel's HTTP/2 streams.</param>
@@ -18,7 +19,7 @@ internal sealed class SocketConnection : ConnectionContext, IDuplexPipe, IMemory
         this.socket = socket;
         // Like nginx, the proxy abandons the requests of a client that half-closes its connection.
         socket.DisconnectEvents = SocketEvents.HungUp | SocketEvents.Failed;
-        Input = new SocketPipeReader(socket, pool);
+        input = new SocketPipeReader(socket, pool);
         output = new SocketPipeWriter(socket, pool) { IsHttp2 = isHttp2 };
         MemoryPool = pool;
         Transport = this;
@@ -28,7 +29,13 @@ internal sealed class SocketConnection : ConnectionContext, IDuplexPipe, IMemory
 
     public bool IsHttp2 => output.IsHttp2;
 
-    public PipeReader Input { get; }
+    /// <summary>
+    /// Returns whether an abort must end only Kestrel's input, because all responses are complete. Kestrel aborts an
+    /// HTTP/1.1 connection if the rest of an unread body takes more than five seconds.
+    /// </summary>
+    public Func<bool> CanLingerAfterAbort { get; init; } = () => false;
+
+    public PipeReader Input => input;
 
     public PipeWriter Output => output;
 
@@ -61,6 +68,8 @@ internal sealed class SocketConnection : ConnectionContext, IDuplexPipe, IMemory
     {
         if (abortReason is null)
             socket.Dispose();
+        else if (CanLingerAfterAbort())
+            input.Abort();
         else
             socket.Reset();
     }

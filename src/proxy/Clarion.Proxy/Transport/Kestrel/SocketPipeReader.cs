@@ -21,6 +21,7 @@ internal sealed class SocketPipeReader : PipeReader
 
     private bool isAtEnd;
     private volatile bool isCanceled;
+    private volatile bool isAborted;
 
     public SocketPipeReader(ClientSocket socket, MemoryPool<byte> pool)
     {
@@ -30,7 +31,16 @@ internal sealed class SocketPipeReader : PipeReader
         receive = socket.TryReceive;
     }
 
-    private bool HasResult => examinedLength < queue.Length || isAtEnd || isCanceled || socket.IsClosed;
+    private bool HasResult => examinedLength < queue.Length || isAtEnd || isCanceled || IsAborted;
+
+    private bool IsAborted => isAborted || socket.IsClosed;
+
+    /// <summary>Fails the pending read and all later reads, and leaves the socket open.</summary>
+    public void Abort()
+    {
+        isAborted = true;
+        socket.WakeReader();
+    }
 
     public override ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
     {
@@ -47,7 +57,7 @@ internal sealed class SocketPipeReader : PipeReader
     public override bool TryRead(out ReadResult result)
     {
         // After an abort, Kestrel no longer skips unread bodies, and would parse a buffered body as the next request.
-        if (socket.IsClosed)
+        if (IsAborted)
             throw new ConnectionAbortedException();
         result = default;
         if (!HasResult)
