@@ -32,12 +32,6 @@ public sealed partial class GatewayProxy(
     TimeProvider time,
     ILogger logger) : IDisposable
 {
-    /// <inheritdoc cref="BodyDisk.DefaultMinFreePercent"/>
-    public const int DefaultMinFreeDiskPercent = BodyDisk.DefaultMinFreePercent;
-
-    /// <summary>The grace period for requests, WebSockets and connections, from the start of the shutdown.</summary>
-    private static readonly TimeSpan DrainTimeout = TimeSpan.FromMinutes(5);
-
     private readonly RequestStatistics statistics = new(time);
     private readonly SnapshotCache cache = new(snapshotFile, logger);
     private readonly HeapTrimmer heap = new(time);
@@ -46,7 +40,7 @@ public sealed partial class GatewayProxy(
     private volatile string? notReadyReason = "waiting for the first snapshot from a controller";
 
     /// <summary>The maximum duration of a graceful shutdown.</summary>
-    public static TimeSpan TerminationTimeout => DrainTimeout + TimeSpan.FromSeconds(5);
+    public static TimeSpan TerminationTimeout => ClientConnections.GracePeriod + TimeSpan.FromSeconds(5);
 
     /// <summary>
     /// The reason why the proxy is not ready, or null if it is ready. One open port is enough, so that the failure of
@@ -54,8 +48,11 @@ public sealed partial class GatewayProxy(
     /// </summary>
     public string? NotReadyReason => notReadyReason;
 
-    /// <summary>The part of the disk that buffered request bodies leave free, from 0 to 100.</summary>
-    public int MinFreeDiskPercent { get; init; } = DefaultMinFreeDiskPercent;
+    /// <summary>
+    /// The part of the disk that buffered request bodies leave free, from 0 to 100, or null for the next default
+    /// eviction threshold.
+    /// </summary>
+    public int? MinFreeDiskPercent { get; init; }
 
     public Meter Meter => statistics.Meter;
 
@@ -105,7 +102,7 @@ public sealed partial class GatewayProxy(
     {
         await Task.Delay(Timeout.InfiniteTimeSpan, time, shutdown)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        using var drainSource = new CancellationTokenSource(DrainTimeout, time);
+        using var drainSource = new CancellationTokenSource(ClientConnections.GracePeriod, time);
         await server.DrainAsync();
         await server.StopAsync(drainSource.Token);
     }

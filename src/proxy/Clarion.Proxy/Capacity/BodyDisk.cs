@@ -3,13 +3,12 @@ using Microsoft.Win32.SafeHandles;
 namespace Clarion.Proxy.Capacity;
 
 /// <summary>The temporary directory, which holds buffered request bodies. All methods can block.</summary>
-/// <param name="minFreePercent">The part of the disk that must stay free, from 0 to 100.</param>
+/// <param name="minFreePercent">
+/// The part of the disk that must stay free, from 0 to 100, or null for the next of <see cref="EvictionPercents"/>.
+/// </param>
 /// <param name="maxBytes">The limit on the size of all bodies. See <see cref="GetMaxBytes"/>.</param>
-internal class BodyDisk(int minFreePercent, long maxBytes = long.MaxValue)
+internal class BodyDisk(int? minFreePercent = null, long maxBytes = long.MaxValue)
 {
-    /// <summary>The kubelet's highest default eviction threshold for a disk (<c>imagefs.available</c>).</summary>
-    public const int DefaultMinFreePercent = 15;
-
     /// <summary>
     /// The least space that the bodies share, which is about that of one container's logs. A healthy node is often
     /// close to its threshold, because the kubelet deletes unused images only then.
@@ -18,6 +17,13 @@ internal class BodyDisk(int minFreePercent, long maxBytes = long.MaxValue)
 
     /// <summary>The divisor that derives the limit for a tmpfs from the memory budget.</summary>
     private const int TmpfsDivisor = 4;
+
+    /// <summary>
+    /// The default eviction thresholds in descending order: the kubelet's <c>imagefs.available</c> and
+    /// <c>nodefs.available</c>, and the value of k3s and RKE2 for both. The proxy cannot read the node's setting, but a
+    /// node that runs pods below a threshold has a lower one.
+    /// </summary>
+    private static readonly int[] EvictionPercents = [15, 10, 5];
 
     /// <summary>
     /// Returns the limit for the bodies in a directory. Only a tmpfs has one, as on a node without a disk, because its
@@ -32,9 +38,12 @@ internal class BodyDisk(int minFreePercent, long maxBytes = long.MaxValue)
     /// <exception cref="IOException">The directory does not exist.</exception>
     public virtual long GetSpareBytes(long usedBytes)
     {
-        var drive = new DriveInfo(Path.GetTempPath());
-        var reservedBytes = drive.TotalSize / 100 * minFreePercent;
-        var spareBytes = Math.Max(drive.AvailableFreeSpace - reservedBytes, GuaranteedBytes - usedBytes);
+        var (totalBytes, freeBytes) = Measure();
+        var onePercent = totalBytes / 100;
+        // The bodies count as free, or they could move the disk from one threshold to the next.
+        var reservedPercent = minFreePercent ?? EvictionPercents.FirstOrDefault(
+            percent => percent * onePercent <= freeBytes + usedBytes, EvictionPercents[^1]);
+        var spareBytes = Math.Max(freeBytes - (reservedPercent * onePercent), GuaranteedBytes - usedBytes);
         return Math.Min(spareBytes, maxBytes - usedBytes);
     }
 
@@ -52,5 +61,12 @@ internal class BodyDisk(int minFreePercent, long maxBytes = long.MaxValue)
         {
             File.Delete(path);
         }
+    }
+
+    /// <summary>Returns the size of the disk, and the space that is available to an unprivileged process.</summary>
+    protected virtual (long TotalBytes, long FreeBytes) Measure()
+    {
+        var drive = new DriveInfo(Path.GetTempPath());
+        return (drive.TotalSize, drive.AvailableFreeSpace);
     }
 }

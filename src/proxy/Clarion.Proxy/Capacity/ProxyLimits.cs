@@ -51,7 +51,7 @@ internal sealed record ProxyLimits(int MaxConnections, long MemoryBytes, long Re
     public string? CgroupStatisticsFile { get; init; }
 
     /// <summary>The disk for buffered request bodies.</summary>
-    public BodyDisk Disk { get; init; } = new(BodyDisk.DefaultMinFreePercent);
+    public BodyDisk Disk { get; init; } = new();
 
     /// <summary>The only loop for client connections, or null to use all loops.</summary>
     public EventLoop? Loop { get; init; }

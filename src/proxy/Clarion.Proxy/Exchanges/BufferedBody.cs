@@ -103,8 +103,9 @@ internal sealed class BufferedBody(DiskQuota quota, string owner, IPAddress clie
 
     private void Close()
     {
-        file?.Dispose();
+        // The kernel frees a file gradually. If that space still counted as used, BodyDisk would count it twice.
         quota.Release(owner, client, acquiredBytes);
         acquiredBytes = 0;
+        file?.Dispose();
     }
 }

@@ -44,12 +44,12 @@ internal sealed class GatewayProxyCommand : DocumentedCommand
         HelpName = "FILE",
     };
 
-    private readonly Setting<int> minFreeDiskPercent = new(
+    private readonly Setting<int?> minFreeDiskPercent = new(
         "--min-free-disk-percent", null,
         "Percentage of the disk that buffered request bodies leave free, from 0 to 100. Set it to the kubelet's "
         + "eviction threshold. The files are in TMPDIR or /tmp, and share at least 64 MiB. "
-        + $"Default: {GatewayProxy.DefaultMinFreeDiskPercent}.",
-        GatewayProxy.DefaultMinFreeDiskPercent, OptionParsers.CreateIntegerParser(0, 100))
+        + "Default: the next of 15, 10 and 5 below the free space.",
+        null, text => OptionParsers.CreateIntegerParser(0, 100)(text))
     {
         HelpName = "PERCENT",
     };
