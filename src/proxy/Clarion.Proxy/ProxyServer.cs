@@ -50,6 +50,7 @@ internal sealed class ProxyServer : IAsyncDisposable
     private readonly ILogger logger;
     private readonly KestrelErrorListener errorListener;
     private readonly AccessState access;
+    private readonly UnroutedTraffic unrouted;
     private readonly HttpProxy proxy;
     private readonly ConnectionDispatcher dispatcher;
 
@@ -87,6 +88,7 @@ internal sealed class ProxyServer : IAsyncDisposable
         currentSnapshot = new ServedSnapshot(RoutingSnapshot.Empty, certificates, backends);
         var mirrors = new RequestMirrors(Capacity, statistics.Failures, time, logger);
         access = new AccessState(accessOptions ?? new AccessOptions(), DnsBackends, time, logger);
+        unrouted = new UnroutedTraffic(Capacity.Connections, GetSnapshot, time);
         var recorder = new RequestRecorder(statistics, logger, accessLog);
         proxy = new HttpProxy(GetSnapshot, Capacity, mirrors, access, time, recorder);
         dispatcher = new ConnectionDispatcher(
@@ -185,6 +187,7 @@ internal sealed class ProxyServer : IAsyncDisposable
         DnsBackends.Dispose();
         proxy.Dispose();
         access.Dispose();
+        unrouted.Dispose();
         tls.Dispose();
         Capacity.Dispose();
         errorListener.Dispose();
@@ -221,6 +224,7 @@ internal sealed class ProxyServer : IAsyncDisposable
     private void CloseRevokedConnections()
     {
         new AccessReview(GetSnapshot()).Run(Capacity.Connections.All);
+        unrouted.Review();
         foreach (var udpPort in listeners.Values.OfType<DatagramProxy>())
             udpPort.CloseRevokedSessions();
     }

@@ -8,6 +8,7 @@ using Clarion.Api.Gateways;
 using Clarion.Primitives;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
+using static Clarion.Tests.Integration.TestBackend;
 
 namespace Clarion.Tests.Integration.Proxy;
 
@@ -459,19 +460,6 @@ public sealed class AccessRevocationTests : ProxyTest
         while (!string.IsNullOrEmpty(line))
             line = await reader.ReadLineAsync(Cancellation);
         return statusLine == "HTTP/1.1 200 OK";
-    }
-
-    private static async Task<bool> EchoesAsync(WebSocket socket)
-    {
-        try
-        {
-            await socket.SendAsync("x"u8.ToArray(), WebSocketMessageType.Text, true, Cancellation);
-            return (await socket.ReceiveAsync(new byte[1], Cancellation)).Count == 1;
-        }
-        catch (WebSocketException)
-        {
-            return false;
-        }
     }
 
     private GatewayPort CreateHttpsPort(ClientValidation? validation) => new(

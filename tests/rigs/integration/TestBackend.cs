@@ -65,7 +65,22 @@ internal sealed class TestBackend : IAsyncDisposable
 
     public ValueTask DisposeAsync() => server.DisposeAsync();
 
-    private static async Task EchoWebSocketAsync(HttpContext context)
+    /// <summary>Returns whether a WebSocket to <see cref="EchoWebSocketAsync"/> still works.</summary>
+    public static async Task<bool> EchoesAsync(WebSocket socket)
+    {
+        var cancellation = TestContext.Current.CancellationToken;
+        try
+        {
+            await socket.SendAsync("x"u8.ToArray(), WebSocketMessageType.Text, true, cancellation);
+            return (await socket.ReceiveAsync(new byte[1], cancellation)).Count == 1;
+        }
+        catch (WebSocketException)
+        {
+            return false;
+        }
+    }
+
+    public static async Task EchoWebSocketAsync(HttpContext context)
     {
         using var socket = await context.WebSockets.AcceptWebSocketAsync();
         var message = new byte[100];

@@ -92,6 +92,9 @@ internal sealed class ClientConnection
     /// <summary>The part of the request budget that a relayed connection holds, in bytes.</summary>
     public long RelayBytes { get; set; }
 
+    /// <summary>The rule and the backend of a relayed connection, or null if it has none.</summary>
+    public RelayRoute? RelayRoute { get; set; }
+
     /// <summary>
     /// The time at which the connection was accepted or its last request ended, in <see cref="TimeProvider"/> timestamp
     /// ticks. Incomplete headers do not change it.

@@ -48,6 +48,9 @@ internal sealed class DatagramProxy : IAsyncDisposable
     private readonly Evictor evictor;
     private readonly Task loops;
 
+    /// <summary>Ends all sessions after the port has lost its route. It is null while the port has a route.</summary>
+    private ITimer? unroutedTimer;
+
     /// <param name="getSnapshot">Returns the active snapshot.</param>
     /// <param name="onSessionOpened">Runs before the first datagram of a session is forwarded.</param>
     /// <param name="capacity">The capacity that the sessions share with other ports. Each uses one socket.</param>
@@ -92,17 +95,40 @@ internal sealed class DatagramProxy : IAsyncDisposable
     {
         await stopSource.CancelAsync();
         await loops;
+        unroutedTimer?.Dispose();
         await listener.CloseAndWaitAsync();
         foreach (var session in sessions.Values)
             session.Dispose();
         stopSource.Dispose();
     }
 
-    /// <summary>Ends the sessions that the active snapshot no longer allows.</summary>
+    /// <summary>
+    /// Ends the sessions that the active snapshot no longer allows. If the port has no route, the other sessions end
+    /// after <see cref="ClientConnections.GracePeriod"/>. Calls must not overlap.
+    /// </summary>
     public void CloseRevokedSessions()
     {
         foreach (var (_, session) in sessions)
             CloseIfRevoked(session);
+        if (getSnapshot().FindPort(port, isUdp: true)?.Table.FindStream("") is null)
+        {
+            unroutedTimer ??= time.CreateTimer(
+                _ => CloseUnroutedSessions(), null, ClientConnections.GracePeriod, Timeout.InfiniteTimeSpan);
+        }
+        else
+        {
+            unroutedTimer?.Dispose();
+            unroutedTimer = null;
+        }
+    }
+
+    private void CloseUnroutedSessions()
+    {
+        foreach (var (_, session) in sessions)
+        {
+            Close(session);
+            statistics.CountError(CloseReason.RouteRemoved);
+        }
     }
 
     private void CloseIfRevoked(DatagramSession session)

@@ -42,6 +42,7 @@ internal sealed class StreamProxy(ProxyCapacity capacity, RequestStatistics stat
         using var permit = TryAdmit(client, rule.Route, backend);
         if (permit is null)
             return;
+        client.RelayRoute = new RelayRoute(snapshot.FindPort(port.ProxyPort)!.Value.Table, rule, backend);
         var settings = UpstreamRule.Merge(snapshot.GetPolicy(port, listener, rule.Policies));
         var health = settings?.HealthCheck is { } check
             ? snapshot.FindHealth(HealthCheckTarget.Create(port, listener, rule.Route, selected, check))

@@ -23,4 +23,7 @@ internal static class CloseReason
 
     /// <summary>A configuration change removed the client's access.</summary>
     public const string AccessRevoked = "access_revoked";
+
+    /// <summary>No rule has served the relayed connection or the UDP session for five minutes.</summary>
+    public const string RouteRemoved = "route_removed";
 }

@@ -108,6 +108,9 @@ internal static class LocalReplyReason
     /// <summary>A configuration change removed the client's access while the request was in flight.</summary>
     public const string AccessRevoked = "AccessRevoked";
 
+    /// <summary>No rule has served the request in flight for five minutes.</summary>
+    public const string RouteRemoved = "RouteRemoved";
+
     /// <summary>The proxy threw an unexpected exception.</summary>
     public const string Failure = "Failure";
 }

@@ -28,10 +28,11 @@ public abstract class IngressProxyTest : IAsyncLifetime
     private readonly SnapshotAssembler assembler = new();
     private readonly ProxyServer proxy;
 
-    protected IngressProxyTest()
+    /// <param name="time">The proxy's clock, or null for the system's clock.</param>
+    protected IngressProxyTest(TimeProvider? time = null)
     {
         proxy = new ProxyServer(
-            Logs, Statistics, TimeProvider.System, TestAccessLog.Create(Logs), ProxyLimits.CreateForProcess());
+            Logs, Statistics, time ?? TimeProvider.System, TestAccessLog.Create(Logs), ProxyLimits.CreateForProcess());
         Cluster.FindProxyPort = (_, port) => port == 80 ? httpPort : httpsPort;
     }
 
@@ -182,18 +183,7 @@ public abstract class IngressProxyTest : IAsyncLifetime
         return (await reader.ReadToEndAsync(Cancellation)).Split("\r\n");
     }
 
-    private static Task EchoAsync(HttpContext context)
-    {
-        var request = context.Request;
-        var target = context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
-        var body = $"{request.Method} {target} {request.Protocol}\n"
-            + string.Concat(request.Headers.Select(header => $"{header.Key}: {header.Value}\n"));
-        context.Response.ContentType = "text/plain";
-        context.Response.ContentLength = body.Length;
-        return context.Response.WriteAsync(body, context.RequestAborted);
-    }
-
-    private async Task UpdateProxyAsync()
+    protected async Task UpdateProxyAsync()
     {
         var parts = Cluster.Translate().Parts;
         if (parts.Version == assembler.Version)
@@ -204,5 +194,16 @@ public abstract class IngressProxyTest : IAsyncLifetime
         Assert.Empty(assembler.Errors);
         await proxy.ApplySnapshotAsync(assembler.Assemble());
         Assert.Empty(proxy.Errors);
+    }
+
+    private static Task EchoAsync(HttpContext context)
+    {
+        var request = context.Request;
+        var target = context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
+        var body = $"{request.Method} {target} {request.Protocol}\n"
+            + string.Concat(request.Headers.Select(header => $"{header.Key}: {header.Value}\n"));
+        context.Response.ContentType = "text/plain";
+        context.Response.ContentLength = body.Length;
+        return context.Response.WriteAsync(body, context.RequestAborted);
     }
 }

@@ -146,7 +146,7 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
 
     /// <summary>
     /// Checks a request against the current version of its route. A request outlives its rule and its route, so that
-    /// replacing them does not interrupt traffic.
+    /// replacing them does not interrupt traffic. <see cref="UnroutedTraffic"/> limits that time.
     /// </summary>
     /// <param name="scope">The current port and listener, and the rule that the request started with.</param>
     private bool IsAllowedByRoute(Exchange exchange, FilterScope scope, RouteTable table)
