@@ -3123,7 +3123,7 @@ spec:
                     maxItems: 16
                   bufferRequestBody:
                     type: boolean
-                    description: "Whether the proxy reads the whole request body before it contacts an HTTP/1.1 backend. Defaults to true for an Ingress, and to false for a route."
+                    description: "Whether the proxy reads the whole request body before it contacts an HTTP/1.1 backend. By default, an Ingress buffers every body, and a route only a body without Content-Length."
                   connectTimeout:
                     type: string
                     description: "The timeout for connecting to an endpoint, from 10ms to 5m."

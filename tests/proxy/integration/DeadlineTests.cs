@@ -43,7 +43,8 @@ public sealed class DeadlineTests : ManualTimeProxyTest
     public async Task Steady_upload_and_quiet_gRPC_stream_outlast_the_timeouts(
         string backend, bool buffersBody, string contentType, int pauseSeconds)
     {
-        await ServeAsync(CreateRule(backend) with { BuffersBody = buffersBody });
+        var policy = buffersBody ? new ProxyPolicy() : StreamsBodies;
+        await ServeAsync(policy, CreateRule(backend) with { BuffersBody = buffersBody });
         var request = UploadAsync(contentType);
 
         for (var length = 1; length <= 5; length++)

@@ -81,7 +81,11 @@ public sealed class DrainTests : ManualTimeProxyTest
             return context.Request.Body.CopyToAsync(context.Response.Body, Cancellation);
         });
         await Proxy.ApplySnapshotAsync(new RoutingSnapshot(
-            [CreatePort(CreateRule())], new Dictionary<string, IReadOnlyList<string>> { ["pod"] = [echo.Endpoint] }));
+            [CreatePort(CreateRule() with { Policies = AddPolicy(StreamsBodies) })],
+            new Dictionary<string, IReadOnlyList<string>> { ["pod"] = [echo.Endpoint] })
+        {
+            Policies = Policies,
+        });
         using var socket = await LoopbackClient.ConnectAsync("127.0.0.1", Port);
         // The static table has :method POST, :scheme http, :path / and the name :authority (RFC 7541, appendix A).
         var request = Http2Frames.Encode(Headers, EndHeaders, 1, [0x83, 0x86, 0x84, 1, 1, (byte)'a']);

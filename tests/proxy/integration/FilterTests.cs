@@ -152,6 +152,7 @@ public sealed class FilterTests : ManualTimeProxyTest
     public async Task Response_can_complete_before_the_request_body_ends(string backend, bool usesHttp2)
     {
         await ServeAsync(
+            usesHttp2 ? new Routing.Snapshots.ProxyPolicy() : StreamsBodies,
             CreateRule() with { Backends = [new Routing.Snapshots.WeightedBackend(backend, 1, [], usesHttp2)] });
         using var request = new HttpRequestMessage(HttpMethod.Post, $"http://127.0.0.1:{Port}/")
         {

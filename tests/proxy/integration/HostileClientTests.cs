@@ -39,7 +39,7 @@ public sealed class HostileClientTests : ProxyTest
     [Fact]
     public async Task Request_trailers_are_not_forwarded_as_headers()
     {
-        await ServeAsync(CreateRule());
+        await ServeAsync(StreamsBodies);
         var response = await SendRawAsync(
             "POST / HTTP/1.1\r\nHost: a\r\nConnection: close\r\nx-action: later\r\nTransfer-Encoding: chunked\r\n\r\n"
             + "4\r\nbody\r\n0\r\nX-Forwarded-For: forged\r\nHost: forged\r\n\r\n");
@@ -63,7 +63,7 @@ public sealed class HostileClientTests : ProxyTest
     [InlineData("Host: b.example", 400)]
     public async Task Ambiguous_framing_is_rejected_or_normalized(string headers, int status)
     {
-        await ServeAsync(CreateRule());
+        await ServeAsync(StreamsBodies);
         var response = await SendRawAsync(
             $"POST / HTTP/1.1\r\nHost: a.example\r\nConnection: close\r\n{headers}\r\n\r\n4\r\nbody\r\n0\r\n\r\n");
         Assert.StartsWith($"HTTP/1.1 {status}", response, StringComparison.Ordinal);
@@ -82,7 +82,7 @@ public sealed class HostileClientTests : ProxyTest
     [InlineData("4\nbody\n0\n\n")]
     public async Task Malformed_chunked_body_is_rejected_with_400(string body)
     {
-        await ServeAsync(CreateRule());
+        await ServeAsync(StreamsBodies);
         var response = await SendRawAsync(
             $"POST / HTTP/1.1\r\nHost: a.example\r\nx-action: later\r\nTransfer-Encoding: chunked\r\n\r\n{body}");
         Assert.StartsWith("HTTP/1.1 400", response, StringComparison.Ordinal);

@@ -22,7 +22,7 @@ public sealed class LimitTests : ProxyTest
     {
         var rule = CreateRule() with
         {
-            Policies = AddPolicy(new Routing.Snapshots.ProxyPolicy { MaxBodyBytes = routeLimit }),
+            Policies = AddPolicy(StreamsBodies with { MaxBodyBytes = routeLimit }),
             Backends = [new Routing.Snapshots.WeightedBackend(backend, 1, [], backend == "http2")],
         };
         var gatewayPolicy = new Routing.Snapshots.ProxyPolicy { MaxBodyBytes = 4 };

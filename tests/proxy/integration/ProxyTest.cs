@@ -44,6 +44,9 @@ public abstract class ProxyTest : IAsyncLifetime
 
     protected static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
+    /// <summary>A policy under which the proxy also streams the request bodies that have no length.</summary>
+    protected static ProxyPolicy StreamsBodies { get; } = new() { Upstream = new UpstreamRule { BuffersBody = false } };
+
     /// <summary>The port on which the proxy listens.</summary>
     protected int Port { get; } = FreePorts.Take(1)[0];
 

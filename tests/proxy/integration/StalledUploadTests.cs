@@ -25,8 +25,11 @@ public sealed class StalledUploadTests : ProxyTest
         var stopToken = stopSource.Token;
         await using var backend = await TestBackend.StartAsync(context => ReadUnlessStalledAsync(context, stopToken));
         await Proxy.ApplySnapshotAsync(new RoutingSnapshot(
-            [CreatePort(CreateRule())],
-            new Dictionary<string, IReadOnlyList<string>> { ["pod"] = [backend.Endpoint] }));
+            [CreatePort(CreateRule() with { Policies = AddPolicy(StreamsBodies) })],
+            new Dictionary<string, IReadOnlyList<string>> { ["pod"] = [backend.Endpoint] })
+        {
+            Policies = Policies,
+        });
         Client.DefaultRequestVersion = HttpVersion.Version20;
         Client.DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact;
         // A stalled upload that timed out would release its part of the flow-control window.

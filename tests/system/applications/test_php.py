@@ -1,11 +1,8 @@
 """Tests uploads with curl to PHP-FPM behind Apache. PHP silently ignores a large body that has no Content-Length."""
 from pathlib import Path
 
-from harness import api
 from harness.apache import start_apache
 from harness.clients import HTTP1, HTTP2, curl
-from harness.fronts import HttpRoute
-from harness.machine import wait_until
 from harness.testcase import ApplicationTestCase, hash_file, through_each_front
 
 UPLOAD_BYTES = 4_000_000
@@ -44,8 +41,6 @@ class PhpTests(ApplicationTestCase):
 
     @through_each_front(HTTP1, HTTP2)
     def test_chunked_upload_arrives(self):
-        if isinstance(self.front, HttpRoute):
-            self.enable_buffering()
         file = self.create_file("sent", UPLOAD_BYTES)
         # HTTP/2 has no chunks, so curl only omits the length there.
         self.assert_arrives(file, "--upload-file", file, "-H", "Transfer-Encoding: chunked", "-H", "Content-Length:")
@@ -53,12 +48,3 @@ class PhpTests(ApplicationTestCase):
     def assert_arrives(self, file, *options):
         response = curl(self.version, *options, f"{self.url}/upload.php")
         self.assertEqual((200, f"{UPLOAD_BYTES} bytes, {hash_file(file)}"), response)
-
-    def enable_buffering(self):
-        """Unlike an Ingress, a route streams request bodies by default."""
-        route = {"group": api.GATEWAY_GROUP, "kind": "HTTPRoute", "name": self.name}
-        api.apply("TrafficPolicy", self.name, spec={"targetRefs": [route], "upstream": {"bufferRequestBody": True}})
-        self.cleanups.callback(api.delete, "TrafficPolicy", self.name)
-        wait_until("the controller has read the policy", lambda: api.get("TrafficPolicy", self.name).get("status"))
-        # A proxy that has a later change also has the policy.
-        self.change_configuration()

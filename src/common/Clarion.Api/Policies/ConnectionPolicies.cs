@@ -62,8 +62,8 @@ public sealed record TlsPolicy(
 /// <param name="HealthCheck">An active health check, which each proxy sends to each endpoint.</param>
 /// <param name="HashBy">The parts of a request that select the endpoint by consistent hashing.</param>
 /// <param name="BufferRequestBody">
-/// Whether the proxy reads the whole request body before it contacts an HTTP/1.1 backend. Defaults to true for an
-/// Ingress, and to false for a route.
+/// Whether the proxy reads the whole request body before it contacts an HTTP/1.1 backend. By default, an Ingress
+/// buffers every body, and a route only a body without Content-Length.
 /// </param>
 public sealed record UpstreamPolicy(
     [property: Length(1, 32), Rule(1, PolicyRules.Duration, PolicyRules.DurationMessage)] string? ConnectTimeout = null,

@@ -50,7 +50,10 @@ public sealed record HttpRule(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool UsesNginxHeaders { get; init; }
 
-    /// <summary>The default for <see cref="UpstreamRule.BuffersBody"/>.</summary>
+    /// <summary>
+    /// Whether all bodies are buffered, and not only those without a length. <see cref="UpstreamRule.BuffersBody"/>
+    /// overrides it.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool BuffersBody { get; init; }
 

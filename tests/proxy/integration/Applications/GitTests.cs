@@ -9,7 +9,7 @@ namespace Clarion.Tests.Integration.Proxy.Applications;
 /// <summary>Runs git against <c>git http-backend</c>, with git's smart HTTP protocol.</summary>
 public sealed class GitTests : ApplicationTest
 {
-    private bool hasReceivedChunkedPush;
+    private long? pushLength;
 
     [Fact]
     public async Task Chunked_push_and_clone_transfer_a_commit()
@@ -27,7 +27,7 @@ public sealed class GitTests : ApplicationTest
         await RunGitAsync("-C", "source", "push", $"{ProxyUrl}/server.git", "main");
         await RunGitAsync("clone", $"{ProxyUrl}/server.git", "clone");
 
-        Assert.True(hasReceivedChunkedPush);
+        Assert.True(pushLength > data.Length);
         Assert.Equal(data, await File.ReadAllBytesAsync($"{Folder}/clone/data", Cancellation));
     }
 
@@ -46,8 +46,8 @@ public sealed class GitTests : ApplicationTest
     private async Task RunHttpBackendAsync(HttpContext context)
     {
         var request = context.Request;
-        hasReceivedChunkedPush |= request.Path == "/server.git/git-receive-pack"
-            && request.Headers.TransferEncoding == "chunked";
+        if (request.Path == "/server.git/git-receive-pack")
+            pushLength = request.ContentLength;
         using var process = Process.Start(new ProcessStartInfo("git", "http-backend")
         {
             RedirectStandardInput = true,

@@ -2,8 +2,10 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Telemetry;
+using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Clocks;
 using Clarion.Testing.Waiting;
@@ -67,8 +69,7 @@ public sealed class BodyBufferFilterTests : ProxyTest
         await time.ExpireAsync(status, ClientBody.DefaultTimeout, Cancellation);
 
         Assert.Equal("408", await status);
-        await WaitForUsageAsync(used => used == 0);
-        Assert.True(disk.LastFile!.IsClosed);
+        await WaitForUsageAsync(used => used == 0 && disk.LastFile!.IsClosed);
     }
 
     [Theory]
@@ -338,6 +339,43 @@ public sealed class BodyBufferFilterTests : ProxyTest
     }
 
     [Theory]
+    [InlineData(1, 10)]
+    [InlineData(1, 4_000_000)]
+    [InlineData(2, 10)]
+    [InlineData(2, 4_000_000)]
+    public async Task Route_adds_the_length_to_a_body_that_has_none(int httpVersion, int length)
+    {
+        await using var backend = await ServeDigestsAsync(CreateRule());
+        var body = RandomNumberGenerator.GetBytes(length);
+        using var request = new HttpRequestMessage(HttpMethod.Put, $"http://127.0.0.1:{Port}/");
+        request.Version = httpVersion == 2 ? HttpVersion.Version20 : HttpVersion.Version11;
+        request.VersionPolicy = HttpVersionPolicy.RequestVersionExact;
+        request.Content = new ByteArrayContent(body) { Headers = { ContentLength = null } };
+
+        using var response = await Client.SendAsync(request, Cancellation);
+
+        Assert.Equal(SHA256.HashData(body), await response.Content.ReadAsByteArrayAsync(Cancellation));
+        Assert.Equal(length, declaredLength);
+    }
+
+    [Theory]
+    [InlineData("Content-Length: 100", "pod", null)]
+    [InlineData(Chunked, "http2", null)]
+    [InlineData(Chunked, "pod", false)]
+    public async Task Route_streams_the_other_bodies(string headers, string backend, bool? policyBuffers)
+    {
+        var rule = CreateRule() with { Backends = [new WeightedBackend(backend, 1, [], backend == "http2")] };
+        var policy = new ProxyPolicy { Upstream = new UpstreamRule { BuffersBody = policyBuffers } };
+        var json = JsonSerializer.Serialize(policy, SnapshotJson.Default.ProxyPolicy);
+        await ServeAsync(JsonSerializer.Deserialize(json, SnapshotJson.Default.ProxyPolicy)!, rule);
+
+        using var upload = await StartUploadAsync(Chunk, headers);
+
+        Assert.Equal("200", await ReadStatusAsync(upload));
+    }
+
+    [Theory]
+    [InlineData(false, false, Chunked)]
     [InlineData(false, true, "Content-Length: 5")]
     [InlineData(true, false, Chunked)]
     public async Task Policy_overrides_the_default_of_the_rule(bool ruleBuffers, bool policyBuffers, string framing)
@@ -379,7 +417,7 @@ public sealed class BodyBufferFilterTests : ProxyTest
     }
 
     /// <summary>Serves a backend that responds with the SHA-256 digest of each body.</summary>
-    private async Task<TestBackend> ServeDigestsAsync()
+    private async Task<TestBackend> ServeDigestsAsync(HttpRule? rule = null)
     {
         var backend = await TestBackend.StartAsync(async context =>
         {
@@ -388,7 +426,8 @@ public sealed class BodyBufferFilterTests : ProxyTest
             await context.Response.Body.WriteAsync(await SHA256.HashDataAsync(context.Request.Body));
         });
         await Proxy.ApplySnapshotAsync(new RoutingSnapshot(
-            [CreatePort(Rule)], new Dictionary<string, IReadOnlyList<string>> { ["pod"] = [backend.Endpoint] }));
+            [CreatePort(rule ?? Rule)],
+            new Dictionary<string, IReadOnlyList<string>> { ["pod"] = [backend.Endpoint] }));
         return backend;
     }
 

@@ -139,6 +139,8 @@ public sealed class UnreadBodyTests
         UpstreamProtocol protocol, string chunk)
     {
         await using var rig = new UpstreamRig(protocol);
+        rig.Policies["a/stream"] = new ProxyPolicy { Upstream = new UpstreamRule { BuffersBody = false } };
+        rig.Rule = rig.Rule with { Policies = ["a/stream"] };
         await rig.ServeAsync(connection => connection.DiscardAsync());
 
         using var client = await rig.SendRawAsync(

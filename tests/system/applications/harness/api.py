@@ -17,7 +17,6 @@ KINDS = {
     "Ingress": ("networking.k8s.io/v1", "ingresses"),
     "Secret": ("v1", "secrets"),
     "Service": ("v1", "services"),
-    "TrafficPolicy": ("clarion-lb.dev/v1alpha1", "trafficpolicies"),
 }
 
 
@@ -29,10 +28,6 @@ def get(kind, name="", namespace="default"):
 def apply(kind, name, labels=None, **fields):
     item = {"apiVersion": KINDS[kind][0], "kind": kind, "metadata": {"name": name, "labels": labels or {}}, **fields}
     _send("PATCH", f"{_get_path(kind, 'default', name)}?fieldManager=tests", json.dumps(item))
-
-
-def delete(kind, name):
-    _send("DELETE", _get_path(kind, "default", name))
 
 
 def _get_path(kind, namespace, name):

@@ -10,7 +10,8 @@ namespace Clarion.Proxy.Filters.Selection;
 /// Reads the whole body before the request is forwarded, so that a slow client does not occupy a worker of the
 /// application. The body is sent with <c>Content-Length</c>, without which PHP and many WSGI applications read nothing.
 /// </summary>
-internal sealed class BodyBufferFilter(ProxyCapacity capacity) : IFilter
+/// <param name="buffersAll">Whether a body with a declared length is buffered too.</param>
+internal sealed class BodyBufferFilter(ProxyCapacity capacity, bool buffersAll) : IFilter
 {
     /// <summary>The size from which a body goes to a file. It is nginx's <c>client_body_buffer_size</c>.</summary>
     private const int MinWriteBytes = 16 * 1024;
@@ -22,14 +23,15 @@ internal sealed class BodyBufferFilter(ProxyCapacity capacity) : IFilter
 
     public static BodyBufferFilter? Create(HttpRule rule, EffectivePolicy policy, ProxyCapacity capacity)
     {
-        var isEnabled = policy.Find(entry => entry.Upstream?.BuffersBody) ?? rule.BuffersBody;
-        return isEnabled ? new BodyBufferFilter(capacity) : null;
+        var setting = policy.Find(entry => entry.Upstream?.BuffersBody);
+        return setting == false ? null : new BodyBufferFilter(capacity, buffersAll: setting ?? rule.BuffersBody);
     }
 
     public Task InvokeAsync(Exchange exchange, FilterChain next)
     {
+        var isWanted = buffersAll ? exchange.Framing.HasBody : exchange.Framing.IsChunked;
         // The client of a bidirectional stream waits for responses before it ends its body. An upgrade has no body.
-        var canBuffer = exchange.Framing.HasBody && !exchange.SelectedBackend!.UsesHttp2;
+        var canBuffer = isWanted && !exchange.SelectedBackend!.UsesHttp2;
         return canBuffer ? BufferAndRunAsync(exchange, next) : next.RunAsync(exchange);
     }
 

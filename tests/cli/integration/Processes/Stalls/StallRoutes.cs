@@ -159,6 +159,8 @@ internal sealed class StallRoutes(StallState state)
         {
             Upstream = new UpstreamRule { ConnectTimeout = TimeSpan.FromMinutes(10) },
         },
+        { Route: StallRoute.Streamed or StallRoute.Retried or StallRoute.Mirror } =>
+            new ProxyPolicy { Upstream = new UpstreamRule { BuffersBody = false } },
         _ => new ProxyPolicy(),
     };
 }

@@ -106,7 +106,9 @@ public sealed class FramingFuzzTests : ApplicationTest
         using var authority = new TestCertificateAuthority();
         var tlsListener = new GatewayListener("https", "", rules, ["site"]);
         // A buffered request gets no early response, so only this timeout ends a stalled body.
-        var policies = buffers ? AddPolicy(new ProxyPolicy { BodyTimeout = TimeSpan.FromMilliseconds(300) }) : null;
+        var policies = AddPolicy(buffers
+            ? new ProxyPolicy { BodyTimeout = TimeSpan.FromMilliseconds(300) }
+            : StreamsBodies);
         await Proxy.ApplySnapshotAsync(new RoutingSnapshot(
             [
                 CreatePort(rules) with { Policies = policies },
