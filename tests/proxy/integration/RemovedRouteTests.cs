@@ -28,7 +28,7 @@ public sealed class RemovedRouteTests : ManualTimeProxyTest
     {
         await ApplyAsync(CreatePort(Chat));
         using var socket = await OpenWebSocketAsync(httpVersion);
-        Time.Advance(2 * GracePeriod + Second);
+        Time.Advance((2 * GracePeriod) + Second);
 
         await ApplyAsync(CreatePort());
         Time.Advance(GracePeriod - Second);
