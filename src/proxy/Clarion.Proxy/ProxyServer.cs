@@ -120,7 +120,9 @@ internal sealed class ProxyServer : IAsyncDisposable
         {
             FindHealth = healthChecker.Find,
         };
+        var previous = currentSnapshot.Source;
         Volatile.Write(ref currentSnapshot, served);
+        statistics.FailingRoutes.EndOutages(sites => SiteChanges.Find(previous, snapshot, sites));
         healthChecker.Update(snapshot);
         await Task.Run(CloseRevokedConnections);
         access.RemoveUnused(snapshot.Policies);

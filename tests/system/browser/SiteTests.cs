@@ -115,6 +115,27 @@ public sealed class SiteTests(Chromium chromium, IngressFixture cluster)
     }
 
     [Fact]
+    public async Task Site_whose_requests_all_failed_shows_the_last_failure_until_its_endpoints_change()
+    {
+        await Create(Backend("shop", "broken", port: ClosedPort)
+            + Ingress("shop", "broken", ["broken.example.com"], extraPath: ("/app", "broken")));
+        await Open("explain?subject=broken.example.com");
+        await Eventually.WaitUntilAsync(
+            "the site is down", TimeSpan.FromMinutes(2),
+            async _ =>
+            {
+                await cluster.SendAsync("broken.example.com", "/app");
+                return await Tab.EvaluateExpressionAsync<string>("document.body.innerText");
+            },
+            text => Regex.IsMatch(text, @"PODS\s+Breaks here"), Cancellation);
+        await WaitForText("#warnings", @"The last request failed at [\d-]+ [\d:]+ UTC");
+
+        await cluster.RunKubectlAsync("apply", Backend("shop", "broken"));
+
+        await WaitForText("#verdict", @"broken.example.com\s+Up");
+    }
+
+    [Fact]
     public async Task Tables_are_sorted_and_filtered_by_namespace_with_the_keyboard()
     {
         await Tab.FocusAsync("#sites [href$=certificate]");

@@ -13,9 +13,6 @@ internal sealed record ProxyFailures(
     /// <summary>The timeout per request, so that an unreachable node does not hold up the command.</summary>
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(3);
 
-    /// <summary>The number of consecutive failures after which a site that has also had successes is down.</summary>
-    private const int DownFailures = 8;
-
     /// <summary>The result if no query is necessary.</summary>
     public static ProxyFailures None { get; } = new([], 0, []);
 
@@ -35,6 +32,11 @@ internal sealed record ProxyFailures(
     public IReadOnlyList<CheckRequestView> CheckRequests { get; private init; } = [];
 
     private ILookup<string, (string? Node, FailingRouteView Route)> FailingRoutes { get; init; } = Index([]);
+
+    private ILookup<string, (string? Node, FailingRouteView Route)> QuietOutages { get; init; } = Index([]);
+
+    /// <summary>The entries of <see cref="ProxyFailuresView.SuccessAges"/> from all proxies, by site.</summary>
+    private ILookup<string, long> SuccessAges { get; init; } = Array.Empty<long>().ToLookup(_ => "");
 
     /// <summary>Each proxy's entries of <see cref="ProxyFailuresView.ConsecutiveFailures"/>.</summary>
     private IReadOnlyList<IReadOnlyDictionary<string, int>> ConsecutiveFailures { get; init; } = [];
@@ -60,7 +62,9 @@ internal sealed record ProxyFailures(
 
     /// <summary>Returns the proxies' reports about a Gateway, route or Ingress whose requests often fail.</summary>
     public IEnumerable<(string? Node, FailingRouteView Route)> FindReports(ObjectId id) =>
-        FailingRoutes[GetName(id)].Where(report => Site is null || (report.Route.Site ?? Site) == Site);
+        FailingRoutes[GetName(id)].Select(report => (report.Node, Route: ApplySuccesses(report.Route)))
+            .Concat(QuietOutages[GetName(id)].Where(report => ApplySuccesses(report.Route).Outage is not null))
+            .Where(report => Site is null || (report.Route.Site ?? Site) == Site);
 
     /// <summary>Returns whether the latest requests for <see cref="Site"/> have failed on every proxy.</summary>
     public bool IsSiteDown(IEnumerable<ObjectId> routes)
@@ -68,8 +72,9 @@ internal sealed record ProxyFailures(
         var counts = ConsecutiveFailures.Where(proxy => proxy.ContainsKey(Site!)).Select(proxy => proxy[Site!])
             .ToList();
         var reports = routes.SelectMany(FindReports).Select(report => report.Route).ToList();
-        var threshold = Math.Min(DownFailures, reports.Sum(report => report.Total));
-        return reports.Count > 0 && !counts.Contains(0) && counts.Sum() >= threshold;
+        var threshold = Math.Min(OutageView.MinFailures, reports.Sum(report => report.Total));
+        return reports.Count > 0 && !counts.Contains(0)
+            && (counts.Sum() >= threshold || reports.Exists(report => report.Outage is not null));
     }
 
     private static string GetName(ObjectId id) => id.Kind == "Ingress" ? $"{id} (Ingress)" : $"{id}";
@@ -101,6 +106,7 @@ internal sealed record ProxyFailures(
     {
         var views = new List<ProxyFailuresView>();
         var routes = new List<(string?, FailingRouteView)>();
+        var outages = new List<(string?, FailingRouteView)>();
         var unresolved = new Dictionary<string, string>();
         var errors = new List<string>();
         foreach (var (pod, result) in pods.Zip(results))
@@ -115,6 +121,7 @@ internal sealed record ProxyFailures(
 
             views.Add(view);
             routes.AddRange((view.FailingRoutes ?? []).Select(route => (pod.Node, route)));
+            outages.AddRange((view.QuietOutages ?? []).Select(route => (pod.Node, route)));
             foreach (var (backend, cause) in view.UnresolvedBackends ?? ImmutableDictionary<string, string>.Empty)
                 unresolved.TryAdd(backend, $"The proxy on {pod.Node} reports: {cause}");
             if (!view.TracksAllRoutes)
@@ -127,6 +134,9 @@ internal sealed record ProxyFailures(
         return new ProxyFailures([.. byCause], views.Count, errors)
         {
             FailingRoutes = Index(routes),
+            QuietOutages = Index(outages),
+            SuccessAges = views.SelectMany(view => view.SuccessAges ?? ImmutableDictionary<string, long>.Empty)
+                .ToLookup(entry => entry.Key, entry => entry.Value),
             ConsecutiveFailures =
                 [.. views.Select(view => view.ConsecutiveFailures ?? ImmutableDictionary<string, int>.Empty)],
             DroppedHeaders = [.. views.SelectMany(view => view.DroppedHeaders ?? [])],
@@ -135,6 +145,15 @@ internal sealed record ProxyFailures(
             UnresolvedBackends = unresolved,
         };
     }
+
+    /// <summary>
+    /// Returns a report without its outage if the site has had a later success on any proxy. A Gateway's report applies
+    /// to all of its sites, so a success of <see cref="Site"/> counts too.
+    /// </summary>
+    private FailingRouteView ApplySuccesses(FailingRouteView report) => report.Outage is { } outage
+        && SuccessAges[outage.Site].Concat(SuccessAges[Site ?? ""]).Any(age => age < outage.AgeMilliseconds)
+            ? report with { Outage = null }
+            : report;
 
     private static ILookup<string, (string? Node, FailingRouteView Route)> Index(
         List<(string? Node, FailingRouteView Route)> reports) => reports.ToLookup(report => report.Route.Route);

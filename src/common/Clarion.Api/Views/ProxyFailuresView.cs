@@ -26,6 +26,14 @@ public sealed record ProxyFailuresView(IReadOnlyList<ProxyFailureView>? Failures
     public IReadOnlyList<FailingRouteView>? FailingRoutes { get; init; }
 
     /// <summary>
+    /// The routes with an <see cref="OutageView"/> whose last failure is too old for <see cref="FailingRoutes"/>.
+    /// </summary>
+    public IReadOnlyList<FailingRouteView>? QuietOutages { get; init; }
+
+    /// <summary>The milliseconds since the last success, by <see cref="OutageView.Site"/>.</summary>
+    public IReadOnlyDictionary<string, long>? SuccessAges { get; init; }
+
+    /// <summary>
     /// The number of consecutive failures at the end of the requests of each site, which is 0 after a success. It
     /// contains the sites that have had a request in the last minute.
     /// </summary>
@@ -61,6 +69,22 @@ public sealed record FailingRouteView(
 
     /// <summary>The <see cref="RequestView.Reason"/> of the last failure, or null.</summary>
     public string? Reason { get; init; }
+
+    /// <summary>The details if all of the latest requests failed, or null if only some did.</summary>
+    public OutageView? Outage { get; init; }
+}
+
+/// <summary>The consecutive failures at the end of a route's requests on one proxy.</summary>
+/// <param name="Site">The site of the last request or, for a stream route, the route's NAMESPACE/NAME.</param>
+/// <param name="LastFailureTime">The time of the last failure on the proxy's clock.</param>
+/// <param name="AgeMilliseconds">
+/// The time since the first of the last <see cref="MinFailures"/> failures. If the site has had a success since then,
+/// on any proxy, it is not down. Ages are compared because the clocks of nodes can differ.
+/// </param>
+public sealed record OutageView(string Site, DateTimeOffset LastFailureTime, long AgeMilliseconds)
+{
+    /// <summary>The number of consecutive failures after which a site that has also had successes is down.</summary>
+    public const int MinFailures = 8;
 }
 
 /// <summary>The failures of one route that have the same cause.</summary>

@@ -35,7 +35,7 @@ internal sealed class ServedSnapshot
         ServedSnapshot? previous = null)
     {
         Generation = (previous?.Generation ?? 0) + 1;
-        Policies = snapshot.Policies;
+        Source = snapshot;
         var pathTables = new PathTableCache();
         foreach (var port in snapshot.Ports)
             AddPort(port, previous, pathTables);
@@ -55,6 +55,8 @@ internal sealed class ServedSnapshot
     /// <summary>A number that identifies the snapshot in this process without keeping it in memory.</summary>
     public long Generation { get; }
 
+    public RoutingSnapshot Source { get; }
+
     /// <summary>The ports and certificates that are not in effect.</summary>
     public IReadOnlyList<ProxyError> Errors => errors;
 
@@ -62,7 +64,7 @@ internal sealed class ServedSnapshot
     public Func<HealthCheckTarget, BackendHealth?> FindHealth { get; init; } = _ => null;
 
     /// <inheritdoc cref="RoutingSnapshot.Policies"/>
-    public IReadOnlyDictionary<string, ProxyPolicy> Policies { get; }
+    public IReadOnlyDictionary<string, ProxyPolicy> Policies => Source.Policies;
 
     public IEnumerable<(int Port, bool IsUdp)> ProxyPorts => ports.Keys;
 

@@ -87,13 +87,14 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
 
         if (failure is not null)
         {
-            routes.RecordFailure(key, failure, RequestOutcomes.GetReason(exchange, failure));
+            routes.RecordFailure(key, failure, RequestOutcomes.GetReason(exchange, failure), site);
             figures?.RecordResult(isFailure: true);
         }
         else if (exchange.HasEndpointResponse && (exchange.Failure is null || exchange.Upgrade is not null))
         {
             routes.RecordSuccess(key);
             figures?.RecordResult(isFailure: false);
+            figures?.LastSuccess.Record(exchange.StartTimestamp);
         }
     }
 

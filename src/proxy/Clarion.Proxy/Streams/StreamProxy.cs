@@ -60,6 +60,7 @@ internal sealed class StreamProxy(ProxyCapacity capacity, RequestStatistics stat
                 var (socket, upstreamStream) = await upstream.ConnectAsync(
                     endpoint, null, isLastResort, CancellationToken.None, settings?.ConnectTimeout);
                 statistics.FailingRoutes.RecordSuccess(new SiteRoute(GetKind(port, rule), rule.Route));
+                statistics.Sites.FindStreamRoute(rule.Route)?.Record(statistics.Time.GetTimestamp());
                 if (await RelayAsync(client.Socket, endpoint, socket, upstreamStream) is { } failure)
                     LogFailure(port, rule, endpoint, failure);
                 return;

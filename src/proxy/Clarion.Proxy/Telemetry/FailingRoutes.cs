@@ -8,6 +8,10 @@ namespace Clarion.Proxy.Telemetry;
 /// Finds the routes for which many of the latest requests or connections failed. A route is tracked only from a failure
 /// until it has recovered, so a working route takes no memory and no lock. This class is thread-safe.
 /// </summary>
+/// <remarks>
+/// The report of a partly failing route ends with time. A route that is down has an outage, which only a success or
+/// <see cref="EndOutages"/> ends, because a lack of requests is no evidence of a repair.
+/// </remarks>
 internal sealed class FailingRoutes(TimeProvider time)
 {
     /// <summary>The number of results that are kept for a route. It is the number of bits in its history.</summary>
@@ -28,12 +32,12 @@ internal sealed class FailingRoutes(TimeProvider time)
     /// <summary>The limit on the tracked routes of one namespace, which keeps room for other tenants.</summary>
     public const int MaxRoutesPerNamespace = 1_000;
 
-    /// <summary>How long after its last failure a route is no longer tracked.</summary>
+    /// <summary>How long after its last failure a route without an outage is no longer tracked.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// How long after its last failure a route is reported, so that a repaired route recovers without traffic. It is
-    /// long enough for a monitor that sends one request per minute.
+    /// How long after its last failure a partly failing route is reported. It is long enough for a monitor that
+    /// sends one request per minute.
     /// </summary>
     public static readonly TimeSpan ReportDuration = TimeSpan.FromSeconds(70);
 
@@ -64,14 +68,15 @@ internal sealed class FailingRoutes(TimeProvider time)
             return;
         lock (gate)
         {
-            history.Add(isFailure: false);
+            history.AddSuccess();
             if (history.HasRecovered || !IsRecent(history))
                 Remove(KeyValuePair.Create(key, history));
         }
     }
 
     /// <param name="reason">The <see cref="LocalReplyReason"/>, or null if there is none.</param>
-    public void RecordFailure(SiteRoute key, Failure failure, string? reason = null)
+    /// <param name="site">The site of a request whose key has none, because it failed before it matched a rule.</param>
+    public void RecordFailure(SiteRoute key, Failure failure, string? reason = null, string? site = null)
     {
         var detail = FailureLog.ToPrintable(failure.Detail);
         lock (gate)
@@ -85,21 +90,48 @@ internal sealed class FailingRoutes(TimeProvider time)
                 return;
             }
 
-            if (history is null || IsExpired(history.LastFailureAt))
+            if (history is null || IsExpired(history))
             {
                 history = new History();
                 histories[key] = history;
             }
 
-            history.Add(isFailure: true);
-            history.LastFailureAt = time.GetTimestamp();
+            history.AddFailure(time.GetTimestamp());
+            history.LastFailureTime = time.GetUtcNow();
+            history.Site = site ?? key.Site ?? key.Name;
             history.Cause = failure.Cause;
             history.Detail = detail;
             history.Reason = reason;
         }
     }
 
-    public List<FailingRouteView> Find()
+    /// <summary>Returns the value of <see cref="ProxyFailuresView.FailingRoutes"/>.</summary>
+    public List<FailingRouteView> Find() => Find(history => IsRecent(history)
+        && history.Failures >= MinFailures && history.Failures * MaxRequestsPerFailure >= history.Length);
+
+    /// <summary>Returns the value of <see cref="ProxyFailuresView.QuietOutages"/>.</summary>
+    public List<FailingRouteView> FindQuietOutages() => Find(history => history.IsDown && !IsRecent(history));
+
+    /// <summary>Forgets the outages of the sites that have changed, because their failures no longer apply.</summary>
+    /// <param name="selectChanged">Returns those of the sites with an outage that have changed.</param>
+    public void EndOutages(Func<HashSet<string>, HashSet<string>> selectChanged)
+    {
+        HashSet<string> sites;
+        lock (gate)
+            sites = [.. histories.Values.Where(history => history.IsDown).Select(history => history.Site)];
+        if (sites.Count == 0)
+            return;
+
+        // The comparison can take a while, and requests must not wait for it.
+        var changed = selectChanged(sites);
+        lock (gate)
+        {
+            foreach (var entry in histories.Where(entry => entry.Value.IsDown && changed.Contains(entry.Value.Site)))
+                Remove(entry);
+        }
+    }
+
+    private List<FailingRouteView> Find(Func<History, bool> isReported)
     {
         lock (gate)
         {
@@ -108,22 +140,27 @@ internal sealed class FailingRoutes(TimeProvider time)
             [
                 .. from entry in histories
                    let history = entry.Value
-                   where history.Failures >= MinFailures && IsRecent(history)
-                   where history.Failures * MaxRequestsPerFailure >= history.Length
+                   where isReported(history)
                    select new FailingRouteView(
                        $"{entry.Key.Kind}/{entry.Key.Name}", history.Failures, history.Length,
                        (long)time.GetElapsedTime(history.LastFailureAt).TotalSeconds, history.Cause, history.Detail)
                    {
                        Site = entry.Key.Site,
                        Reason = history.Reason,
+                       Outage = history.IsDown ? DescribeOutage(history) : null,
                    },
             ];
         }
     }
 
+    private OutageView DescribeOutage(History history) => new(
+        history.Site, history.LastFailureTime, (long)time.GetElapsedTime(history.OutageStartedAt).TotalMilliseconds);
+
     private static string GetNamespace(string name) => name.Split('/')[0];
 
     private bool IsExpired(long timestamp) => time.GetElapsedTime(timestamp) >= Lifetime;
+
+    private bool IsExpired(History history) => !history.IsDown && IsExpired(history.LastFailureAt);
 
     private bool IsRecent(History history) => time.GetElapsedTime(history.LastFailureAt) < ReportDuration;
 
@@ -132,7 +169,7 @@ internal sealed class FailingRoutes(TimeProvider time)
         lastCleanupAt = time.GetTimestamp();
         foreach (var entry in histories)
         {
-            if (IsExpired(entry.Value.LastFailureAt))
+            if (IsExpired(entry.Value))
                 Remove(entry);
         }
     }
@@ -161,6 +198,9 @@ internal sealed class FailingRoutes(TimeProvider time)
 
     private sealed class History
     {
+        /// <summary>The timestamps of the latest failures, newest first.</summary>
+        private readonly long[] failedAt = new long[OutageView.MinFailures];
+
         /// <summary>One bit for each result, which is set for a failure. The lowest bit is the newest.</summary>
         private ulong results;
 
@@ -170,7 +210,17 @@ internal sealed class FailingRoutes(TimeProvider time)
 
         public bool HasRecovered => BitOperations.TrailingZeroCount(results) >= RecoverySuccesses;
 
-        public long LastFailureAt { get; set; }
+        /// <summary>Whether the route has only failed, or has failed often enough since its last success.</summary>
+        public bool IsDown => Length >= MinFailures && BitOperations.TrailingZeroCount(~results) >= OutageLength;
+
+        public long OutageStartedAt => failedAt[OutageLength - 1];
+
+        public long LastFailureAt => failedAt[0];
+
+        public DateTimeOffset LastFailureTime { get; set; }
+
+        /// <inheritdoc cref="OutageView.Site"/>
+        public string Site { get; set; } = "";
 
         public string Cause { get; set; } = "";
 
@@ -178,7 +228,18 @@ internal sealed class FailingRoutes(TimeProvider time)
 
         public string? Reason { get; set; }
 
-        public void Add(bool isFailure)
+        private int OutageLength => Math.Min(Length, OutageView.MinFailures);
+
+        public void AddSuccess() => Add(isFailure: false);
+
+        public void AddFailure(long timestamp)
+        {
+            Array.Copy(failedAt, 0, failedAt, 1, failedAt.Length - 1);
+            failedAt[0] = timestamp;
+            Add(isFailure: true);
+        }
+
+        private void Add(bool isFailure)
         {
             results = (results << 1) | (isFailure ? 1u : 0u);
             Length = Math.Min(Length + 1, HistoryLength);

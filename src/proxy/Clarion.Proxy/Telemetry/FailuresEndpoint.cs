@@ -37,6 +37,8 @@ internal sealed class FailuresEndpoint(
         {
             DroppedHeaders = statistics.DroppedHeaders.GetRecent(objects).Failures,
             FailingRoutes = statistics.FailingRoutes.Find(),
+            QuietOutages = statistics.FailingRoutes.FindQuietOutages(),
+            SuccessAges = statistics.Sites.GetSuccessAges(statistics.Time),
             ConsecutiveFailures = statistics.Sites.GetConsecutiveFailures(),
             UnresolvedBackends = findUnresolvedBackends(),
             TracksAllRoutes = statistics.FailingRoutes.IsComplete,

@@ -32,6 +32,7 @@ internal sealed class RequestStatistics : IDisposable
 
     public RequestStatistics(TimeProvider time)
     {
+        Time = time;
         Failures = new FailureLog(time);
         DroppedHeaders = new FailureLog(time);
         FailingRoutes = new FailingRoutes(time);
@@ -42,6 +43,9 @@ internal sealed class RequestStatistics : IDisposable
             "Time from receiving the request headers until the end of the response.",
             advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = DurationBounds });
     }
+
+    /// <summary>The clock of the timestamps in these statistics.</summary>
+    public TimeProvider Time { get; }
 
     /// <summary>The metrics of the proxy.</summary>
     public Meter Meter { get; }

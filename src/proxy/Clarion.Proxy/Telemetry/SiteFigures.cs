@@ -19,6 +19,8 @@ internal sealed class SiteFigures
 
     public int ConsecutiveFailures => consecutiveFailures;
 
+    public LastSuccess LastSuccess { get; } = new();
+
     /// <summary>Whether <see cref="RecordResult"/> was called in the last minute.</summary>
     public bool HasRecentResult => intervalsSinceResult <= SiteTrafficView.RecentIntervals;
 

@@ -11,15 +11,19 @@ namespace Clarion.Proxy.Telemetry;
 /// </summary>
 internal sealed class SiteTraffic
 {
-    /// <summary>The limit on sites. A site takes up to 8 KB.</summary>
+    /// <summary>The limit on sites, and on stream routes. A site takes up to 8 KB.</summary>
     public const int MaxSites = 4_000;
 
     private volatile FrozenDictionary<string, SiteFigures> sites = FrozenDictionary<string, SiteFigures>.Empty;
+    private volatile FrozenDictionary<string, LastSuccess> streamRoutes = FrozenDictionary<string, LastSuccess>.Empty;
     private IReadOnlyList<GatewayPort>? sampledPorts;
 
     /// <param name="site">The result of <see cref="SiteNames.Find"/>.</param>
     /// <returns>The measurements of the site, or null if it is not tracked.</returns>
     public SiteFigures? Find(string site) => sites.GetValueOrDefault(site);
+
+    /// <summary>Returns the last connection of a stream route to an endpoint, or null if it is not tracked.</summary>
+    public LastSuccess? FindStreamRoute(string route) => streamRoutes.GetValueOrDefault(route);
 
     /// <summary>Ends the current interval, and starts one for the sites of the given ports.</summary>
     public void Sample(IReadOnlyList<GatewayPort> ports)
@@ -39,7 +43,17 @@ internal sealed class SiteTraffic
         // At the limit, existing sites keep their history.
         sites = names.OrderByDescending(sites.ContainsKey).Take(MaxSites)
             .ToFrozenDictionary(name => name, name => sites.GetValueOrDefault(name) ?? new SiteFigures());
+        streamRoutes = ports.SelectMany(port => port.AllListeners).SelectMany(listener => listener.Streams ?? [])
+            .Select(rule => rule.Route).Distinct().OrderByDescending(streamRoutes.ContainsKey).Take(MaxSites)
+            .ToFrozenDictionary(name => name, name => streamRoutes.GetValueOrDefault(name) ?? new LastSuccess());
     }
+
+    /// <summary>Returns the value of <see cref="ProxyFailuresView.SuccessAges"/>.</summary>
+    public Dictionary<string, long> GetSuccessAges(TimeProvider time) => (
+        from entry in sites.Select(site => KeyValuePair.Create(site.Key, site.Value.LastSuccess)).Concat(streamRoutes)
+        let age = entry.Value.GetAge(time)
+        where age is not null
+        select KeyValuePair.Create(entry.Key, (long)age.Value.TotalMilliseconds)).ToDictionary();
 
     /// <summary>Returns the history of every tracked site.</summary>
     public List<SiteTrafficView> GetHistories() =>

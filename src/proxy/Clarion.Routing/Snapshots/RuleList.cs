@@ -78,4 +78,9 @@ public interface IRouteRule
     string Route { get; }
 
     IReadOnlyList<string> Hostnames { get; }
+
+    IReadOnlyList<WeightedBackend> Backends { get; }
+
+    /// <summary>The policies of the route and the rule, in the format of <see cref="GatewayPort.Policies"/>.</summary>
+    IReadOnlyList<string>? Policies { get; }
 }

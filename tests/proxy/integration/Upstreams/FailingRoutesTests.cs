@@ -9,7 +9,7 @@ namespace Clarion.Tests.Integration.Proxy.Upstreams;
 public sealed class FailingRoutesTests
 {
     /// <param name="events">
-    /// F is a failure, and a period is a success. A hyphen is a pause that ends a report, and a space is a long pause.
+    /// F is a failure, and a period is a success. A hyphen is a pause of 70 s, and a space is a pause of 10 min.
     /// </param>
     [Theory]
     [InlineData("FF", null)]
@@ -18,10 +18,18 @@ public sealed class FailingRoutesTests
     [InlineData("F..........F..........F..........F", null)]
     [InlineData("FFFFFFFF...............................", "8/39")]
     [InlineData("FFFFFFFF................................", null)]
-    [InlineData("FFFFF-", null)]
+    [InlineData("FFFFF-", "5/5")]
+    [InlineData("FFFFF   ", "5/5")]
+    [InlineData("FFFFF-.", null)]
+    [InlineData("FFFFF.-", null)]
+    [InlineData("F.F.F.F", "4/7")]
+    [InlineData("F.F.F.F-", null)]
+    [InlineData("F.FFFFFFF-", null)]
+    [InlineData("F.FFFFFFFF ", "9/10")]
     [InlineData("F-F-F", "3/3")]
     [InlineData("FFFFF-.F", null)]
-    [InlineData("FFFFF F", null)]
+    [InlineData("FFFFF F", "6/6")]
+    [InlineData("F.F.F F", null)]
     public void Route_is_reported_while_many_of_its_latest_requests_fail(string events, string? expected)
     {
         var time = new ManualTime();
@@ -36,7 +44,8 @@ public sealed class FailingRoutesTests
                 time.Advance(item == '-' ? FailingRoutes.ReportDuration : FailingRoutes.Lifetime);
         }
 
-        Assert.Equal(expected, routes.Find().Select(route => $"{route.Failures}/{route.Total}").SingleOrDefault());
+        var reports = routes.Find().Concat(routes.FindQuietOutages());
+        Assert.Equal(expected, reports.Select(route => $"{route.Failures}/{route.Total}").SingleOrDefault());
     }
 
     [Fact]

@@ -54,6 +54,8 @@ public sealed class FailuresEndpointTests : IDisposable
         Assert.Equal("Backend pod has no ready endpoints.", Assert.Single(view!.Failures!).Detail);
         Assert.Equal("build_id", Assert.Single(view.DroppedHeaders!).Detail);
         Assert.Equal("Blocked.", view.UnresolvedBackends!["login"]);
+        Assert.Empty(view.QuietOutages!);
+        Assert.Empty(view.SuccessAges!);
         Assert.Null(view.Traffic);
         Assert.Contains("\"traffic\":[", (await QueryAsync(port, token, "www&traffic")).Body, StringComparison.Ordinal);
         await stopSource.CancelAsync();

@@ -114,9 +114,10 @@ internal static class CheckCommand
             return (null, null);
         if (RoutingObjectArgument.Resolve(subject, options.Namespace, cluster) is
             { Kind: "Ingress" or "HTTPRoute" } route)
-            return await SiteCheck.CreateAsync(session, cluster, route, cancellationToken);
+            return await SiteCheck.CreateAsync(session, cluster, route, options.Connects, cancellationToken);
         return options.Service is null
-            ? await SiteCheck.CreateAsync(session, cluster, SiteArgument.Parse(subject)!, cancellationToken)
+            ? await SiteCheck.CreateAsync(
+                session, cluster, SiteArgument.Parse(subject)!, options.Connects, cancellationToken)
             : (null, null);
     }
 

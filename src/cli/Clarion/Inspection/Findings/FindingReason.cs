@@ -157,7 +157,8 @@ internal static class FindingReasons
     {
         FindingReason.RequestsFailing => (
             "On at least one proxy, an eighth or more of the latest requests got a 5xx status or no response, or as "
-                + "many TCP connections reached no endpoint. The finding ends 70 seconds after the last failure.",
+                + "many TCP connections reached no endpoint. If all of them failed, the finding lasts until a "
+                + "request succeeds or the site changes. Otherwise, it ends 70 seconds after the last failure.",
             "Check the backend's targetPort, protocol and log."),
         FindingReason.AuthFailing => (
             "Requests fail before they reach the application, because its login cannot be verified.",

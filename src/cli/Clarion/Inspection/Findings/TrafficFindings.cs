@@ -54,13 +54,16 @@ internal static class TrafficFindings
             yield break;
 
         var (node, newest) = reports.MinBy(report => report.Route.AgeSeconds);
-        var unit = kind is "TCPRoute" or "TLSRoute" ? "connections" : "requests";
+        var unit = kind is "TCPRoute" or "TLSRoute" ? "connection" : "request";
+        var lastFailure = newest.Outage is { LastFailureTime.UtcDateTime: var time }
+            ? $"The last {unit} failed at {time:yyyy-MM-dd HH':'mm':'ss} UTC. "
+            : "";
         var proxyCount = reports.DistinctBy(report => report.Node).Count();
         var location = proxyCount == 1 ? $"the proxy on {node}" : $"{proxyCount} proxies";
         var finding = Finding.Create(
             DiagnosticSeverity.Error, Classify(newest.Reason, newest.Cause), subject,
             $"{reports.Sum(report => report.Route.Failures)} of the last {reports.Sum(report => report.Route.Total)} "
-            + $"{unit} through {location} failed ({newest.Cause}). {newest.Detail}");
+            + $"{unit}s through {location} failed ({newest.Cause}). {lastFailure}{newest.Detail}");
         ObjectId origin = default;
         if (lacksEndpoints)
             origin = emptyBackends.First(item => item.IsError).Related;
@@ -68,7 +71,9 @@ internal static class TrafficFindings
             origin = FindOnlyBackend(view, subject);
         yield return finding with
         {
-            Cause = $"Many of the latest {unit} failed ({newest.Cause})",
+            Cause = newest.Outage is null
+                ? $"Many of the latest {unit}s failed ({newest.Cause})"
+                : $"The last {unit} failed ({newest.Cause})",
             Related = origin,
             Effect = newest.Cause is "InvalidBackend" or "InvalidPolicy" || CheckAuthServers(view, subject).Any()
                 ? DiagnosticEffect.Rejected

@@ -42,10 +42,11 @@ internal sealed class SiteCheck
 
     /// <returns>The check, or the outcome if there is no site.</returns>
     public static async Task<(SiteCheck? Check, CommandOutcome? Error)> CreateAsync(
-        ClusterSession session, ClusterView cluster, SiteArgument argument, CancellationToken cancellationToken)
+        ClusterSession session, ClusterView cluster, SiteArgument argument, bool connects,
+        CancellationToken cancellationToken)
     {
         var reader = new GatewayReader(session, cancellationToken) { IncludesUnattachedObjects = true };
-        var view = await reader.ReadWithDnsFailuresAsync(argument.Query);
+        var view = await ReadAsync(reader, argument.Query, connects);
         var (site, error) = SiteReport.FindSite(view, argument);
         if (site is null)
             return (null, error);
@@ -55,10 +56,11 @@ internal sealed class SiteCheck
 
     /// <returns>The check, or the outcome if the Ingress or route does not exist or has no site.</returns>
     public static async Task<(SiteCheck? Check, CommandOutcome? Error)> CreateAsync(
-        ClusterSession session, ClusterView cluster, RoutingObjectArgument subject, CancellationToken cancellationToken)
+        ClusterSession session, ClusterView cluster, RoutingObjectArgument subject, bool connects,
+        CancellationToken cancellationToken)
     {
         var reader = new GatewayReader(session, cancellationToken);
-        var view = await reader.ReadWithDnsFailuresAsync(ServedQuery.None);
+        var view = await ReadAsync(reader, ServedQuery.None, connects);
         var (match, error) = ExplainCommand.FindObject(session, view, subject);
         if (match is null)
             return (null, error);
@@ -163,6 +165,10 @@ internal sealed class SiteCheck
         if (connects && sites.Count > MaxSites)
             report.Gaps.Add($"Requests were sent to only {MaxSites} of the {sites.Count} sites.");
     }
+
+    /// <summary>Earlier failures count only if the check sends no requests, whose results would be newer.</summary>
+    private static Task<GatewayView> ReadAsync(GatewayReader reader, ServedQuery query, bool connects) =>
+        connects ? reader.ReadWithDnsFailuresAsync(query) : reader.ReadWithFailuresAsync(query);
 
     private static bool IsScaledToZero(TrafficPath path) =>
         path.Steps.Any(step => step is { Stage: PathStage.Pods, State: StepState.Idle });
