@@ -40,6 +40,9 @@ public sealed record HealthInput(ClusterState Cluster)
     /// <summary>The FRRConfigurations of all namespaces. Only the CLI reads them, as they can hold passwords.</summary>
     public IReadOnlyList<FrrConfiguration> FrrConfigurations { get; init; } = [];
 
+    /// <summary>The names of the CiliumLoadBalancerIPPools. Only the CLI reads them.</summary>
+    public IReadOnlyList<string> CiliumPools { get; init; } = [];
+
     /// <summary>Why the FRRConfigurations could not be read although their CRD is installed, or null.</summary>
     public string? FrrConfigurationsError { get; init; }
 

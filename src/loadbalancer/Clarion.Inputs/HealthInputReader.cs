@@ -26,7 +26,8 @@ public static class HealthInputReader
         IReadOnlyList<SpeakerReport> reports)
     {
         var slicesByService = slices.ToLookup(FactsReader.GetServiceName);
-        var managed = services.Select(service => ReadService(service, loadBalancerClass, name => slicesByService[name]))
+        var managed = services
+            .Select(service => ReadService(service, configuration, loadBalancerClass, name => slicesByService[name]))
             .OfType<ManagedService>().ToList();
         var eligibility = EligibilityOptions.FromPods(speakerPods);
         var cluster = ClusterState.Create(
@@ -50,14 +51,21 @@ public static class HealthInputReader
         };
     }
 
-    /// <summary>Parses a Service. Returns null unless it is a LoadBalancer of the given class.</summary>
+    /// <summary>
+    /// Parses a Service. Returns null unless it is a LoadBalancer of the given class that is not left to Cilium.
+    /// </summary>
     public static ManagedService? ReadService(
-        Service service, string loadBalancerClass, Func<ServiceName, IEnumerable<EndpointSlice>> getSlices)
+        Service service,
+        Configuration configuration,
+        string loadBalancerClass,
+        Func<ServiceName, IEnumerable<EndpointSlice>> getSlices)
     {
         if (service.Spec.Type != "LoadBalancer" || !ServiceParser.IsManaged(service, loadBalancerClass))
             return null;
         var request = ServiceParser.Parse(service);
-        return new ManagedService(service, request, [.. getSlices(request.Name)]);
+        return CiliumAddresses.IsLeftToCilium(request, configuration)
+            ? null
+            : new ManagedService(service, request, [.. getSlices(request.Name)]);
     }
 
     /// <summary>Returns the placement facts of Services and their endpoints.</summary>

@@ -21,7 +21,7 @@ public sealed record PlacementInputs(string LoadBalancerClass, EligibilityOption
 
     /// <param name="request">The parsed Service.</param>
     public PlacementInput FromService(Service service, ServiceRequest request) =>
-        FactsReader.Read(service, request, LoadBalancerClass) is { } facts
+        !CiliumAddresses.HasUnadopted(request) && FactsReader.Read(service, request, LoadBalancerClass) is { } facts
             ? new PlacementInput.ServiceUpdated(facts)
             : new PlacementInput.ServiceRemoved(request.Name);
 

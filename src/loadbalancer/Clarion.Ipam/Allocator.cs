@@ -47,6 +47,7 @@ namespace Clarion.Ipam;
 /// address that the request replaces. Services can therefore swap addresses.
 /// </item>
 /// <item>A request in an annotation of Cilium or kube-vip never replaces an address.</item>
+/// <item>A Service that is left to Cilium (<see cref="CiliumAddresses"/>) holds no address.</item>
 /// <item>A protected address (<see cref="HostAddress.IsProtectedIn"/>) is never newly assigned.</item>
 /// <item>No host address or report takes away an address that was adopted or announced.</item>
 /// <item>A conflict never leaves a Service without an address.</item>
@@ -79,6 +80,7 @@ public sealed class Allocator
     private readonly AddressTable addresses;
     private readonly Assignments assignments;
     private readonly AddressSelector selector;
+    private readonly ServiceAdopter adopter;
     private readonly MissingPoolTracker missingPools;
     private readonly OutcomePublisher publisher;
     private readonly Assigner assigner;
@@ -93,6 +95,7 @@ public sealed class Allocator
         addresses = new AddressTable(pools, reservations);
         assignments = new Assignments(addresses, reservations, waitIndex);
         selector = new AddressSelector(pools, addresses, reservations, clock);
+        adopter = new ServiceAdopter(pools, assignments, selector);
         missingPools = new MissingPoolTracker(pools, clock, orphanGracePeriod);
         publisher = new OutcomePublisher(pools, missingPools);
         assigner = new Assigner(pools, addresses, waitIndex, assignments, selector, missingPools, publisher);
@@ -150,9 +153,7 @@ public sealed class Allocator
                 assignments.SetOtherUse(use, reserved.Addresses);
                 break;
             case ConfigurationChanged changed:
-                UpdatePools(changed.Configuration);
-                missingPools.OnPoolsChanged();
-                ReconcileInOrder(services.Values);
+                OnConfigurationChanged(changed.Configuration);
                 break;
             case NamespaceChanged changed:
                 OnNamespaceChanged(changed.Name, changed.Labels);
@@ -216,6 +217,17 @@ public sealed class Allocator
         }
     }
 
+    private void OnConfigurationChanged(Configuration configuration)
+    {
+        UpdatePools(configuration);
+        missingPools.OnPoolsChanged();
+        if (!isSynced)
+            return;
+        foreach (var service in services.Values.Where(service => service.DeclaredRequest.IsStatusFromCilium).Order())
+            DuplicateCount += adopter.Update(service);
+        ReconcileInOrder(services.Values);
+    }
+
     private void OnServiceChanged(ServiceRequest request)
     {
         if (services.TryGetValue(request.Name, out var service) && service.Request.Uid != request.Uid)
@@ -246,10 +258,11 @@ public sealed class Allocator
         if (previous is null)
         {
             service.IsCreatedAfterPools = pools.All.Count > 0 && request.AssignedAddresses.IsEmpty;
-            AdoptService(service);
+            DuplicateCount += adopter.Adopt(service);
         }
         else
         {
+            DuplicateCount += adopter.Update(service);
             DuplicateCount += assignments.DetectDuplicates(service, previous.AssignedAddresses);
         }
 
@@ -318,20 +331,8 @@ public sealed class Allocator
         isSynced = true;
         UpdatePools(pools.Configuration);
         foreach (var service in services.Values.Order())
-            AdoptService(service);
+            DuplicateCount += adopter.Adopt(service);
         ReconcileInOrder(services.Values);
-    }
-
-    /// <summary>Adopts the addresses in the status of a Service that the allocator sees for the first time.</summary>
-    private void AdoptService(ServiceState service)
-    {
-        var request = service.Request;
-        if (!request.IsLoadBalancer)
-            return;
-        DuplicateCount += assignments.AdoptExistingAddresses(service);
-        // The controller writes the record together with the condition, so only a restore separates the two.
-        if (request.Record.HasAddresses && request.AssignedAddresses.IsEmpty && !request.HasAllocationCondition)
-            selector.OnServiceRestored();
     }
 
     /// <summary>

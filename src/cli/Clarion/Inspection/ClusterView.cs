@@ -44,7 +44,8 @@ internal sealed class ClusterView
         UnmanagedServices =
         [
             .. snapshot.Services.Items.Where(
-                service => snapshot.IsProxyOnly || !ServiceParser.IsManaged(service, LoadBalancerClass)),
+                service => snapshot.IsProxyOnly || !ServiceParser.IsManaged(service, LoadBalancerClass)
+                    || IsLeftToCilium(service)),
         ];
         Services =
         [
@@ -81,7 +82,7 @@ internal sealed class ClusterView
     /// <summary>The LoadBalancer Services that Clarion manages, sorted by name.</summary>
     public IReadOnlyList<ServiceView> Services { get; }
 
-    /// <summary>The LoadBalancer Services that have a different load balancer class.</summary>
+    /// <summary>The LoadBalancer Services that have a different load balancer class, or are left to Cilium.</summary>
     public IReadOnlyList<Service> UnmanagedServices { get; }
 
     /// <summary>
@@ -100,6 +101,12 @@ internal sealed class ClusterView
 
     /// <summary>Returns one of <see cref="Services"/> by its name.</summary>
     public ServiceView GetService(ServiceName name) => servicesByName[name];
+
+    /// <summary>Returns whether Clarion would manage a Service, if Cilium had not assigned its IP.</summary>
+    public bool IsLeftToCilium(Service service) =>
+        CiliumAddresses.AreInStatus(service) && !Snapshot.IsProxyOnly
+        && ServiceParser.IsManaged(service, LoadBalancerClass)
+        && CiliumAddresses.IsLeftToCilium(ServiceParser.Parse(service), Configuration);
 
     /// <summary>Returns the host or subnet that an address belongs to, or null if there is none.</summary>
     public HostAddress? FindHost(IpAddress address)
@@ -193,6 +200,7 @@ internal sealed class ClusterView
             DeadEndpointRemovers = HealthInputReader.SelectDeadEndpointRemovers(Snapshot.ClarionPods.Items),
             FrrConfigurations = Snapshot.FrrConfigurations.Items,
             FrrConfigurationsError = Snapshot.FrrConfigurations.Error?.Message,
+            CiliumPools = [.. Snapshot.CiliumPools.Items.Select(pool => pool.Metadata.Name)],
             ReportsError = Snapshot.Reports.Error?.Message,
             ObjectsError = Snapshot.IsComplete
                 ? null

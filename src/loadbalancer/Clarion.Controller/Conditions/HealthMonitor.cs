@@ -106,6 +106,8 @@ internal sealed class HealthMonitor(
     private void ReplaceTracker(Configuration configuration, string? reportsError)
     {
         changedServices.UnionWith(health?.Services.Keys ?? []);
+        // The pools decide whether these Services are left to Cilium, so some may have no verdict yet.
+        changedServices.UnionWith(informers.Services.Store.Objects.Where(CiliumAddresses.AreInStatus).Select(GetName));
         var flowServices = informers.Services.Store.Objects.Where(FlowServices.IsOptedIn).ToList();
         var input = HealthInputReader.Read(
             configuration,
@@ -120,12 +122,13 @@ internal sealed class HealthMonitor(
             ReportsError = reportsError,
             DeadEndpointRemovers = HealthInputReader.SelectDeadEndpointRemovers(informers.ControllerPods.Store.Objects),
         };
-        tracker = new HealthTracker(input, ReadService);
+        tracker = new HealthTracker(input, name => ReadService(name, configuration));
     }
 
-    private ManagedService? ReadService(ServiceName name) => FindService(name) is { } service
-        ? HealthInputReader.ReadService(service, options.LoadBalancerClass, informers.GetSlices)
-        : null;
+    private ManagedService? ReadService(ServiceName name, Configuration configuration) =>
+        FindService(name) is { } service
+            ? HealthInputReader.ReadService(service, configuration, options.LoadBalancerClass, informers.GetSlices)
+            : null;
 
     private Service? FindService(ServiceName name) =>
         informers.Services.Store.TryGet(new ObjectKey(name.Namespace, name.Name), out var service) ? service : null;

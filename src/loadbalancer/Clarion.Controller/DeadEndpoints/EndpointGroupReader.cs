@@ -39,7 +39,8 @@ internal sealed class EndpointGroupReader(
             var key = slices.Key.Service;
             if (!services.TryGet(key, out var service) || service.Spec.PublishNotReadyAddresses == true)
                 continue;
-            var isManaged = service.Spec.Type == "LoadBalancer" && ServiceParser.IsManaged(service, lbClass);
+            var isManaged = service.Spec.Type == "LoadBalancer" && ServiceParser.IsManaged(service, lbClass)
+                && !CiliumAddresses.HasUnadopted(ServiceParser.Parse(service));
             var endpoints = slices.SelectMany(slice => slice.Endpoints ?? []);
             yield return new EndpointGroup(
                 $"Service {key}", isManaged || gatewayBackends.Contains(key),

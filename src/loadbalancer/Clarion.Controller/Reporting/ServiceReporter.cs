@@ -38,7 +38,7 @@ internal sealed class ServiceReporter(EventRecorder events, ILogger logger)
             RecordEvent(write.Service, EventSeverity.Warning, GetFailureEventReason(write.Outcome), condition.Message!);
         WarnAboutForeignRequest(write);
         var previousHealth = HealthConditions.Read(write.Service);
-        if (current.Count > 0 && current.SequenceEqual(previous))
+        if (current.Count > 0 && current.SequenceEqual(previous) && !write.Outcome.IsUnmanaged)
             RecordHealthChange(write.Service, previousHealth, write.Desired.Health);
         var previousConflict = DesiredServiceStatus.FindCondition(write.Service, ConditionTypes.StatusConflict);
         if (write.Desired.Conflict?.Message is { } conflict && conflict != previousConflict?.Message)

@@ -33,12 +33,12 @@ internal sealed record DesiredServiceStatus(string? Pool, IReadOnlyList<string>?
     public bool ManagesRecord => Condition is not null;
 
     /// <summary>
-    /// Creates the desired status for an outcome. If the Service is not of type LoadBalancer, the pool annotation and
-    /// the condition are removed, the address record remains, and the API server clears the ingress.
+    /// Creates the desired status for an outcome. If Clarion does not manage the Service's IPs, the pool annotation
+    /// and the conditions are removed. The address record remains, and the ingress is left to Cilium or the API server.
     /// </summary>
     public static DesiredServiceStatus FromOutcome(in AllocationOutcome outcome)
     {
-        if (outcome.Reason == AllocationReason.NotLoadBalancer)
+        if (outcome.IsUnmanaged)
             return new DesiredServiceStatus(null, null, null);
         var addresses = outcome.Addresses;
         string[] ingress = [.. Enumerable.Range(0, addresses.Count).Select(index => addresses[index].ToString())];

@@ -67,7 +67,7 @@ internal sealed class ServiceWriter(
     {
         if (!services.TryGetValue(outcome.Service, out var service))
             return; // The Service was deleted after the allocator processed it.
-        if (outcome is { Addresses.Count: 0, Reason: not AllocationReason.NotLoadBalancer })
+        if (outcome is { Addresses.Count: 0, IsUnmanaged: false })
             servicesWithoutAddress.Add(outcome.Service);
         else
             servicesWithoutAddress.Remove(outcome.Service);
@@ -139,12 +139,20 @@ internal sealed class ServiceWriter(
             || service.Outcome is not { } outcome)
             return;
         var desired = DesiredServiceStatus.FromOutcome(outcome);
-        desired = desired with
+        if (outcome.Reason == AllocationReason.AssignedByCilium)
         {
-            Health = GetDesiredHealth(name, service.Latest),
-            Conflict = service.Conflicts.Update(service.Latest, desired.Ingress, now),
-            InService = UpdateNewAddresses(name, service, desired.Ingress, now),
-        };
+            service.ForgetAddresses();
+        }
+        else
+        {
+            desired = desired with
+            {
+                Health = GetDesiredHealth(name, service.Latest),
+                Conflict = service.Conflicts.Update(service.Latest, desired.Ingress, now),
+                InService = UpdateNewAddresses(name, service, desired.Ingress, now),
+            };
+        }
+
         if (desired.Matches(service.Latest))
         {
             if (Instant.Earliest(service.Conflicts.EndsAt, service.NewAddresses.ConfirmsAt) is { } nextChange)

@@ -42,7 +42,7 @@ internal sealed class StatusConflictDetector(Service initial)
         }
         else if (confirmedIngress?.SequenceEqual(desiredIngress) == true)
         {
-            OnOverwritten(service.Metadata.IngressManager, now);
+            OnOverwritten(service, now);
         }
 
         if (message is null)
@@ -60,11 +60,11 @@ internal sealed class StatusConflictDetector(Service initial)
         };
     }
 
-    private void OnOverwritten(string? manager, Instant now)
+    private void OnOverwritten(Service service, Instant now)
     {
         var isRepeated = now - lastOverwriteAt < RepeatWindow;
-        if (isRepeated || StatusWriters.IsOtherController(manager))
-            message = DiagnosticText.Format(StatusWriters.Describe(manager));
+        if (isRepeated || StatusWriters.IsOtherController(service.Metadata.IngressManager))
+            message = DiagnosticText.Format(StatusWriters.Describe(service, []));
         confirmedIngress = null;
         lastOverwriteAt = now;
         EndsAt = null;

@@ -31,9 +31,9 @@ internal sealed class TrackedService(Service initial)
     /// </summary>
     public AllocationOutcome? Outcome { get; set; }
 
-    public StatusConflictDetector Conflicts { get; } = new(initial);
+    public StatusConflictDetector Conflicts { get; private set; } = new(initial);
 
-    public NewAddressTracker NewAddresses { get; } = new(initial);
+    public NewAddressTracker NewAddresses { get; private set; } = new(initial);
 
     /// <summary>Gets the time before which the next write must not start, or null if there is no backoff.</summary>
     public Instant? BackoffUntil { get; private set; }
@@ -47,6 +47,17 @@ internal sealed class TrackedService(Service initial)
             return;
         supersededVersions = [];
         Latest = service;
+    }
+
+    /// <summary>
+    /// Forgets the IPs that this controller has written, when it leaves the Service to Cilium. If it writes the same
+    /// IPs later, they are new, and their absence until then is no conflict.
+    /// </summary>
+    public void ForgetAddresses()
+    {
+        var withoutConditions = Latest with { Status = Latest.Status with { Conditions = null } };
+        Conflicts = new StatusConflictDetector(withoutConditions);
+        NewAddresses = new NewAddressTracker(withoutConditions);
     }
 
     /// <summary>Records a successful write.</summary>

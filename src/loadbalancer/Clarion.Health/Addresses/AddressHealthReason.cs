@@ -29,8 +29,7 @@ public static class AddressHealthReasons
             + "address."),
         AddressHealthReason.StatusWriterConflict => (
             "Another controller overwrites the load balancer IPs in the Service's status.",
-            "Disable the other load balancer (for K3s ServiceLB, start K3s with --disable=servicelb), or separate the "
-            + "two load balancers with spec.loadBalancerClass."),
+            "Disable the other load balancer, or separate the two load balancers with spec.loadBalancerClass."),
         AddressHealthReason.AddressReservedInSubnet => (
             "The Service's IP is the network, broadcast or subnet-router anycast address of a node's subnet, so some "
             + "clients cannot reach it.",

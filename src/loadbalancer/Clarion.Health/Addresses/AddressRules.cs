@@ -13,7 +13,7 @@ internal sealed class AddressRules : HealthRules
     {
         if (CheckMissingFamily(service, cluster) is { } finding)
             yield return finding;
-        if (CheckOtherWriter(service) is { } writerFinding)
+        if (CheckOtherWriter(service, cluster.Input.CiliumPools) is { } writerFinding)
             yield return writerFinding;
     }
 
@@ -30,6 +30,13 @@ internal sealed class AddressRules : HealthRules
     internal static bool IsOverwrittenByOtherController(ObservedService service) =>
         HasLostRecordedAddresses(service.Request)
         && StatusWriters.IsOtherController(service.Resource.Metadata.IngressManager);
+
+    /// <summary>Returns whether another controller keeps removing the IPs that Clarion assigns.</summary>
+    internal static bool IsClearedByOtherController(ObservedService service) =>
+        HasLostRecordedAddresses(service.Request) && FindConflictMessage(service) is not null;
+
+    private static string? FindConflictMessage(ObservedService service) => service.Resource.Status.Conditions?
+        .FirstOrDefault(item => item is { Type: ConditionTypes.StatusConflict, Status: ConditionTypes.True })?.Message;
 
     private static bool HasLostRecordedAddresses(ServiceRequest request) =>
         request.Record.HasAddresses && !request.AssignedAddresses.Any(request.Record.Contains);
@@ -101,25 +108,18 @@ internal sealed class AddressRules : HealthRules
     /// Reports another controller that writes the status. The field manager identifies that controller only until
     /// Clarion writes the status again, so the StatusConflict condition covers the time in between.
     /// </summary>
-    private static HealthFinding? CheckOtherWriter(ObservedService service)
+    private static HealthFinding? CheckOtherWriter(ObservedService service, IReadOnlyList<string> ciliumPools)
     {
-        var condition = service.Resource.Status.Conditions?.FirstOrDefault(
-            item => item is { Type: ConditionTypes.StatusConflict, Status: ConditionTypes.True });
-        Diagnostic diagnostic;
-        if (IsOverwrittenByOtherController(service))
-        {
-            diagnostic = StatusWriters.Describe(service.Resource.Metadata.IngressManager);
-        }
-        else if (condition?.Message is { } message)
-        {
-            diagnostic = Diagnostic.FromReportedText(
-                AddressHealthReasons.Catalog[AddressHealthReason.StatusWriterConflict], message);
-        }
-        else
-        {
+        var message = FindConflictMessage(service);
+        var isOverwritten = IsOverwrittenByOtherController(service);
+        if (!isOverwritten && message is null)
             return null;
-        }
 
+        // The controller's message cannot name Cilium's pools.
+        var diagnostic = isOverwritten || StatusWriters.IsCilium(service.Resource, ciliumPools)
+            ? StatusWriters.Describe(service.Resource, ciliumPools)
+            : Diagnostic.FromReportedText(
+                AddressHealthReasons.Catalog[AddressHealthReason.StatusWriterConflict], message);
         var effect = HasLostRecordedAddresses(service.Request) ? DiagnosticEffect.Down : DiagnosticEffect.Degraded;
         return new HealthFinding(diagnostic, CauseRank.Allocation) { Effect = effect };
     }

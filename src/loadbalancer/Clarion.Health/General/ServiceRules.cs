@@ -1,4 +1,5 @@
 using Clarion.Api.Vocabulary;
+using Clarion.Health.Addresses;
 using Clarion.Health.Facts;
 using Clarion.Model.Services;
 using Clarion.Model.Validation;
@@ -11,7 +12,10 @@ internal sealed class ServiceRules : HealthRules
 {
     public override IEnumerable<HealthFinding> CheckService(ObservedService service, ObservedCluster cluster)
     {
-        if (service.Request.AssignedAddresses.IsEmpty)
+        // AddressRules names a controller that removes the IP.
+        var isExplained = AddressRules.IsClearedByOtherController(service)
+            && !cluster.Input.AllocationFailures.ContainsKey(service.Name);
+        if (service.Request.AssignedAddresses.IsEmpty && !isExplained)
             yield return DescribeMissingAddress(service, cluster) with { IsBlocking = true };
 
         var request = service.Request;

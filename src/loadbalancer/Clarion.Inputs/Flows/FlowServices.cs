@@ -39,7 +39,8 @@ public static class FlowServices
         foreach (var service in optedIn)
         {
             var request = ServiceParser.Parse(service);
-            if (FactsReader.Read(service, request, loadBalancerClass) is not { } facts)
+            if (CiliumAddresses.HasUnadopted(request)
+                || FactsReader.Read(service, request, loadBalancerClass) is not { } facts)
                 continue;
             var ports = facts.Addresses.SelectMany(
                 _ => service.Spec.Ports ?? [],

@@ -74,12 +74,12 @@ internal sealed class Assignments(AddressTable addresses, Reservations reservati
         }
     }
 
-    /// <summary>Reserves the addresses in the Service's status for the Service.</summary>
+    /// <summary>Reserves addresses from the Service's status for the Service.</summary>
     /// <returns>The number of those addresses that another Service holds and cannot share.</returns>
-    public int AdoptExistingAddresses(ServiceState service)
+    public int AdoptExistingAddresses(ServiceState service, ImmutableArray<IpAddress> existing)
     {
         var duplicateCount = 0;
-        foreach (var address in service.Request.AssignedAddresses)
+        foreach (var address in existing)
         {
             if (service.Addresses.TryGet(address.Family, out _))
                 continue;

@@ -39,6 +39,9 @@ public readonly record struct AllocationOutcome(
     /// <summary>Gets the fix that replaces the reason's catalog remedy, or null to use the catalog remedy.</summary>
     public string? Fix { get; init; }
 
+    /// <summary>Gets whether Clarion is not responsible for the Service's IPs, so that it needs no status.</summary>
+    public bool IsUnmanaged => Reason is AllocationReason.NotLoadBalancer or AllocationReason.AssignedByCilium;
+
     /// <summary>Returns why the request is not satisfied, or null if it is.</summary>
     public Diagnostic? GetFailure() => Reason == AllocationReason.Allocated
         ? null

@@ -10,6 +10,7 @@ public enum AllocationReason
 {
     Allocated,
     NotLoadBalancer,
+    AssignedByCilium,
     NoClusterIPs,
     DualStackUnavailable,
     InvalidRequest,
@@ -42,6 +43,10 @@ public static class AllocationReasons
         AllocationReason.NotLoadBalancer => (
             "The Service is not of type LoadBalancer, so it has no load balancer IP.",
             "Set spec.type to LoadBalancer if the Service needs one."),
+        AllocationReason.AssignedByCilium => (
+            "Cilium has assigned an IP that is in none of Clarion's pools, so Clarion leaves the Service to Cilium.",
+            "No action needed. To move the Service to Clarion, follow "
+            + "https://clarion-lb.dev/guides/migrate-from-cilium/."),
         AllocationReason.NoClusterIPs => (
             "The Service has no ClusterIP, so its IP family is unknown.",
             "Remove \"clusterIP: None\", because a LoadBalancer Service cannot be headless."),

@@ -33,7 +33,7 @@ internal sealed class Assigner(
     {
         waitIndex.Remove(service);
         var state = ReleaseInvalidAddresses(service);
-        if (FindIneligibilityReason(service.Request) is { } reason)
+        if (FindIneligibilityReason(service) is { } reason)
         {
             publisher.Publish(service, reason);
             return null;
@@ -58,7 +58,7 @@ internal sealed class Assigner(
     /// </summary>
     public AssignmentState ReleaseInvalidAddresses(ServiceState service)
     {
-        if (FindIneligibilityReason(service.Request) is not null)
+        if (FindIneligibilityReason(service) is not null)
         {
             assignments.ReleaseAll(service, LossReason.RequestRemoved);
             return AssignmentState.None;
@@ -93,7 +93,7 @@ internal sealed class Assigner(
     public void RegainPreviousAddresses(ServiceState service)
     {
         var isPending = service.Addresses.Count == 0 && service.Request.Error is null
-            && FindIneligibilityReason(service.Request) is null;
+            && FindIneligibilityReason(service) is null;
         if (isPending && UpdateWaitForPool(service) is null
             && selector.TrySelectOnlyPrevious(service, out var selection))
             Assign(service, selection);
@@ -120,8 +120,11 @@ internal sealed class Assigner(
     }
 
     /// <summary>Returns the reason why the Service cannot have any address, or null if it is eligible.</summary>
-    private static AllocationReason? FindIneligibilityReason(ServiceRequest request)
+    private static AllocationReason? FindIneligibilityReason(ServiceState service)
     {
+        if (service.IsLeftToCilium)
+            return AllocationReason.AssignedByCilium;
+        var request = service.DeclaredRequest;
         if (!request.IsLoadBalancer)
             return AllocationReason.NotLoadBalancer;
         if (request.Families.IsEmpty)

@@ -80,6 +80,9 @@ internal sealed class ServiceState(ServiceRequest request, PoolTable pools) : IC
     /// <summary>Gets or sets whether the Service was created without a status while pools already existed.</summary>
     public bool IsCreatedAfterPools { get; set; }
 
+    /// <summary>Gets or sets the latest result of <see cref="CiliumAddresses.IsLeftToCilium"/>.</summary>
+    public bool IsLeftToCilium { get; set; }
+
     /// <summary>Gets the addresses that are reserved because of this Service's request or record.</summary>
     public List<IpAddress> ReservedAddresses { get; } = new(0);
 

@@ -65,6 +65,7 @@ public static class ServiceParser
             BackendKey = isLocal ? LabelSet.From(spec.Selector).ToString() : "",
             Ports = [.. (spec.Ports ?? []).Select(port => new PortKey(ReadProtocol(port.Protocol), port.Port))],
             AssignedAddresses = ReadAssignedAddresses(service),
+            IsStatusFromCilium = CiliumAddresses.AreInStatus(service),
             RecordedPool = ToPoolName(annotations?.GetValueOrDefault(Annotations.IpAllocatedFromPool)),
             Record = AddressRecord.Parse(annotations?.GetValueOrDefault(Annotations.AddressRecord), name),
             HasAllocationCondition =

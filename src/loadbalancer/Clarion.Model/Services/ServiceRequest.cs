@@ -68,6 +68,9 @@ public sealed record ServiceRequest(ServiceName Name)
     /// <summary>Gets the addresses in <c>status.loadBalancer.ingress</c>.</summary>
     public ImmutableArray<IpAddress> AssignedAddresses { get; init; } = [];
 
+    /// <summary>Gets whether Cilium's field manager wrote <see cref="AssignedAddresses"/>.</summary>
+    public bool IsStatusFromCilium { get; init; }
+
     /// <summary>
     /// Gets the pool that the controller recorded in the annotation <c>metallb.io/ip-allocated-from-pool</c>.
     /// </summary>

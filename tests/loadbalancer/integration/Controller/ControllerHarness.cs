@@ -179,6 +179,16 @@ internal sealed class ControllerHarness : IAsyncDisposable
     public Task PatchServiceStatusAsync(string name, string json) =>
         PatchAsync(Kinds.Service, name, "status", JsonNode.Parse(json)!);
 
+    /// <summary>Patches the status as another controller. Only kube-apiserver records the field manager.</summary>
+    public async Task PatchServiceStatusAsync(string name, string json, string fieldManager)
+    {
+        var configuration = server.CreateConfiguration() with { UserAgent = fieldManager };
+        await using var other = KubernetesClient.Connect(
+            configuration, TimeProvider.System, NullLoggerFactory.Instance);
+        var patch = Patch.Strategic(JsonNode.Parse(json)!.AsObject()) with { Subresource = "status" };
+        Assert.Null((await other.PatchAsync(Kinds.Service, new ObjectKey(Namespace, name), patch, Cancellation)).Error);
+    }
+
     /// <summary>Returns the raw JSON of a Service.</summary>
     public Task<string> ReadServiceAsync(string name) => SendAsync(HttpMethod.Get, GetServicePath(name), null);
 

@@ -21,7 +21,32 @@ public abstract class HealthTests(ServerFixture api)
     public sealed class OnEmbeddedApiServer(EmbeddedApiServerFixture api) : HealthTests(api);
 
     [NeedsApiServer]
-    public sealed class OnApiServer(ApiServerFixture api) : HealthTests(api);
+    public sealed class OnApiServer(ApiServerFixture api) : HealthTests(api)
+    {
+        [Fact]
+        public async Task IP_from_Cilium_has_no_announcement_and_no_verdict_until_a_pool_contains_it()
+        {
+            await using var cluster = await StartClusterAsync();
+            cluster.OrphanGrace = TimeSpan.FromHours(1);
+            var speaker = cluster.StartSpeaker("a");
+            await speaker.WaitForAnnouncedAsync("10.7.0.1", Cancellation);
+
+            // The Service must not pass the grace period of its advertisement on to Cilium's IP.
+            await cluster.DeleteAsync("l2advertisements", "all");
+            await using var controller = await StartControllerAsync(cluster);
+            var announcer = await speaker.GetAnnouncerAsync();
+            announcer.SetConflictingHost(new MacAddress(0x020000000099));
+            await WaitForConditionAsync(cluster, "AddressConflict");
+            await AssignAsCiliumAsync(cluster, "10.8.0.1");
+            await speaker.WaitForAnnouncedAsync("", Cancellation);
+            await cluster.CreateL2AdvertisementAsync("all");
+            await WaitForConditionAsync(cluster, null);
+
+            await cluster.CreatePoolAsync("converted", "10.8.0.0/24");
+            await speaker.WaitForAnnouncedAsync("10.8.0.1", Cancellation);
+            await WaitForConditionAsync(cluster, "AddressConflict");
+        }
+    }
 
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
@@ -169,6 +194,19 @@ public abstract class HealthTests(ServerFixture api)
             HealthGracePeriod = TimeSpan.Zero,
         },
         new TestLogs());
+
+    private async Task AssignAsCiliumAsync(Cluster cluster, string address)
+    {
+        var server = await api.GetServerAsync();
+        await using var cilium = KubernetesClient.Connect(
+            server.CreateConfiguration() with { UserAgent = "cilium-operator-lb-ipam" }, TimeProvider.System,
+            NullLoggerFactory.Instance);
+        var patch = Patch.Merge(
+            JsonNode.Parse($$"""{"status": {"loadBalancer": {"ingress": [{"ip": "{{address}}"}]} } }""")!);
+        var key = new ObjectKey(cluster.Namespace, "web");
+        var result = await cilium.PatchAsync(Kinds.Service, key, patch with { Subresource = "status" }, Cancellation);
+        Assert.Null(result.Error);
+    }
 
     private static string ReadHealthMetric(RunningController controller)
     {

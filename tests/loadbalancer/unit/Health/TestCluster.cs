@@ -198,7 +198,8 @@ internal sealed class TestCluster
             [.. Nodes.Values], [.. Pods.Values], [.. reports]),
         name => Services.TryGetValue(name.Name, out var service)
             ? HealthInputReader.ReadService(
-                service, "", _ => Slices.Where(slice => FactsReader.GetServiceName(slice) == name))
+                service, new ConfigurationTracker().Update(Configuration), "",
+                _ => Slices.Where(slice => FactsReader.GetServiceName(slice) == name))
             : null);
 
     public static void AssertSameVerdicts(ClusterHealth expected, ClusterHealth actual)

@@ -199,9 +199,11 @@ internal static class ExplainCommand
     private static CommandOutcome ReportUnmanaged(ClusterView cluster, Service service)
     {
         var isLoadBalancer = service.Spec.Type == "LoadBalancer";
-        var cause = isLoadBalancer
+        var hasOtherClass = isLoadBalancer && !cluster.IsLeftToCilium(service);
+        var reason = isLoadBalancer ? AllocationReason.AssignedByCilium : AllocationReason.NotLoadBalancer;
+        var cause = hasOtherClass
             ? UnmanagedServiceFindings.DescribeOtherClass(cluster, service)
-            : new Diagnostic(AllocationReasons.Catalog[AllocationReason.NotLoadBalancer]);
+            : new Diagnostic(AllocationReasons.Catalog[reason]);
         return CommandOutcome.FromDocument(
             new Document(
                 new FactsSection("service",
@@ -215,6 +217,6 @@ internal static class ExplainCommand
                 },
                 new TextSection("whatToDo", [cause.Fix]) { Title = "What to do" },
                 cluster.CreateNotCheckedSection()),
-            hasProblem: isLoadBalancer && cause.IsError);
+            hasProblem: hasOtherClass && cause.IsError);
     }
 }

@@ -79,8 +79,12 @@ internal static class MigrationDryRun
     private static ClusterSnapshot Migrate(ClusterSnapshot current, MigrationReport report)
     {
         // The report already has a note or a loss for each load balancer class, so assume that Clarion takes it over.
-        var services = current.Services.Items.Select(
-            service => service with { Spec = service.Spec with { LoadBalancerClass = null } });
+        // The migration deletes Cilium's pools, so an IP from Cilium remains only if one of Clarion's pools has it.
+        var services = current.Services.Items.Select(service => service with
+        {
+            Metadata = service.Metadata with { IngressManager = null },
+            Spec = service.Spec with { LoadBalancerClass = null },
+        });
         var installed = current with
         {
             Services = current.Services with { Items = [.. services] },

@@ -4,6 +4,7 @@ using Clarion.Health.Layer2;
 using Clarion.Inputs;
 using Clarion.Ipam;
 using Clarion.Ipam.Outcomes;
+using Clarion.Ipam.Reasons;
 using Clarion.Kubernetes.Informers;
 using Clarion.Model.Services;
 using Clarion.Placement.Bgp;
@@ -31,7 +32,9 @@ internal sealed class DryRun(ClusterView cluster)
 
     private PlacementInput[] Inputs => field ??= ReadPlacementInputs();
 
-    /// <summary>Returns the outcome for each Service, or none if the snapshot lacks the data to compute them.</summary>
+    /// <summary>
+    /// Returns the outcome for each Service that is not left to Cilium, or none if the snapshot lacks the data.
+    /// </summary>
     public Dictionary<ServiceName, AllocationOutcome> Allocate() => Allocate(new Allocator(NoGracePeriod));
 
     /// <inheritdoc cref="Allocate()"/>
@@ -64,7 +67,7 @@ internal sealed class DryRun(ClusterView cluster)
         var latestOutcomes = new Dictionary<ServiceName, AllocationOutcome>();
         foreach (var outcome in outbox.Items)
             latestOutcomes[outcome.Service] = outcome;
-        return latestOutcomes;
+        return latestOutcomes.Where(entry => entry.Value.Reason != AllocationReason.AssignedByCilium).ToDictionary();
     }
 
     /// <summary>Returns the nodes that would advertise a Service over BGP, sorted.</summary>

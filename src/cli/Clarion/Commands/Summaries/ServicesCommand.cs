@@ -87,8 +87,10 @@ internal static class ServicesCommand
                 new TextSection("others",
                 [
                     .. ignoredServices.Select(service => (Cell)(
-                        $"Service {service.Metadata.Key} is ignored because its loadBalancerClass is "
-                        + $"\"{service.Spec.LoadBalancerClass}\".")),
+                        $"Service {service.Metadata.Key} is ignored because "
+                        + (cluster.IsLeftToCilium(service)
+                            ? "Cilium has assigned its IP."
+                            : $"its loadBalancerClass is \"{service.Spec.LoadBalancerClass}\"."))),
                 ]),
                 cluster.CreateNotCheckedSection(
                     [.. cluster.DescribeMissingController(), .. cluster.GetUncheckedHealth()])),

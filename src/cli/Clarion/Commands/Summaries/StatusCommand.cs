@@ -146,11 +146,13 @@ internal static class StatusCommand
         var scaledToZero = services.Count(service => service.IsScaledToZero);
         var otherClass = cluster.UnmanagedServices.Count(
             service => UnmanagedServiceFindings.IsWaiting(cluster, service));
+        var leftToCilium = cluster.UnmanagedServices.Count(cluster.IsLeftToCilium);
         var text = $"{services.Count} total, {allocated} with an address"
             + (pending > 0 ? $", {pending} pending" : "")
             + (unannounced > 0 ? $", {unannounced} not announced" : "")
             + (scaledToZero > 0 ? $", {scaledToZero} scaled to zero" : "")
-            + (otherClass > 0 ? $", and {otherClass} of another class without an address" : "");
+            + (otherClass > 0 ? $", and {otherClass} of another class without an address" : "")
+            + (leftToCilium > 0 ? $", and {leftToCilium} with an address from Cilium" : "");
         return new Cell(text, new JsonObject
         {
             ["total"] = services.Count, ["withAddress"] = allocated, ["waiting"] = pending,

@@ -86,7 +86,11 @@ internal static class PlannedSnapshot
                 return service;
             var ingress = Enumerable.Range(0, outcome.Addresses.Count)
                 .Select(index => new LoadBalancerIngress($"{outcome.Addresses[index]}"));
-            return service with { Status = service.Status with { LoadBalancer = new([.. ingress]) } };
+            return service with
+            {
+                Metadata = service.Metadata with { IngressManager = null },
+                Status = service.Status with { LoadBalancer = new([.. ingress]) },
+            };
         }
     }
 

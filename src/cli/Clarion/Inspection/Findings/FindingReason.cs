@@ -73,7 +73,8 @@ internal static class FindingReasons
             "Clarion's pods run different versions.",
             "Wait for the rollout to finish. If it hangs, run kubectl -n metallb-system rollout status ds/speaker."),
         FindingReason.CiliumPoolExists => (
-            "Cilium has an IP pool, so Cilium and Clarion may both assign IPs to Services without a class.",
+            "Cilium has an IP pool, so it handles the Services without a class and removes the IPs that Clarion "
+            + "assigns to them. Clarion leaves Cilium's IPs unchanged.",
             "Set Clarion's Helm value loadBalancerClass and the same spec.loadBalancerClass on its Services, or delete "
             + "Cilium's pools (https://clarion-lb.dev/guides/migrate-from-cilium/)."),
         FindingReason.PoolExhausted => (

@@ -114,8 +114,8 @@ internal static class InstallationFindings
         select Finding.Create(
             DiagnosticSeverity.Warning, FindingReason.CiliumPoolExists,
             new ObjectId("CiliumLoadBalancerIPPool", pool.Metadata.Name),
-            $"Cilium has the IP pool \"{pool.Metadata.Name}\", so Cilium and Clarion may both assign IPs to Services "
-                + "without a class");
+            $"Cilium has the IP pool \"{pool.Metadata.Name}\", so it handles the Services without a class and "
+                + "removes the IPs that Clarion assigns to them");
 
     private static IEnumerable<Diagnostic> CheckSpeakers(ClusterView cluster)
     {

@@ -1,4 +1,5 @@
 using Clarion.Api.Meta;
+using Clarion.Health.Addresses;
 using Clarion.Ipam.Reasons;
 using Clarion.Placement.Reasons;
 using Clarion.Translation.Reasons;
@@ -83,7 +84,8 @@ internal sealed class RoutingCauses(ClusterView cluster, GatewayView view, IRead
     private Diagnostic? FindAddressCause(ObjectId owner) => ownersByService
         .Where(owners => owners.Contains(owner)).SelectMany(owners => errorsBySubject[owners.Key])
         .FirstOrDefault(other => AllocationReasons.Catalog.All.Contains(other.Reason)
-            || other.Code is nameof(PlacementReason.NoAddress) or nameof(FindingReason.ServiceClassMismatch));
+            || other.Code is nameof(PlacementReason.NoAddress) or nameof(FindingReason.ServiceClassMismatch)
+                or nameof(AddressHealthReason.StatusWriterConflict));
 
     private Diagnostic? FindEndpointCause(Diagnostic finding)
     {

@@ -65,6 +65,7 @@ internal static class UnmanagedServiceFindings
         var requestedClass = view.Served.Find(subject)?.LoadBalancerClass;
         return from service in cluster.UnmanagedServices
                where view.IsEntryPoint(subject, service) && HasAddressFromClarion(service)
+               where !cluster.IsLeftToCilium(service)
                let serviceClass = service.Spec.LoadBalancerClass
                let isRequested = requestedClass is not null && serviceClass == requestedClass
                select Finding.Create(

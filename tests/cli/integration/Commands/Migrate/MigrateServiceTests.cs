@@ -28,6 +28,23 @@ public sealed class MigrateServiceTests
         await MigrateAsync(api, ExitCode.ProblemFound, "The Service would lose 192.0.2.1 and have no IP.");
     }
 
+    [Theory]
+    [InlineData("192.0.2.0/28", ExitCode.Success, "The Service would get 192.0.2.2.")]
+    [InlineData("192.0.2.2/31", ExitCode.ProblemFound, "192.0.2.1")]
+    public async Task IP_from_Cilium_remains_only_in_a_converted_pool(string cidr, int exitCode, string expected)
+    {
+        await using var api = await StartAsync();
+        api.RemoveCrds().Remove("Pod").Set("Service/web/metadata/managedFields", CiliumServiceTests.ManagedFields);
+        api.Add($$"""
+            {apiVersion: cilium.io/v2, kind: CiliumLoadBalancerIPPool, metadata: {name: lan},
+             spec: {blocks: [{cidr: {{cidr}} }]} }
+            """).Add("""
+            {kind: Service, metadata: {name: new, namespace: shop},
+             spec: {type: LoadBalancer, clusterIPs: [10.96.0.9], loadBalancerIP: 192.0.2.2}}
+            """);
+        await MigrateAsync(api, exitCode, expected);
+    }
+
     [Fact]
     public async Task Allocator_runs_on_converted_pools_before_the_CRDs_are_installed()
     {
