@@ -2257,7 +2257,7 @@ spec:
                         maxLength: 63
                     required:
                     - name
-                    description: "A Secret with an htpasswd file in the key auth or .htpasswd. The hashes must be bcrypt with a cost of at most 12, APR1 or SHA."
+                    description: "A Secret with an htpasswd file in the key auth or .htpasswd. A line with a locked, unsupported or too expensive hash affects only its user."
                 required:
                 - secretRef
                 description: "Requires HTTP Basic authentication."

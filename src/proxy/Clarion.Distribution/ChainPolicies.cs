@@ -11,7 +11,7 @@ public static class ChainPolicies
     private const int MaxParameterBytes = 820;
 
     /// <summary>The key algorithms that OpenSSL reads as RSA: rsaEncryption, RSASSA-PSS and that of X.500.</summary>
-    private static readonly string[] RsaOids = ["1.2.840.113549.1.1.1", "1.2.840.113549.1.1.10", "2.5.8.1.1"];
+    private static readonly string[] RsaOids = [KeyAlgorithms.Rsa, "1.2.840.113549.1.1.10", "2.5.8.1.1"];
 
     /// <summary>
     /// Returns whether a key makes signatures unusually slow to verify. OpenSSL itself limits the size of a curve and

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 
 namespace Clarion.Distribution;
 
@@ -9,6 +10,7 @@ internal static unsafe partial class OpenSsl
 {
     public const int CRYPTO_EX_INDEX_SSL_CTX = 1;
     public const int SSL_CTRL_SET_MAX_CERT_LIST = 51;
+    public const int SSL_CTRL_CHAIN_CERT = 89;
     public const int SSL_CTRL_SET_GROUPS_LIST = 92;
     public const int SSL_VERIFY_PEER = 1;
     public const int X509_V_ERR_CERT_REJECTED = 28;
@@ -26,6 +28,37 @@ internal static unsafe partial class OpenSsl
 
     [LibraryImport(Library, EntryPoint = "SSL_ctrl")]
     public static partial nint ControlConnection(nint connection, int command, nint number, ReadOnlySpan<byte> text);
+
+    [LibraryImport(Library, EntryPoint = "SSL_ctrl")]
+    public static partial nint ControlConnection(nint connection, int command, nint number, nint argument);
+
+    [LibraryImport(Library, EntryPoint = "TLS_server_method")]
+    public static partial nint GetServerMethod();
+
+    [LibraryImport(Library, EntryPoint = "SSL_CTX_new")]
+    public static partial nint CreateContext(nint method);
+
+    [LibraryImport(Library, EntryPoint = "SSL_new")]
+    public static partial nint CreateConnection(nint context);
+
+    [LibraryImport(Library, EntryPoint = "SSL_free")]
+    public static partial void FreeConnection(nint connection);
+
+    [LibraryImport(Library, EntryPoint = "SSL_use_cert_and_key")]
+    public static partial int UseCertificateAndKey(
+        nint connection, nint certificate, SafeEvpPKeyHandle key, nint chain, int replaces);
+
+    [LibraryImport(Library, EntryPoint = "d2i_AutoPrivateKey")]
+    public static partial nint DecodePrivateKey(nint target, byte** position, nint length);
+
+    [LibraryImport(Library, EntryPoint = "ERR_clear_error")]
+    public static partial void ClearErrors();
+
+    [LibraryImport(Library, EntryPoint = "ERR_peek_last_error")]
+    public static partial nuint PeekLastError();
+
+    [LibraryImport(Library, EntryPoint = "ERR_reason_error_string")]
+    public static partial nint GetErrorReason(nuint error);
 
     [LibraryImport(Library, EntryPoint = "OpenSSL_version_num")]
     public static partial nuint GetVersion();

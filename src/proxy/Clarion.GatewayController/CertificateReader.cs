@@ -1,3 +1,4 @@
+using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Clarion.Distribution;
@@ -6,94 +7,103 @@ using Clarion.Translation.Inputs;
 
 namespace Clarion.GatewayController;
 
-/// <summary>Parses TLS Secrets and CA bundles. Parsing is slow, so the caller caches the results.</summary>
+/// <summary>
+/// Parses TLS Secrets and CA bundles. A file is either used completely or rejected with its cause. Parsing is slow, so
+/// the caller caches the results.
+/// </summary>
 public static class CertificateReader
 {
-    /// <summary>The maximum number of certificates in a chain. A typical chain has one or two intermediates.</summary>
-    private const int MaxChainLength = 10;
+    /// <summary>The parser for the CLI, which runs on any system and does not know the proxies' OpenSSL.</summary>
+    public static CertificateParser Parser { get; } = new((chain, key) => Read(chain, key), ReadCaCertificates);
 
-    public static CertificateParser Parser { get; } = new(Read, ReadCaCertificates);
-
-    /// <summary>
-    /// Returns the CA certificates in a PEM bundle, or null if it contains none, too many, or one that is invalid or
-    /// has an expensive key.
-    /// </summary>
-    public static string? ReadCaCertificates(string text)
+    /// <param name="name">The name of the file in messages.</param>
+    public static CaBundle ReadCaCertificates(string name, string text)
     {
-        if (!CertificateLimits.AllowsBundle(text))
-            return null;
-        var certificates = new X509Certificate2Collection();
+        var certificates = new List<X509Certificate2>();
         try
         {
-            certificates.ImportFromPem(text);
-            return certificates.Count == 0 || certificates.Any(ChainPolicies.HasExpensiveKey)
-                ? null
-                : string.Join('\n', certificates.Select(entry => entry.ExportCertificatePem()));
-        }
-        catch (CryptographicException)
-        {
-            return null;
-        }
-        finally
-        {
-            foreach (var certificate in certificates)
-                certificate.Dispose();
-        }
-    }
-
-    /// <summary>
-    /// Returns the certificate chain and key in PEM text. Returns null if either is missing, invalid or too long, or if
-    /// the key does not match the certificate.
-    /// </summary>
-    public static TlsCertificate? Read(string chainPem, string keyPem)
-    {
-        var chain = new X509Certificate2Collection();
-        try
-        {
-            if (!CertificateLimits.AllowsChain(chainPem) || !CertificateLimits.AllowsPrivateKey(keyPem))
-                return null;
-
-            // Validate the whole chain, because the proxies load all of it.
-            chain.ImportFromPem(chainPem);
-            if (chain.Count is 0 or > MaxChainLength || !CertificateLimits.AllowsPublicKey(chain[0]))
-                return null;
-            // Loading the leaf certificate verifies that the key matches it.
-            using var leaf = X509Certificate2.CreateFromPem(chainPem, keyPem);
-            return new TlsCertificate(
-                string.Join('\n', chain.Select(entry => entry.ExportCertificatePem())), RemoveOtherText(keyPem))
+            var problem = CertificateLimits.CheckBundleText(name, text)
+                ?? new PemFile(name, text).LoadCertificates(certificates);
+            if (problem is null && certificates.FindIndex(ChainPolicies.HasExpensiveKey) is >= 0 and var index)
             {
-                Validity = (leaf.NotBefore.ToUniversalTime(), leaf.NotAfter.ToUniversalTime()),
-                Names = leaf.Extensions.OfType<X509SubjectAlternativeNameExtension>()
-                    .SelectMany(extension => extension.EnumerateDnsNames())
-                    .DefaultIfEmpty(leaf.GetNameInfo(X509NameType.SimpleName, forIssuer: false))
-                    .Select(name => name.ToLowerInvariant())
-                    .Order(StringComparer.Ordinal).ToImmutableArray(),
-            };
+                problem = new PemProblem(
+                    $"certificate {index + 1} in {name} has a key that is too expensive to verify",
+                    "Remove that certificate, or replace it with one that has a standard key.");
+            }
+
+            return problem is null ? new CaBundle(Export(certificates)) : new CaBundle(null, problem);
         }
-        catch (Exception exception) when (exception is CryptographicException or FormatException or ArgumentException
-            or NotSupportedException)
+        catch (CryptographicException exception)
         {
-            return null;
+            return new CaBundle(null, DescribeUnreadable(name, exception));
         }
         finally
         {
-            foreach (var certificate in chain)
-                certificate.Dispose();
+            certificates.ForEach(certificate => certificate.Dispose());
         }
     }
 
-    /// <summary>Keeps only the private keys, because other text can be six times as long in a snapshot.</summary>
-    private static string RemoveOtherText(string keyPem)
+    /// <summary>Reads the values of <c>tls.crt</c> and <c>tls.key</c>.</summary>
+    /// <param name="check">A further check of the chain and the PEM key, or null.</param>
+    internal static TlsSecret Read(
+        string chainPem, string keyPem, Func<List<X509Certificate2>, string, PemProblem?>? check = null)
     {
-        var keys = new List<string>();
-        for (var rest = keyPem.AsSpan(); PemEncoding.TryFind(rest, out var block); rest = rest[block.Location.End..])
+        var chain = new List<X509Certificate2>();
+        try
         {
-            if (!rest[block.Label].EndsWith("PRIVATE KEY", StringComparison.Ordinal))
-                continue;
-            var key = Convert.FromBase64String(rest[block.Base64Data].ToString());
-            keys.Add(PemEncoding.WriteString(rest[block.Label], key));
+            var chainProblem = CertificateLimits.CheckChainText(chainPem)
+                ?? new PemFile("tls.crt", chainPem).LoadCertificates(chain)
+                ?? CertificateLimits.CheckChain(chain);
+            if (chainProblem is not null)
+                return new TlsSecret(null, chainProblem);
+            var (key, keyProblem) = TlsPrivateKey.Read(keyPem);
+            if (key is null)
+                return new TlsSecret(null, keyProblem);
+            return (FindMismatch(chain, key) ?? check?.Invoke(chain, key.Pem)) is { } problem
+                ? new TlsSecret(null, problem)
+                : new TlsSecret(CreateCertificate(chain, key));
         }
-
-        return string.Join('\n', keys);
+        catch (Exception exception) when (exception is CryptographicException or AsnContentException or FormatException
+            or ArgumentException or NotSupportedException)
+        {
+            return new TlsSecret(null, DescribeUnreadable("tls.crt", exception));
+        }
+        finally
+        {
+            chain.ForEach(certificate => certificate.Dispose());
+        }
     }
+
+    private static PemProblem? FindMismatch(List<X509Certificate2> chain, TlsPrivateKey key) =>
+        chain.FindIndex(key.Matches) switch
+        {
+            0 => null,
+            < 0 => new PemProblem(
+                "tls.key does not match the certificate in tls.crt",
+                "Store the key for which the certificate was issued."),
+            var index => new PemProblem(
+                $"the key matches certificate {index + 1} in tls.crt, which must be the first",
+                "Change the order, so that each certificate is followed by its issuer."),
+        };
+
+    private static TlsCertificate CreateCertificate(List<X509Certificate2> chain, TlsPrivateKey key)
+    {
+        var leaf = chain[0];
+        return new TlsCertificate(Export(chain), key.Pem)
+        {
+            IsEd25519 = leaf.GetKeyAlgorithm() == KeyAlgorithms.Ed25519,
+            Validity = (leaf.NotBefore.ToUniversalTime(), leaf.NotAfter.ToUniversalTime()),
+            Names = leaf.Extensions.OfType<X509SubjectAlternativeNameExtension>()
+                .SelectMany(extension => extension.EnumerateDnsNames())
+                .DefaultIfEmpty(leaf.GetNameInfo(X509NameType.SimpleName, forIssuer: false))
+                .Select(name => name.ToLowerInvariant())
+                .Order(StringComparer.Ordinal).ToImmutableArray(),
+        };
+    }
+
+    private static string Export(List<X509Certificate2> certificates) =>
+        string.Join('\n', certificates.Select(certificate => certificate.ExportCertificatePem()));
+
+    private static PemProblem DescribeUnreadable(string name, Exception exception) => new(
+        $"a certificate in {name} cannot be read: {exception.Message.TrimEnd('.')}", "Have it issued again.");
 }

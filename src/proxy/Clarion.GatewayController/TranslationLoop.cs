@@ -33,6 +33,7 @@ internal sealed class TranslationLoop(
     /// <summary>The minimum time between two translations that only update the message of a write error.</summary>
     private static readonly TimeSpan ErrorRefreshInterval = TimeSpan.FromSeconds(30);
 
+    private readonly LastValidCertificates lastValidCertificates = new();
     private readonly Translator translator = new();
     private readonly HeapTrimmer heap = new(time);
     private ProxyPortAllocator ports = new();
@@ -123,7 +124,10 @@ internal sealed class TranslationLoop(
         using var loopSignal = new LoopSignal(time);
         Volatile.Write(ref signal, loopSignal);
         using var inputs = new InformerSource(informers, loopSignal.Set);
-        var loader = new InputLoader(inputs, CertificateReader.Parser, informers.ComponentNamespace);
+        var loader = new InputLoader(inputs, OpenSslCertificateReader.Parser, informers.ComponentNamespace)
+        {
+            LastValid = lastValidCertificates,
+        };
         var isFirst = true;
         while (true)
         {
@@ -142,7 +146,7 @@ internal sealed class TranslationLoop(
             var hasExpiry = time.GetUtcNow() > Current?.ValidUntil;
             if (isFirst || changes.Objects.Count > 0 || changes.AffectsProxyPorts || hasExpiry)
             {
-                if (Translate(inputs, loader.Load(), isFirst ? null : changes))
+                if (Translate(inputs, loader, isFirst ? null : changes))
                     await Task.Delay(DebounceInterval, time, cancellationToken);
                 isFirst = false;
             }
@@ -154,9 +158,9 @@ internal sealed class TranslationLoop(
 
     /// <param name="changes">The changes since the last call, or null to start over.</param>
     /// <returns>Whether there is a new result.</returns>
-    private bool Translate(InformerSource inputs, GatewayObjects loaded, TranslationChanges? changes)
+    private bool Translate(InformerSource inputs, InputLoader loader, TranslationChanges? changes)
     {
-        var objects = Trust.ApplyTo(loaded) with
+        var objects = Trust.ApplyTo(loader.Load()) with
         {
             Now = time.GetUtcNow(),
             DefaultLoadBalancerClass = DefaultLoadBalancerClass,
@@ -166,6 +170,7 @@ internal sealed class TranslationLoop(
         };
         var result = translator.Update(objects, changes);
         inputs.RemoveUnused(translator);
+        loader.RemoveUnused(translator.UsesIngressCertificate);
 
         // A policy fails closed while its objects are loading. After a restart, that must not replace the working
         // configuration of the proxies. Each loaded object causes another translation.

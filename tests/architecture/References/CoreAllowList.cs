@@ -24,6 +24,7 @@ internal static class CoreAllowList
         "System.Text.Encodings.Web.JavaScriptEncoder", "System.Text.Unicode.Utf8", "System.Net.IPAddress",
         "System.Net.Sockets.AddressFamily", "System.Security.Cryptography.SHA256",
         "System.Security.Cryptography.HMACSHA256", "System.Security.Cryptography.HKDF",
+        "System.Security.Cryptography.SHA1",
         "System.Security.Cryptography.HashAlgorithmName", "System.Security.Cryptography.CryptographicOperations",
         "System.Diagnostics.DebuggerBrowsableAttribute", "System.Diagnostics.DebuggerBrowsableState",
         "System.Diagnostics.DebuggableAttribute", "System.Diagnostics.DebuggerDisplayAttribute",

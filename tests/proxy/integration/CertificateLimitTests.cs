@@ -3,6 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Clarion.Api.Core;
 using Clarion.GatewayController;
+using Clarion.Translation.Inputs;
 
 namespace Clarion.Tests.Integration.Proxy;
 
@@ -16,7 +17,7 @@ public sealed class CertificateLimitTests
         using var authority = new TestCertificateAuthority();
         var bundle = string.Join('\n', Enumerable.Repeat(authority.CertificatePem, count));
 
-        Assert.Equal(isUsable, CertificateReader.ReadCaCertificates(bundle) is not null);
+        Assert.Equal(isUsable, CertificateReader.ReadCaCertificates("ca.crt", bundle).Pem is not null);
     }
 
     [Theory]
@@ -34,7 +35,7 @@ public sealed class CertificateLimitTests
             request.SubjectName, X509SignatureGenerator.CreateForECDsa(issuerKey), DateTimeOffset.UnixEpoch,
             DateTimeOffset.UnixEpoch.AddYears(99), [1]);
 
-        Assert.Equal(isAllowed, CertificateLimits.AllowsPublicKey(certificate));
+        Assert.Equal(isAllowed, CertificateLimits.CheckChain([certificate]) is null);
     }
 
     [Fact]
@@ -44,9 +45,8 @@ public sealed class CertificateLimitTests
         var certificate = authority.Issue("a.example");
         var oversizedKey = PemEncoding.WriteString("RSA PRIVATE KEY", new byte[9_000]);
 
-        Assert.NotNull(CertificateReader.Parser.Parse(CreateSecret(certificate.Chain, certificate.Key)));
-        Assert.Null(
-            CertificateReader.Parser.Parse(CreateSecret(certificate.Chain, $"{certificate.Key}\n{oversizedKey}")));
+        Assert.NotNull(Parse(certificate.Chain, certificate.Key).Certificate);
+        Assert.Null(Parse(certificate.Chain, $"{certificate.Key}\n{oversizedKey}").Certificate);
     }
 
     [Fact]
@@ -56,15 +56,15 @@ public sealed class CertificateLimitTests
         var certificate = authority.Issue("a.example");
         var padded = $"{new string('\u0001', 10_000)}\n{certificate.Key}";
 
-        Assert.Equal(certificate.Key, CertificateReader.Parser.Parse(CreateSecret(certificate.Chain, padded))!.Key);
+        Assert.Equal(certificate.Key, Parse(certificate.Chain, padded).Certificate!.Key);
     }
 
-    private static Secret CreateSecret(string chain, string key) => new()
+    private static TlsSecret Parse(string chain, string key) => CertificateReader.Parser.Parse(new Secret
     {
         Data = new Dictionary<string, string>
         {
             ["tls.crt"] = Convert.ToBase64String(Encoding.ASCII.GetBytes(chain)),
             ["tls.key"] = Convert.ToBase64String(Encoding.ASCII.GetBytes(key)),
         },
-    };
+    });
 }

@@ -80,7 +80,7 @@ public sealed class PeerChainLimitTests : TlsProxyTest
         using var key = CreatePublicKey(bits, exponentBytes);
         var bundle = $"{Authority.CertificatePem}\n{Forge("issuer", "root", key)}";
 
-        Assert.Equal(isUsable, CertificateReader.ReadCaCertificates(bundle) is not null);
+        Assert.Equal(isUsable, CertificateReader.ReadCaCertificates("ca.crt", bundle).Pem is not null);
     }
 
     private static RSA CreatePublicKey(int bits, int exponentBytes) => RSA.Create(new RSAParameters

@@ -15,8 +15,8 @@ public sealed record SourceRangesPolicy(
 
 /// <summary>The settings for HTTP Basic authentication.</summary>
 /// <param name="SecretRef">
-/// A Secret with an htpasswd file in the key auth or .htpasswd. The hashes must be bcrypt with a cost of at most 12,
-/// APR1 or SHA.
+/// A Secret with an htpasswd file in the key auth or .htpasswd. A line with a locked, unsupported or too expensive
+/// hash affects only its user.
 /// </param>
 /// <param name="Realm">The realm that is sent to clients. Defaults to Restricted.</param>
 public sealed record BasicAuthPolicy(

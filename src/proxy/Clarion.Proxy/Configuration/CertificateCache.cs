@@ -1,7 +1,3 @@
-using System.Collections.ObjectModel;
-using System.Net.Security;
-using System.Runtime.CompilerServices;
-using System.Security.Cryptography.X509Certificates;
 using Clarion.Proxy.Protocols.Tls;
 using Clarion.Routing.Collections;
 using Clarion.Routing.Snapshots;
@@ -57,23 +53,11 @@ internal sealed class CertificateCache
         return entry.Certificate;
     }
 
-    /// <summary>
-    /// Calls a constructor that .NET does not expose. The public factory builds its own chain, which omits a
-    /// cross-signed root if the proxy's CA bundle has that root. Older clients need the omitted certificate.
-    /// </summary>
-    [UnsafeAccessor(UnsafeAccessorKind.Constructor)]
-    private static extern SslStreamCertificateContext CreateContext(
-        X509Certificate2 target, ReadOnlyCollection<X509Certificate2> intermediates, SslCertificateTrust? trust);
-
     private static Entry Parse(TlsCertificate certificate)
     {
         try
         {
-            var chain = new X509Certificate2Collection();
-            chain.ImportFromPem(certificate.Chain);
-            // The certificate is left to the garbage collector, because handshakes in progress may still use it.
-            var leaf = X509Certificate2.CreateFromPem(certificate.Chain, certificate.Key);
-            return new Entry(new ServedCertificate(CreateContext(leaf, [.. chain.Skip(1)], trust: null)), null);
+            return new Entry(new ServedCertificate(certificate), null);
         }
         catch (Exception exception)
         {

@@ -59,7 +59,8 @@ internal sealed class TlsUpstreams
         if (byName.TryGetValue((backend, name), out var known))
             return known;
         var certificate = name is null ? null : certificates.GetValueOrDefault(name);
-        var upstream = shared.GetOrAdd((tls, certificate), key => new Upstream(key.Tls, key.Certificate?.Context));
+        var upstream = shared.GetOrAdd(
+            (tls, certificate), key => new Upstream(key.Tls, key.Certificate?.ClientContext));
         return byName.GetOrAdd((backend, name), upstream);
     }
 }

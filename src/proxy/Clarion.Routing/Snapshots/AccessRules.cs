@@ -1,4 +1,6 @@
 using System.Net;
+using System.Text;
+using System.Text.Unicode;
 using Clarion.Api.Gateways;
 using Clarion.Routing.Addresses;
 
@@ -35,9 +37,13 @@ public sealed record ConnectionLimitRule(int Max, LimitKey Key);
 public sealed record LimitKey(string? Header = null, int StatusCode = 429, IReadOnlyList<Prefix>? ExemptSources = null);
 
 /// <summary>The settings for HTTP Basic authentication (RFC 7617).</summary>
-/// <param name="Users">The password hash of each user name, in htpasswd's bcrypt, APR1 or SHA format.</param>
+/// <param name="Users">The text of each user's <see cref="HtpasswdHash"/>, by <see cref="GetUserKey"/>.</param>
 public sealed record BasicAuthRule(string Realm, IReadOnlyDictionary<string, string> Users)
 {
+    /// <summary>Returns a user name as text. A name that is not UTF-8 gets a colon, which no name has.</summary>
+    public static string GetUserKey(ReadOnlySpan<byte> name) =>
+        Utf8.IsValid(name) ? Encoding.UTF8.GetString(name) : $":{Convert.ToHexString(name)}";
+
     public override string ToString() => "***";
 }
 

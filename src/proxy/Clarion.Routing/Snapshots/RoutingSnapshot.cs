@@ -261,6 +261,10 @@ public sealed record TlsCertificate(
     [JsonIgnore]
     public (DateTimeOffset NotBefore, DateTimeOffset NotAfter)? Validity { get; init; }
 
+    /// <summary>Whether the key is known to be an Ed25519 key. False in the proxies.</summary>
+    [JsonIgnore]
+    public bool IsEd25519 { get; init; }
+
     /// <summary>The leaf certificate's DNS names, sorted and in lowercase, or null if unknown.</summary>
     [JsonIgnore]
     public ValueArray<string>? Names { get; init; }

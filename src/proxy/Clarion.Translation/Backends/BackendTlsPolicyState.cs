@@ -40,10 +40,10 @@ internal sealed class BackendTlsPolicyState
         {
             if (GatewayObjects.GetCaCertificateKey(reference with { Namespace = null }, Key.Namespace) is not { } key)
                 referenceErrors.Add(CaCertificateErrors.CreateUnsupportedKind(RoutingReason.InvalidKind, reference));
-            else if (objects.FindCaCertificates(key) is { } pem)
+            else if (objects.FindCaCertificates(key) is { Pem: { } pem })
                 caCertificates.Add(pem);
             else
-                referenceErrors.Add(CaCertificateErrors.CreateNotFound(key));
+                referenceErrors.Add(CaCertificateErrors.CreateUnusable(key, objects.FindCaCertificates(key)?.Problem));
         }
 
         missingServices.AddRange(MissingPolicyTargets.Find(policy, objects));

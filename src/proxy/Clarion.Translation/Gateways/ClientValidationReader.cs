@@ -66,8 +66,7 @@ internal static class ClientValidationReader
                 is { } error)
             return (null, error);
 
-        return objects.FindCaCertificates(key) is { } pem
-            ? (pem, null)
-            : (null, CaCertificateErrors.CreateNotFound(key));
+        var bundle = objects.FindCaCertificates(key);
+        return bundle?.Pem is { } pem ? (pem, null) : (null, CaCertificateErrors.CreateUnusable(key, bundle?.Problem));
     }
 }

@@ -50,9 +50,8 @@ internal sealed class GatewayState
         requestedAddresses = new RequestedAddresses(gateway);
         if (gateway.Spec.Tls?.Backend?.ClientCertificateRef is { } reference)
         {
-            (backendCertificate, backendCertificateError) = ListenerCertificate.Resolve(
-                ("Gateway", Key.Namespace), reference, "tls.backend.clientCertificateRef",
-                RoutingReason.InvalidClientCertificateRef, objects);
+            (backendCertificate, backendCertificateError) =
+                ListenerCertificate.ResolveForBackends(Key.Namespace, reference, objects);
         }
 
         (var service, serviceError) = FindService(objects);

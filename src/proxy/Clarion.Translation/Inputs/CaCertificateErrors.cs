@@ -15,18 +15,16 @@ internal static class CaCertificateErrors
             "Reference a ConfigMap or a ClusterTrustBundle in caCertificateRefs.");
 
     /// <param name="key">The key of a ConfigMap or, with an empty namespace, of a ClusterTrustBundle.</param>
-    public static Diagnostic CreateNotFound(ObjectKey key)
+    /// <param name="problem">The reason why its bundle is unusable, or null if there is no bundle.</param>
+    public static Diagnostic CreateUnusable(ObjectKey key, PemProblem? problem)
     {
-        if (key.Namespace.Length == 0)
-        {
-            return RoutingReason.InvalidCACertificateRef.ToDiagnostic(
-                $"ClusterTrustBundle {key} does not exist or has no valid CA certificates.",
-                "Store at most 500 PEM certificates with standard keys in its spec.trustBundle "
-                    + "or correct caCertificateRefs.");
-        }
-
+        var (kind, field) = key.Namespace.Length == 0
+            ? ("ClusterTrustBundle", "spec.trustBundle")
+            : ("ConfigMap", "ca.crt key");
+        if (problem is not null)
+            return RoutingReason.InvalidCACertificateRef.ToDiagnostic(problem.Describe(kind, key), problem.Fix);
         return RoutingReason.InvalidCACertificateRef.ToDiagnostic(
-            $"ConfigMap {key} does not exist or has no valid CA certificates.",
-            "Store at most 500 PEM certificates with standard keys in its ca.crt key or correct caCertificateRefs.");
+            $"{kind} {key} does not exist or has no {field}.",
+            $"Store the CA certificates in PEM format in its {field}, or correct caCertificateRefs.");
     }
 }

@@ -1,25 +1,26 @@
 using System.Buffers.Text;
 using System.Text;
 using Clarion.Api.Core;
-using Clarion.Routing.Snapshots;
 
 namespace Clarion.Translation.Inputs;
 
 /// <summary>Parses certificates with functions from outside the core, which cannot use X.509 classes.</summary>
-/// <param name="ParseKeyPair">Parses a PEM chain and its key. It returns null if the proxies cannot use them.</param>
-/// <param name="ParseCaBundle">Returns the CA certificates in PEM text, or null if the text is invalid.</param>
+/// <param name="ParseKeyPair">Parses a PEM chain and its key.</param>
+/// <param name="ParseCaBundle">Parses CA certificates, from the name of a file and its text.</param>
 public sealed record CertificateParser(
-    Func<string, string, TlsCertificate?> ParseKeyPair, Func<string, string?> ParseCaBundle)
+    Func<string, string, TlsSecret> ParseKeyPair, Func<string, string, CaBundle> ParseCaBundle)
 {
-    /// <summary>Returns a Secret's chain and key, or null if either is missing or unusable.</summary>
-    public TlsCertificate? Parse(Secret secret)
+    /// <summary>Returns a Secret's chain and key, or the reason why they are unusable.</summary>
+    public TlsSecret Parse(Secret secret)
     {
         var (chain, key) = GetEncoded(secret);
-        return Base64.IsValid(chain) && Base64.IsValid(key) ? ParseKeyPair(Decode(chain), Decode(key)) : null;
+        return Base64.IsValid(chain) && Base64.IsValid(key)
+            ? ParseKeyPair(Decode(chain), Decode(key))
+            : new TlsSecret(null, new PemProblem("tls.crt or tls.key is not base64", "Use stringData for PEM text."));
     }
 
     /// <summary>Parses the entries of a Secret that was read by name.</summary>
-    internal TlsCertificate? Parse(ObjectContent secret) => ParseKeyPair(
+    internal TlsSecret Parse(ObjectContent secret) => ParseKeyPair(
         secret.Entries!.GetValueOrDefault("tls.crt", ""), secret.Entries!.GetValueOrDefault("tls.key", ""));
 
     /// <summary>Returns the approximate size of a Secret's chain and key in bytes, without decoding them.</summary>
@@ -32,5 +33,5 @@ public sealed record CertificateParser(
     private static (string Chain, string Key) GetEncoded(Secret secret) =>
         (secret.Data?.GetValueOrDefault("tls.crt") ?? "", secret.Data?.GetValueOrDefault("tls.key") ?? "");
 
-    private static string Decode(string encoded) => Encoding.ASCII.GetString(Convert.FromBase64String(encoded));
+    private static string Decode(string encoded) => Encoding.UTF8.GetString(Convert.FromBase64String(encoded));
 }

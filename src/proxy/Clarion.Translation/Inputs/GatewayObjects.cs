@@ -81,9 +81,9 @@ public sealed record GatewayObjects
 
     /// <summary>
     /// Returns the PEM CA certificates in the <c>ca.crt</c> entry of a ConfigMap. An object key without a namespace
-    /// refers to a ClusterTrustBundle instead. Returns null if the object does not exist or has no valid certificates.
+    /// refers to a ClusterTrustBundle instead. Returns null if the object or the entry does not exist.
     /// </summary>
-    public required Func<ObjectKey, string?> FindCaCertificates { get; init; }
+    public required Func<ObjectKey, CaBundle?> FindCaCertificates { get; init; }
 
     /// <summary>
     /// Returns the key to pass to <see cref="FindCaCertificates"/>, or null if the reference has an unsupported kind.

@@ -17,14 +17,13 @@ public sealed record IngressObjects(
     /// </summary>
     public Func<ObjectKey, TlsSecret?>? FindTlsSecret { get; init; }
 
-    /// <summary>
-    /// Returns the CA certificates in PEM text, or null if it is invalid. The default assumes that the text is valid.
-    /// </summary>
-    public Func<string, string?> ParseCaBundle { get; init; } = text => text;
+    /// <summary>Parses the key <c>ca.crt</c> of a Secret. The default assumes that the text is valid.</summary>
+    public Func<string, CaBundle> ParseCaBundle { get; init; } = text => new CaBundle(text);
 
     /// <summary>
-    /// Returns the certificate in the keys <c>tls.crt</c> and <c>tls.key</c> of a Secret of any type, or null if it is
-    /// invalid. The default assumes that it is valid.
+    /// Parses the keys <c>tls.crt</c> and <c>tls.key</c> of a Secret of any type. The default assumes that they are
+    /// valid.
     /// </summary>
-    public Func<ObjectContent, TlsCertificate?> ParseCertificate { get; init; } = _ => new TlsCertificate("", "");
+    public Func<ObjectContent, TlsSecret> ParseCertificate { get; init; } =
+        _ => new TlsSecret(new TlsCertificate("", ""));
 }

@@ -3,7 +3,6 @@ using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Primitives.Selectors;
-using Clarion.Routing.Snapshots;
 
 namespace Clarion.Translation.Inputs;
 
@@ -15,8 +14,11 @@ namespace Clarion.Translation.Inputs;
 public sealed class InputLoader(IObjectSource source, CertificateParser parser, string componentNamespace)
 {
     // The content of the Secrets that annotations name is parsed once for as long as the source keeps it.
-    private readonly ConditionalWeakTable<string, StrongBox<string?>> annotationBundles = [];
-    private readonly ConditionalWeakTable<ObjectContent, TlsCertificate?> annotationCertificates = [];
+    private readonly ConditionalWeakTable<string, CaBundle> annotationBundles = [];
+    private readonly ConditionalWeakTable<ObjectContent, TlsSecret> annotationCertificates = [];
+
+    /// <summary>The certificates that replace those of invalid Secrets. They can outlive the loader.</summary>
+    public LastValidCertificates LastValid { get; init; } = new();
 
     /// <summary>Returns the input of one translation. It has the default options and no proxy ports.</summary>
     public GatewayObjects Load() => GatewayObjects.Empty with
@@ -45,11 +47,23 @@ public sealed class InputLoader(IObjectSource source, CertificateParser parser, 
 
         // Gateway API accepts only Secrets of the TLS type.
         FindTlsSecret = key =>
-            source.Find(Kinds.Secret, key) is { Type: Secret.Tls } secret ? new TlsSecret(parser.Parse(secret)) : null,
-        GetTlsSecretSize = key => source.Find(Kinds.Secret, key) is { } secret ? CertificateParser.GetSize(secret) : 0,
+            source.Find(Kinds.Secret, key) is { Type: Secret.Tls } secret ? Parse(key, secret) : null,
+        GetTlsSecretSize = key => source.Find(Kinds.Secret, key) is { } secret
+            ? Math.Max(CertificateParser.GetSize(secret), LastValid.GetSize(key))
+            : 0,
         FindCaBundleText = FindCaBundle,
-        FindCaCertificates = key => FindCaBundle(key) is { } text ? parser.ParseCaBundle(text) : null,
+        FindCaCertificates = key => FindCaBundle(key) is { } text
+            ? parser.ParseCaBundle(key.Namespace.Length > 0 ? "ca.crt" : "spec.trustBundle", text)
+            : null,
     };
+
+    /// <summary>Forgets the certificates of the Secrets that are no longer known to exist.</summary>
+    /// <param name="isUsedByIngress">Returns whether a Secret is still read even if it has another type.</param>
+    public void RemoveUnused(Func<ObjectKey, bool> isUsedByIngress) =>
+        LastValid.RemoveAll(key => source.Find(Kinds.Secret, key) is null && !isUsedByIngress(key));
+
+    private TlsSecret Parse(ObjectKey key, Secret secret) =>
+        LastValid.Update(key, secret.Metadata.Uid, parser.Parse(secret));
 
     private string? FindCaBundle(ObjectKey key) => key.Namespace.Length > 0
         ? source.Find(Kinds.CaConfigMap, key)?.Data?.Certificates
@@ -59,22 +73,20 @@ public sealed class InputLoader(IObjectSource source, CertificateParser parser, 
         new(source.List(Kinds.IngressClass), source.List(Kinds.Ingress), componentNamespace)
         {
             FindTlsSecret = FindTlsSecretOfAnyType,
-            ParseCaBundle = text =>
-                annotationBundles.GetValue(text, pem => new StrongBox<string?>(parser.ParseCaBundle(pem))).Value,
+            ParseCaBundle = text => annotationBundles.GetValue(text, pem => parser.ParseCaBundle("ca.crt", pem)),
             ParseCertificate = secret => annotationCertificates.GetValue(secret, parser.Parse),
         };
 
     private TlsSecret? FindTlsSecretOfAnyType(ObjectKey key)
     {
         if (source.Find(Kinds.Secret, key) is { } secret)
-            return new TlsSecret(parser.Parse(secret));
+            return Parse(key, secret);
         var content = source.FindOpaqueTlsSecret(key);
-        if (content == ObjectContent.NotFound)
-            return null;
-        return new TlsSecret(content.Entries is null ? null : parser.Parse(content))
-        {
-            IsPending = content == ObjectContent.Pending,
-            Error = content.Error,
-        };
+        if (content.Entries is not null)
+            return LastValid.Update(key, content.Uid, parser.Parse(content));
+        if (content != ObjectContent.NotFound)
+            return new TlsSecret(null) { IsPending = content == ObjectContent.Pending, Error = content.Error };
+        LastValid.Remove(key);
+        return null;
     }
 }

@@ -19,11 +19,14 @@ internal sealed record ListenerCertificate(CertificateSource Source, ValueArray<
     /// <summary>The NAMESPACE/NAME of the certificate's Secret.</summary>
     public string Name => Secret.ToString();
 
+    /// <inheritdoc cref="TlsCertificate.IsEd25519"/>
+    private bool IsEd25519 { get; init; }
+
     /// <param name="hasPassed">Returns whether a time is in the past.</param>
     public static ListenerCertificate Create(
         CertificateSource source, TlsCertificate value, Func<DateTimeOffset, bool> hasPassed)
     {
-        var certificate = new ListenerCertificate(source, value.Names);
+        var certificate = new ListenerCertificate(source, value.Names) { IsEd25519 = value.IsEd25519 };
         return certificate with { ValidityProblem = certificate.FindValidityProblem(value, hasPassed) };
     }
 
@@ -52,6 +55,7 @@ internal sealed record ListenerCertificate(CertificateSource Source, ValueArray<
     /// <param name="owner">The kind and namespace of the object that contains the reference.</param>
     /// <param name="field">The path of the field that contains the reference, for error messages.</param>
     /// <param name="invalidReason">The reason code for every error except a missing ReferenceGrant.</param>
+    /// <returns>Both values if an invalid Secret's last valid certificate stays in use, and otherwise one.</returns>
     public static (ListenerCertificate? Certificate, Diagnostic? Error) Resolve(
         (string Kind, string Namespace) owner,
         SecretObjectReference reference,
@@ -71,6 +75,14 @@ internal sealed record ListenerCertificate(CertificateSource Source, ValueArray<
             return (null, error);
         var acceptsAnyType = owner.Kind is "Ingress" or "IngressClass";
         var (certificate, unusable) = objects.FindCertificate(new CertificateSource(secretKey, acceptsAnyType));
+        if (unusable?.Problem is { } problem)
+        {
+            var note = certificate is null
+                ? ""
+                : " Until then, the last valid certificate stays in use, unless the gateway controller restarts.";
+            return (certificate, CreateError(invalidReason, secretKey, problem with { Fix = problem.Fix + note }));
+        }
+
         if (certificate is not null)
             return (certificate, null);
         if (unusable is { IsPending: true })
@@ -85,17 +97,23 @@ internal sealed record ListenerCertificate(CertificateSource Source, ValueArray<
                 $"Cannot read Secret {secretKey}: {cause.TrimEnd('.')}.", "Use a Secret of type kubernetes.io/tls."));
         }
 
-        if (unusable is not null)
-        {
-            return (null, invalidReason.ToDiagnostic(
-                $"Secret {secretKey} does not contain a usable certificate and private key.",
-                "Store a PEM chain of at most 10 certificates in tls.crt, and the matching ECDSA key or RSA key of at "
-                    + "most 4096 bits in tls.key.").WithRelated("Secret", secretKey));
-        }
-
         return (null, invalidReason.ToDiagnostic(
             $"Secret {secretKey} not found.", $"Create a kubernetes.io/tls Secret or correct {field}.")
             .WithRelated("Secret", secretKey));
+    }
+
+    /// <summary>Resolves the certificate that a Gateway presents to backends. An earlier one is never kept.</summary>
+    public static (ListenerCertificate? Certificate, Diagnostic? Error) ResolveForBackends(
+        string ns, SecretObjectReference reference, TrackedObjects objects)
+    {
+        const RoutingReason Reason = RoutingReason.InvalidClientCertificateRef;
+        var (certificate, error) =
+            Resolve(("Gateway", ns), reference, "tls.backend.clientCertificateRef", Reason, objects);
+        if (certificate is null)
+            return (null, error);
+        var problem = objects.FindCertificate(certificate.Source).Unusable?.Problem
+            ?? (certificate.IsEd25519 ? PemProblem.Ed25519ForBackend : null);
+        return problem is null ? (certificate, null) : (null, CreateError(Reason, certificate.Secret, problem));
     }
 
     /// <summary>Creates the error for a host that none of the certificates covers.</summary>
@@ -118,6 +136,9 @@ internal sealed record ListenerCertificate(CertificateSource Source, ValueArray<
     /// <summary>Returns whether the certificate covers a host, or at least one of the names of a wildcard.</summary>
     public bool CoversAny(string host) => Covers(host)
         || (host is ['*', ..] && Names!.Value.Any(name => HostnameMatcher.Covers(host, name)));
+
+    private static Diagnostic CreateError(RoutingReason reason, ObjectKey secret, PemProblem problem) =>
+        reason.ToDiagnostic(problem.Describe("Secret", secret), problem.Fix).WithRelated("Secret", secret);
 
     /// <summary>Checks the validity period (RFC 5280, section 4.1.2.5) and the time for the renewal.</summary>
     private Diagnostic? FindValidityProblem(TlsCertificate value, Func<DateTimeOffset, bool> hasPassed)

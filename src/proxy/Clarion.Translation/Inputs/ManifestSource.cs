@@ -36,13 +36,16 @@ public sealed class ManifestSource(Func<string, ObjectKey, bool> isAbsent) : IOb
     /// <summary>Returns the input of a translation, in which every listener has a proxy port.</summary>
     public GatewayObjects Load(CertificateParser parser, string componentNamespace)
     {
-        TlsCertificate? ParseKeyPair(string chain, string key)
+        TlsSecret ParseKeyPair(string chain, string key)
         {
-            var certificate = chain == AssumedPem ? new TlsCertificate("", "") : parser.ParseKeyPair(chain, key);
-            return certificate is null ? null : certificate with { Validity = null };
+            var secret = chain == AssumedPem
+                ? new TlsSecret(new TlsCertificate("", ""))
+                : parser.ParseKeyPair(chain, key);
+            return secret.Certificate is { } certificate ? new TlsSecret(certificate with { Validity = null }) : secret;
         }
 
-        string? ParseCaBundle(string text) => text == AssumedPem ? "" : parser.ParseCaBundle(text);
+        CaBundle ParseCaBundle(string name, string text) =>
+            text == AssumedPem ? new CaBundle("") : parser.ParseCaBundle(name, text);
 
         var loader = new InputLoader(this, new CertificateParser(ParseKeyPair, ParseCaBundle), componentNamespace);
         return loader.Load() with { FindProxyPort = (_, port) => port };

@@ -4,8 +4,9 @@ using Clarion.Routing.Snapshots;
 namespace Clarion.Translation.Inputs;
 
 /// <summary>The result of looking up a TLS Secret that exists or may exist.</summary>
-/// <param name="Certificate">The chain and key, or null if they are invalid or not available.</param>
-public sealed record TlsSecret(TlsCertificate? Certificate)
+/// <param name="Certificate">The current or else the last valid chain and key, or null if there are none.</param>
+/// <param name="Problem">The reason why the current content is invalid, or null.</param>
+public sealed record TlsSecret(TlsCertificate? Certificate, PemProblem? Problem = null)
 {
     /// <summary>Whether the controller has not fetched the Secret yet.</summary>
     public bool IsPending { get; init; }
@@ -21,13 +22,15 @@ internal readonly record struct CertificateSource(ObjectKey Secret, bool Accepts
 /// <summary>
 /// The effect of a TLS Secret on its users. It omits the key and the dates, so a renewal does not change it.
 /// </summary>
-/// <param name="Unusable">The Secret if it has no certificate. Both values are null for a missing Secret.</param>
+/// <param name="Unusable">The Secret without any certificate, if its content is invalid or not available.</param>
 internal sealed record CertificateLookup(ListenerCertificate? Certificate, TlsSecret? Unusable)
 {
     /// <param name="hasPassed">Returns whether a time is in the past.</param>
     public static CertificateLookup Create(
         CertificateSource source, TlsSecret? secret, Func<DateTimeOffset, bool> hasPassed) =>
         secret?.Certificate is { } value
-            ? new CertificateLookup(ListenerCertificate.Create(source, value, hasPassed), null)
+            ? new CertificateLookup(
+                ListenerCertificate.Create(source, value, hasPassed),
+                secret.Problem is null ? null : secret with { Certificate = null })
             : new CertificateLookup(null, secret);
 }

@@ -25,7 +25,7 @@ internal sealed class TrackedObjects
     private readonly Step<ObjectKey, ValueArray<EndpointSlice>> slices;
     private readonly Step<ObjectKey, int> tlsSecretSizes;
     private readonly Step<ObjectKey, string> caBundleTexts;
-    private readonly Step<ObjectKey, string> caCertificates;
+    private readonly Step<ObjectKey, CaBundle> caCertificates;
     private readonly Step<DateTimeOffset, bool> hasPassed;
     private readonly Step<CertificateSource, CertificateLookup> certificates;
     private GatewayObjects current;
@@ -127,7 +127,7 @@ internal sealed class TrackedObjects
 
     public string? FindCaBundleText(ObjectKey key) => caBundleTexts.Find(key);
 
-    public string? FindCaCertificates(ObjectKey key) => caCertificates.Find(key);
+    public CaBundle? FindCaCertificates(ObjectKey key) => caCertificates.Find(key);
 
     public ObjectContent FindSecretContent(ObjectKey key) => SecretContents.Find(key)!;
 
@@ -135,9 +135,9 @@ internal sealed class TrackedObjects
 
     public int? FindProxyPort(ObjectKey owner, int port) => ProxyPorts.Find((owner, port));
 
-    public string? ParseCaBundle(string text) => current.Ingress.ParseCaBundle(text);
+    public CaBundle ParseCaBundle(string text) => current.Ingress.ParseCaBundle(text);
 
-    public TlsCertificate? ParseCertificate(ObjectContent secret) => current.Ingress.ParseCertificate(secret);
+    public TlsSecret ParseCertificate(ObjectContent secret) => current.Ingress.ParseCertificate(secret);
 
     /// <summary>Makes the next run of the cache read the changed objects.</summary>
     /// <param name="objects">The objects after the changes. They must have the same options as before.</param>

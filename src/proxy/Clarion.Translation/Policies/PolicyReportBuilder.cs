@@ -65,7 +65,10 @@ internal sealed class PolicyReportBuilder(
     }
 
     private List<Diagnostic> FindIgnoredSettings(PolicyBinding binding) =>
-        [.. binding.Warnings, .. findWarnings(binding), .. IgnoredAnnotations.Find("TrafficPolicy", policy.Metadata)];
+    [
+        .. binding.Policy.Warnings, .. binding.Warnings, .. findWarnings(binding),
+        .. IgnoredAnnotations.Find("TrafficPolicy", policy.Metadata),
+    ];
 
     private IEnumerable<Diagnostic?> GetDiagnostics(PolicyTarget target)
     {

@@ -38,6 +38,9 @@ internal sealed record TrafficPolicyState(TrafficPolicy Policy)
     /// <inheritdoc cref="PolicyContext.IgnoredReferences"/>
     public IReadOnlyList<Diagnostic> IgnoredReferences { get; private init; } = [];
 
+    /// <inheritdoc cref="PolicyContext.Warnings"/>
+    public IReadOnlyList<Diagnostic> Warnings { get; private init; } = [];
+
     /// <summary>The settings for the proxies, or null if there is an error.</summary>
     public PolicyPart? Part { get; private init; }
 
@@ -77,6 +80,7 @@ internal sealed record TrafficPolicyState(TrafficPolicy Policy)
         return state with
         {
             Fields = fields,
+            Warnings = context.Warnings,
             Part = new PolicyPart(state.Key.ToString(), proxyPolicy, context.Backends),
             PortSettings = portSettings,
         };

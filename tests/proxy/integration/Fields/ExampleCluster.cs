@@ -116,7 +116,7 @@ internal sealed class ExampleCluster(JsonObject objects)
             ? new Service { Spec = new() { Ports = [new("web", "TCP", 80), new("dns", "UDP", 80)] } }
             : null,
         FindTlsSecret = key => Exists(key) ? new TlsSecret(new TlsCertificate($"chain {key}", "key")) : null,
-        FindCaCertificates = key => Exists(key) ? $"CA {key}" : null,
+        FindCaCertificates = key => Exists(key) ? new CaBundle($"CA {key}") : null,
         FindProxyPort = (_, port) => 20_000 + port,
     };
 

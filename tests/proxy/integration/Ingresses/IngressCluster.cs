@@ -41,7 +41,7 @@ internal sealed class IngressCluster : IAsyncDisposable
     {
         Informers = new GatewayInformers(client, "edge", TimeProvider.System, NullLogger.Instance, servesIngress: true);
         source = new InformerSource(Informers, () => { });
-        loader = new InputLoader(source, CertificateReader.Parser, "edge");
+        loader = new InputLoader(source, OpenSslCertificateReader.Parser, "edge");
         PutClass("clarion", "ingressclass.kubernetes.io/is-default-class: 'true'");
     }
 
@@ -148,17 +148,22 @@ internal sealed class IngressCluster : IAsyncDisposable
         Type = Secret.Tls,
         Data = new Dictionary<string, string>
         {
-            ["tls.crt"] = Convert.ToBase64String(Encoding.ASCII.GetBytes(certificate.Chain)),
-            ["tls.key"] = Convert.ToBase64String(Encoding.ASCII.GetBytes(certificate.Key)),
+            ["tls.crt"] = Convert.ToBase64String(Encoding.UTF8.GetBytes(certificate.Chain)),
+            ["tls.key"] = Convert.ToBase64String(Encoding.UTF8.GetBytes(certificate.Key)),
         },
     });
 
     /// <summary>Creates or replaces a Secret of any type that annotations and policies can name.</summary>
-    public void PutNamedSecret(string name, params (string Key, string Value)[] entries)
+    public void PutNamedSecret(string name, params (string Key, string Value)[] entries) =>
+        PutNamedSecret(name, Encoding.UTF8, uid: null, entries);
+
+    /// <summary>Creates or replaces such a Secret with a given encoding and identity.</summary>
+    public void PutNamedSecret(string name, Encoding encoding, string? uid, params (string Key, string Value)[] entries)
     {
         var data = entries.ToDictionary(
-            entry => entry.Key, entry => Convert.ToBase64String(Encoding.UTF8.GetBytes(entry.Value)));
-        namedSecrets[CreateMetadata(name).Key] = ObjectContent.FromSecret(new Secret { Data = data });
+            entry => entry.Key, entry => Convert.ToBase64String(encoding.GetBytes(entry.Value)));
+        var metadata = CreateMetadata(name) with { Uid = uid };
+        namedSecrets[metadata.Key] = ObjectContent.FromSecret(new Secret { Metadata = metadata, Data = data });
     }
 
     /// <param name="ingress">The name of the target, or null for a policy without targets.</param>
@@ -188,6 +193,7 @@ internal sealed class IngressCluster : IAsyncDisposable
             var result = translator.Update(Load(loader), startsOver ? null : changes);
             SentParts.UnionWith(result.Parts.Delta.Parts.Select(part => part.Key));
             source.RemoveUnused(translator);
+            loader.RemoveUnused(translator.UsesIngressCertificate);
             SupplyNamedSecrets();
             changes = source.TakeChanges();
             if (changes.Objects.Count == 0)
@@ -196,12 +202,13 @@ internal sealed class IngressCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Translates all objects without a cache.</summary>
+    /// <summary>Translates all objects without a cache. The last valid certificates count as input.</summary>
     public TranslationResult TranslateFromScratch(string? defaultLoadBalancerClass = null)
     {
         using var current = new InformerSource(Informers, () => { });
         current.TakeChanges();
-        var input = Load(new InputLoader(current, CertificateReader.Parser, "edge"));
+        var input = Load(
+            new InputLoader(current, OpenSslCertificateReader.Parser, "edge") { LastValid = loader.LastValid });
         return Translator.Translate(input with { DefaultLoadBalancerClass = defaultLoadBalancerClass });
     }
 
@@ -241,7 +248,7 @@ internal sealed class IngressCluster : IAsyncDisposable
         var createdAt = informer.Store.TryGet(key, out var existing) ? existing.Metadata.CreationTimestamp : null;
         lastVersion++;
         metadata["creationTimestamp"] ??= $"{(createdAt ?? DateTimeOffset.UnixEpoch.AddSeconds(lastVersion)):s}Z";
-        metadata["uid"] = key.ToString();
+        metadata["uid"] = existing?.Metadata.Uid ?? $"{key}/{lastVersion}";
         metadata["generation"] = lastVersion;
         metadata["resourceVersion"] = $"{lastVersion}";
         informer.Cache.Put(ObjectReader.Read(content, informer.Kind)!);

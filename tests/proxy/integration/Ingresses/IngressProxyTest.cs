@@ -168,6 +168,13 @@ public abstract class IngressProxyTest : IAsyncLifetime
         return await LoopbackClient.ConnectAsync("127.0.0.1", httpPort);
     }
 
+    /// <summary>Returns the TLS port for another client, after the proxy has received all changes.</summary>
+    protected async Task<int> GetHttpsPortAsync()
+    {
+        await UpdateProxyAsync();
+        return httpsPort;
+    }
+
     /// <summary>Sends a request whose host differs from the SNI, and returns the lines of the response.</summary>
     protected async Task<string[]> SendWithServerNameAsync(string serverName, string host)
     {

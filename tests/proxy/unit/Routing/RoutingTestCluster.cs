@@ -126,7 +126,7 @@ internal sealed class RoutingTestCluster
         GetEndpointSlices = key => slices.Where(slice => slice.Metadata.Namespace == key.Namespace
             && slice.Metadata.Labels![EndpointSlice.ServiceNameLabel] == key.Name),
         FindTlsSecret = key => Certificates.TryGetValue(key, out var found) ? new TlsSecret(found) : null,
-        FindCaCertificates = CaCertificates.GetValueOrDefault,
+        FindCaCertificates = key => CaCertificates.TryGetValue(key, out var pem) ? new CaBundle(pem) : null,
         FindProxyPort = (_, port) => 20_000 + port,
         Limits = Limits,
         Now = Now,

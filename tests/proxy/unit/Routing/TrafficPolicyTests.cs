@@ -81,8 +81,9 @@ public sealed class TrafficPolicyTests
 
     [Theory]
     [InlineData($"# Staff\r\nann:$2y$12${Hash}\r\n", "Accepted")]
-    [InlineData($"ann:$2y$13${Hash}", "InvalidReference")]
-    [InlineData("ann:hunter2", "InvalidReference")]
+    [InlineData($"ann:$2y$13${Hash}", "Accepted")]
+    [InlineData("ann:hunter2", "Accepted")]
+    [InlineData("hunter2", "InvalidReference")]
     [InlineData("", "InvalidReference")]
     public void Htpasswd_file_is_validated_without_revealing_it(string file, string reason)
     {

@@ -104,7 +104,7 @@ internal sealed class IngressSimulation(MigrationContext context)
 
     /// <summary>Returns whether a Secret exists, and Clarion cannot use its certificate.</summary>
     public bool HasUnusableCertificate(ObjectKey key) =>
-        secrets[key].Any(secret => context.Input.Certificates.Parse(secret) is null);
+        secrets[key].Any(secret => context.Input.Certificates.Parse(secret).Certificate is null);
 
     /// <summary>Returns whether a Secret was read, or is known not to exist.</summary>
     public bool IsSecretChecked(ObjectKey key) => secrets.Contains(key) || IsAbsent(Kinds.Secret.Kind, key);

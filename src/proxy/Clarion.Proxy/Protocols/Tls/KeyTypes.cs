@@ -9,6 +9,10 @@ internal enum KeyTypes
     EcdsaP256 = 2,
     EcdsaP384 = 4,
     EcdsaP521 = 8,
+    Ed25519 = 16,
     Ecdsa = EcdsaP256 | EcdsaP384 | EcdsaP521,
-    All = Rsa | Ecdsa,
+
+    /// <summary>The key types of the ECDHE_ECDSA cipher suites (RFC 8422, section 2.1).</summary>
+    EllipticCurve = Ecdsa | Ed25519,
+    All = Rsa | EllipticCurve,
 }

@@ -31,10 +31,9 @@ internal ref struct TlsOffer
 
         // In TLS 1.2, the cipher suites and the curves also restrict it (RFC 8422, section 5.3).
         var keyTypes = Collect(CipherSuites, FromCipherSuite);
-        if (!SignatureAlgorithms.IsEmpty)
-            keyTypes &= Collect(SignatureAlgorithms, FromTls12Signature);
+        keyTypes &= SignatureAlgorithms.IsEmpty ? ~KeyTypes.Ed25519 : Collect(SignatureAlgorithms, FromTls12Signature);
         if (!Groups.IsEmpty)
-            keyTypes &= Collect(Groups, FromGroup) | KeyTypes.Rsa;
+            keyTypes &= Collect(Groups, FromGroup) | KeyTypes.Rsa | KeyTypes.Ed25519;
         return keyTypes;
     }
 
@@ -53,6 +52,7 @@ internal ref struct TlsOffer
         0x0503 => KeyTypes.EcdsaP384,
         0x0603 => KeyTypes.EcdsaP521,
         0x0804 or 0x0805 or 0x0806 => KeyTypes.Rsa,
+        0x0807 => KeyTypes.Ed25519,
         _ => KeyTypes.None,
     };
 
@@ -61,6 +61,7 @@ internal ref struct TlsOffer
     {
         0x0403 or 0x0503 or 0x0603 => KeyTypes.Ecdsa,
         0x0401 or 0x0501 or 0x0601 or 0x0804 or 0x0805 or 0x0806 => KeyTypes.Rsa,
+        0x0807 => KeyTypes.Ed25519,
         _ => KeyTypes.None,
     };
 
@@ -79,7 +80,7 @@ internal ref struct TlsOffer
         TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256
             or TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384
             or TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA256
-            or TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA384 => KeyTypes.Ecdsa,
+            or TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA384 => KeyTypes.EllipticCurve,
         TlsCipherSuite.TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256
             or TlsCipherSuite.TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384
             or TlsCipherSuite.TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA256

@@ -19,8 +19,8 @@ internal sealed class TlsRequirements
     /// <summary>The prefixes of the TLS 1.2 suites that the proxy can offer, with the keys that they need.</summary>
     private static readonly (string Prefix, KeyTypes KeyTypes)[] Tls12Families =
     [
-        ("TLS_ECDHE_ECDSA_WITH_AES_", KeyTypes.Ecdsa),
-        ("TLS_ECDHE_ECDSA_WITH_CHACHA20_", KeyTypes.Ecdsa),
+        ("TLS_ECDHE_ECDSA_WITH_AES_", KeyTypes.EllipticCurve),
+        ("TLS_ECDHE_ECDSA_WITH_CHACHA20_", KeyTypes.EllipticCurve),
         ("TLS_ECDHE_RSA_WITH_AES_", KeyTypes.Rsa),
         ("TLS_ECDHE_RSA_WITH_CHACHA20_", KeyTypes.Rsa),
         ("TLS_RSA_WITH_AES_", KeyTypes.Rsa),
@@ -116,7 +116,7 @@ internal sealed class TlsRequirements
 
     /// <returns>The options for a handshake, or null if the settings are unusable.</returns>
     public TlsServerOptions? CreateOptions(ServedCertificate certificate) =>
-        error is null ? new TlsServerOptions(certificate.Context, certificate.Key, requiresTls13, suites) : null;
+        error is null ? new TlsServerOptions(certificate.Chain, certificate.Key, requiresTls13, suites) : null;
 
     /// <summary>Returns why handshakes fail, as the rest of a sentence about the listener, or null.</summary>
     public string? FindError(List<ServedCertificate> certificates)

@@ -91,12 +91,12 @@ internal sealed unsafe class SslFactory(TimeProvider time) : IDisposable
 
     private static void SetCertificate(SslHandle ssl, TlsServerOptions options)
     {
-        var certificate = options.Certificate;
-        Check(SSL_use_cert_and_key(ssl, certificate.TargetCertificate.Handle, options.Key, 0, replaces: 1));
-        foreach (var intermediate in certificate.IntermediateCertificates)
-            Check(SSL_ctrl(ssl, SSL_CTRL_CHAIN_CERT, 1, intermediate.Handle));
+        var chain = options.Chain;
+        Check(SSL_use_cert_and_key(ssl, chain[0].Handle, options.Key, 0, replaces: 1));
+        for (var i = 1; i < chain.Count; i++)
+            Check(SSL_ctrl(ssl, SSL_CTRL_CHAIN_CERT, 1, chain[i].Handle));
         // The handles are plain pointers, which a finalizer would free.
-        GC.KeepAlive(certificate);
+        GC.KeepAlive(chain);
     }
 
     private static void SetCipherSuites(SslHandle ssl, TlsServerOptions options)
@@ -132,7 +132,7 @@ internal sealed unsafe class SslFactory(TimeProvider time) : IDisposable
     private static byte[] GetSessionIdContext(TlsServerOptions options)
     {
         var suites = string.Join(':', options.CipherSuites ?? []);
-        var certificate = options.Certificate.TargetCertificate.Thumbprint;
+        var certificate = options.Chain[0].Thumbprint;
         var validatesClient = options.AcceptsClientChain is not null;
         return SHA256.HashData(Encoding.UTF8.GetBytes(
             $"{certificate} {options.RequiresTls13} {suites} {validatesClient} {options.SessionScope}"));

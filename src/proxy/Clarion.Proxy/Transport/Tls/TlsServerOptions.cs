@@ -1,14 +1,15 @@
 using System.Net.Security;
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 
 namespace Clarion.Proxy.Transport.Tls;
 
 /// <summary>The settings for one TLS handshake with a client.</summary>
-/// <param name="Certificate">The certificate and its intermediate certificates, which are sent as they are.</param>
+/// <param name="Chain">The certificate and its intermediate certificates, which are sent as they are.</param>
 /// <param name="Key">The certificate's private key.</param>
 /// <param name="CipherSuites">The suites of all versions in order of preference, or null for the defaults.</param>
 internal sealed record TlsServerOptions(
-    SslStreamCertificateContext Certificate,
+    IReadOnlyList<X509Certificate2> Chain,
     SafeEvpPKeyHandle Key,
     bool RequiresTls13,
     IReadOnlyList<TlsCipherSuite>? CipherSuites)

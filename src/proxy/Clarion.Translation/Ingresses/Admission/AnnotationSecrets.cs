@@ -78,7 +78,12 @@ internal sealed class AnnotationSecrets
 
         var result = context.Errors.Count == 0 ? read(new NamedSecret(context, key, field, content)) : null;
         if (context.Errors.Count == 0)
+        {
+            Errors.AddRange(
+                context.Warnings.Select(warning => warning.AtAnnotation(NginxAnnotations.Prefix + annotation)));
             return result;
+        }
+
         AreUsable &= !isRequired;
 
         // A pending Secret is loaded within moments, so it is not worth an Event.
@@ -108,28 +113,25 @@ internal sealed class AnnotationSecrets
     {
         if (secret.Context.ReadSecret(secret.Key, secret.Field, CaKey) is not { } text)
             return "";
-        if (objects.ParseCaBundle(text) is { } bundle)
-            return bundle;
-        secret.Context.RejectReference(
-            $"Key {CaKey} of Secret {secret.Key} has no valid CA certificates.",
-            "Store at most 500 PEM certificates with standard keys in that key.");
-        return "";
+        var (pem, problem) = objects.ParseCaBundle(text);
+        if (problem is not null)
+            secret.Reject(problem);
+        return pem ?? "";
     }
 
     private BackendTlsSettings ReadBackendTls(NginxBackendTls tls, NamedSecret secret, ObjectKey ingress)
     {
         if (secret.Content.Entries?.ContainsKey("tls.key") == true)
         {
-            if (objects.ParseCertificate(secret.Content) is { } certificate)
+            var parsed = objects.ParseCertificate(secret.Content);
+            if (parsed.Certificate is { IsEd25519: false } certificate)
             {
                 var key = new PartKey(PartKind.Certificate, $"{IngressNames.GetName(ingress)}/proxy-ssl-secret");
                 BackendCertificate = new SnapshotPart(key, Certificate: certificate);
             }
             else
             {
-                secret.Context.RejectReference(
-                    $"Secret {secret.Key} does not contain a usable certificate and private key.",
-                    "Store a PEM chain in tls.crt and the matching key in tls.key.");
+                secret.Reject(parsed.Problem ?? PemProblem.Ed25519ForBackend);
             }
         }
 
@@ -145,5 +147,8 @@ internal sealed class AnnotationSecrets
             MaxIntermediates = tls.MaxIntermediates,
         };
 
-    private sealed record NamedSecret(PolicyContext Context, ObjectKey Key, string Field, ObjectContent Content);
+    private sealed record NamedSecret(PolicyContext Context, ObjectKey Key, string Field, ObjectContent Content)
+    {
+        public void Reject(PemProblem problem) => Context.RejectReference(problem.Describe("Secret", Key), problem.Fix);
+    }
 }

@@ -88,8 +88,10 @@ internal sealed class IngressReferences
 
             // A pending Secret is loaded within moments, so it is not worth an Event.
             var lookup = objects.FindCertificate(new CertificateSource(secret, AcceptsAnyType: true));
-            if ((error ?? certificate?.ValidityProblem) is { } problem && lookup.Unusable is not { IsPending: true })
-                errors.Add(problem.AtField("spec.tls"));
+            if (lookup.Unusable is { IsPending: true })
+                continue;
+            errors.AddRange(new[] { error, certificate?.ValidityProblem }.OfType<Diagnostic>()
+                .Select(problem => problem.AtField("spec.tls")));
         }
 
         return (usable, errors);

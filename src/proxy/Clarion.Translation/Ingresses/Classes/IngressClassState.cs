@@ -170,8 +170,8 @@ internal sealed class IngressClassState
         var (certificate, error) = ListenerCertificate.Resolve(
             ("IngressClass", ns), new SecretObjectReference(name), $"annotation {Annotation}",
             RoutingReason.InvalidCertificateRef, objects);
-        if ((error ?? certificate?.ValidityProblem) is { } problem)
-            errors.Add(problem.AtAnnotation(Annotation));
+        errors.AddRange(new[] { error, certificate?.ValidityProblem }.OfType<Diagnostic>()
+            .Select(problem => problem.AtAnnotation(Annotation)));
 
         // No client verifies a self-signed certificate, so it is good enough for any host.
         return isSelfSigned && certificate is not null ? certificate with { Names = null } : certificate;

@@ -1,103 +1,101 @@
-using System.Buffers;
 using System.Runtime.CompilerServices;
+using System.Text;
 using Clarion.Api.Meta;
+using Clarion.Routing.Snapshots;
 using Clarion.Translation.Inputs;
+using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Policies.Reading;
 
-/// <summary>Reads the users in an htpasswd Secret. Messages never contain any of the Secret's content.</summary>
+/// <summary>Reads the users in an htpasswd Secret. Messages never contain any of the Secret's values.</summary>
 internal static class HtpasswdReader
 {
-    /// <summary>The maximum bcrypt cost. Each step doubles the CPU time that a client can make a proxy spend.</summary>
-    private const int MaxBcryptCost = 12;
+    private static readonly string[] FileKeys = ["auth", ".htpasswd"];
 
-    /// <summary>The minimum cost that the bcrypt format allows.</summary>
-    private const int MinBcryptCost = 4;
-
-    private const string Alphanumeric = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
-
-    private static readonly SearchValues<char> CryptCharacters = SearchValues.Create("./" + Alphanumeric);
-    private static readonly SearchValues<char> Base64Characters = SearchValues.Create("+/" + Alphanumeric);
-
-    /// <summary>Caches each parsed file for as long as its text is alive.</summary>
-    private static readonly ConditionalWeakTable<object, ParsedFile> FilesBySource = [];
+    /// <summary>Caches each parsed file for as long as its source is alive.</summary>
+    private static readonly ConditionalWeakTable<object, HtpasswdFile> FilesBySource = [];
 
     /// <summary>Reads the key <c>auth</c> or <c>.htpasswd</c>. After an error, the result has no users.</summary>
     /// <returns>The password hash of each user name.</returns>
     public static IReadOnlyDictionary<string, string> Read(PolicyContext context, ObjectKey secret, string field)
     {
-        if (context.ReadSecret(secret, field, "auth", ".htpasswd") is not { } text)
+        if (context.ReadSecret(secret, field, FileKeys) is not { } text)
             return ImmutableDictionary<string, string>.Empty;
-        return GetUsers(context, secret, FilesBySource.GetValue(text, _ => Parse(text)));
+        var content = context.ReadSecretContent(secret, field);
+        return GetUsers(context, secret, FilesBySource.GetValue(text, _ => ParseFile(content)));
     }
 
     /// <summary>Reads a Secret in which each key is a user name, as a file with one line for each key.</summary>
     public static IReadOnlyDictionary<string, string> ReadMap(
-        PolicyContext context, ObjectKey secret, ObjectContent content)
+        PolicyContext context, ObjectKey secret, ObjectContent content) => content.Entries is null
+        ? ImmutableDictionary<string, string>.Empty
+        : GetUsers(context, secret, FilesBySource.GetValue(content, _ => ParseMap(content)));
+
+    private static HtpasswdFile ParseFile(ObjectContent content)
     {
-        if (content.Entries is not { } entries)
-            return ImmutableDictionary<string, string>.Empty;
-        var lines = entries.Select(entry => $"{entry.Key}:{entry.Value.Trim()}").Order(StringComparer.Ordinal);
-        return GetUsers(context, secret, FilesBySource.GetValue(content, _ => Parse(string.Join('\n', lines))));
+        var file = new HtpasswdFile();
+        file.Add(content.GetBytes(FileKeys.First(content.Entries!.ContainsKey)), number => $"line {number}");
+        return file;
+    }
+
+    private static HtpasswdFile ParseMap(ObjectContent content)
+    {
+        var file = new HtpasswdFile();
+        foreach (var key in content.Entries!.Keys.OrderBy(key => $"{key}:", StringComparer.Ordinal))
+        {
+            var value = content.GetBytes(key).AsSpan();
+            file.Add(
+                [.. Encoding.UTF8.GetBytes($"{key}:"), .. value[Ascii.TrimStart(value)]],
+                _ => $"key {UserText.Quote(key)}");
+        }
+
+        return file;
     }
 
     private static IReadOnlyDictionary<string, string> GetUsers(
-        PolicyContext context, ObjectKey secret, ParsedFile file)
+        PolicyContext context, ObjectKey secret, HtpasswdFile file)
     {
-        if (file.Problem is { } problem)
+        var subject = $"The htpasswd file in Secret {secret}";
+        if (!file.NamesUsers)
         {
             context.RejectReference(
-                $"The htpasswd file in Secret {secret} {problem}.",
-                $"Write one line for each user with 'htpasswd -B', with a cost of at most {MaxBcryptCost}.");
+                $"{subject} has no users.", "Write one USER:HASH line for each user with 'htpasswd -B', in UTF-8.");
+            return file.Users;
+        }
+
+        foreach (var (problem, (first, count)) in file.Problems)
+        {
+            var location = count == 1 ? first : $"{first} and {count - 1} more";
+            context.Warn(Describe(problem, subject, location).WithRelated("Secret", secret));
         }
 
         return file.Users;
     }
 
-    private static ParsedFile Parse(string text)
+    private static Diagnostic Describe(HtpasswdProblem problem, string subject, string location)
     {
-        var users = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (var (index, line) in text.Split('\n', StringSplitOptions.TrimEntries).Index())
+        const string Effect = "Such a user cannot log in.";
+        var (detail, fix) = problem switch
         {
-            if (line is "" or ['#', ..])
-                continue;
+            HtpasswdProblem.Malformed => (
+                $"has no USER:HASH pair in {location}.", "Remove the text, or prefix it with #."),
+            HtpasswdProblem.Repeated => (
+                $"repeats a user in {location}. Only the user's first line counts.", "Keep one line for each user."),
+            HtpasswdProblem.Locked => (
+                $"has a locked user in {location}. {Effect}", "Remove the user, or set a password with 'htpasswd -B'."),
+            HtpasswdProblem.TooExpensive => (
+                $"has a hash that is too expensive in {location}. {Effect}",
+                $"Use bcrypt with a cost of at most {HtpasswdHash.MaxBcryptCost}, or SHA-crypt with at most "
+                    + $"{HtpasswdHash.MaxShaCryptRounds} rounds."),
+            _ => (
+                $"has an unsupported or damaged hash in {location}. {Effect}",
+                "Set the password again with 'htpasswd -B'. DES crypt and yescrypt are not supported."),
+        };
+        var warning = RoutingReason.SettingIgnored.ToDiagnostic($"{subject} {detail}", fix);
 
-            // A third field is a comment.
-            if (line.Split(':', 3) is not [{ Length: > 0 } user, var hash, ..] || user.Any(char.IsControl))
-                return CreateFailure($"has no USER:HASH pair in line {index + 1}");
-            if (ValidateHash(hash) is { } problem)
-                return CreateFailure($"has {problem} in line {index + 1}");
-            if (!users.TryAdd(user, hash))
-                return CreateFailure($"repeats a user in line {index + 1}");
-        }
-
-        return users.Count > 0 ? new ParsedFile(users, null) : CreateFailure("has no users");
+        // nginx skips the other kinds of lines too, but may admit these users.
+        return problem is HtpasswdProblem.Unsupported or HtpasswdProblem.TooExpensive
+            ? warning with { Effect = DiagnosticEffect.Degraded }
+            : warning;
     }
-
-    /// <returns>A noun phrase for the problem, or null if the hash is usable.</returns>
-    private static string? ValidateHash(string hash)
-    {
-        switch (hash.Split('$', 5))
-        {
-            case ["", "2a" or "2b" or "2y", [>= '0' and <= '9', >= '0' and <= '9'] digits, { Length: 53 } rest]
-                when IsCryptText(rest):
-                var cost = ((digits[0] - '0') * 10) + (digits[1] - '0');
-                return cost is >= MinBcryptCost and <= MaxBcryptCost ? null : $"a bcrypt hash with cost {cost}";
-            case ["", "apr1", { Length: >= 1 and <= 8 } salt, { Length: 22 } digest]
-                when ValueReader.IsPrintableAscii(salt) && IsCryptText(digest):
-                return null;
-            case [['{', 'S', 'H', 'A', '}', .. { Length: 27 } digest, '=']]
-                when !digest.AsSpan().ContainsAnyExcept(Base64Characters):
-                return null;
-            default:
-                return "a password that is not a bcrypt, APR1 or SHA hash";
-        }
-    }
-
-    private static bool IsCryptText(string text) => !text.AsSpan().ContainsAnyExcept(CryptCharacters);
-
-    private static ParsedFile CreateFailure(string problem) => new(ImmutableDictionary<string, string>.Empty, problem);
-
-    /// <param name="Problem">The rest of a sentence about the file, or null if the file is valid.</param>
-    private sealed record ParsedFile(IReadOnlyDictionary<string, string> Users, string? Problem);
 }

@@ -25,6 +25,7 @@ internal sealed class PolicyContext(string kind, ObjectMeta metadata, TrackedObj
     private readonly List<Diagnostic> valueErrors = [];
     private readonly List<Diagnostic> referenceErrors = [];
     private readonly List<Diagnostic> ignoredReferences = [];
+    private readonly List<Diagnostic> warnings = [];
     private readonly List<Backend> backends = [];
 
     public string Kind => kind;
@@ -46,6 +47,9 @@ internal sealed class PolicyContext(string kind, ObjectMeta metadata, TrackedObj
 
     /// <summary>The errors of the references in optional fields. They are not in <see cref="Errors"/>.</summary>
     public IReadOnlyList<Diagnostic> IgnoredReferences => ignoredReferences;
+
+    /// <summary>The problems of the referenced Secrets that are used nevertheless.</summary>
+    public IReadOnlyList<Diagnostic> Warnings => warnings;
 
     /// <summary>Reads a field that controls no access, so that an unresolved reference disables nothing else.</summary>
     /// <returns>The value, or null if one of its references cannot be resolved.</returns>
@@ -71,6 +75,8 @@ internal sealed class PolicyContext(string kind, ObjectMeta metadata, TrackedObj
     /// <summary>Records that a referenced Secret or ConfigMap is unusable.</summary>
     public void RejectReference(string detail, string remedy) =>
         referenceErrors.Add(RoutingReason.InvalidReference.ToDiagnostic(detail, remedy));
+
+    public void Warn(Diagnostic warning) => warnings.Add(warning);
 
     public ObjectKey GetKey(string? ns, string name) => new(ns ?? metadata.Key.Namespace, name);
 
@@ -98,7 +104,7 @@ internal sealed class PolicyContext(string kind, ObjectMeta metadata, TrackedObj
         var (certificate, error) =
             ListenerCertificate.Resolve(Owner, reference, field, RoutingReason.InvalidCertificateRef, objects);
         if (error is not null)
-            referenceErrors.Add(error.AtField(field));
+            (certificate is null ? referenceErrors : warnings).Add(error.AtField(field));
         return certificate;
     }
 

@@ -231,13 +231,28 @@ public sealed class MigrateClassSafetyTests
     [Theory]
     [InlineData("shop.example", "stopsWorking", "^$")]
     [InlineData("other.example", "setting", "does not cover host shop.example")]
-    [InlineData(null, "stopsWorking", "does not contain a usable certificate")]
+    [InlineData(null, "stopsWorking", "tls.crt has no PEM block")]
     public async Task Certificates_in_a_cluster_are_parsed(string? host, string impact, string pattern)
     {
         await using var api = await RecordedApiServer.StartAsync("healthy");
         var data = host is null ? "data: {tls.crt: YQ==, tls.key: YQ==}" : CreateKeyPair(host);
         api.Add($"{{kind: Secret, metadata: {{name: site, namespace: edge}}, {data}}}")
             .Add($"{CreateIngress("nginx")}\n  tls: [{{hosts: [shop.example], secretName: site}}]");
+        var run = await RecordedCli.RunAsync(api, "migrate -o json");
+        Assert.Matches(pattern, GetLosses(run.Output, impact));
+    }
+
+    [Theory]
+    [InlineData("$1$$ysVNzQc4CTMkp5daOdZ.3/", "stopsWorking", "^$")]
+    [InlineData("!", "stopsWorking", "^$")]
+    [InlineData("!", "setting", "locked user in line 2")]
+    [InlineData("dvL1LEtfLNzOk", "stopsWorking", "unsupported or damaged hash in line 2")]
+    public async Task User_who_loses_the_login_is_reported(string hash, string impact, string pattern)
+    {
+        await using var api = await RecordedApiServer.StartAsync("healthy");
+        var file = Encode($"ann:{{PLAIN}}secret\nbob:{hash}");
+        api.Add($"{{kind: Secret, metadata: {{name: users, namespace: edge}}, data: {{auth: {file}}}}}")
+            .Add(CreateIngress("nginx", $"{Nginx}auth-type: basic, {Nginx}auth-secret: users"));
         var run = await RecordedCli.RunAsync(api, "migrate -o json");
         Assert.Matches(pattern, GetLosses(run.Output, impact));
     }

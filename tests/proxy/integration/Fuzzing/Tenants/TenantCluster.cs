@@ -119,7 +119,7 @@ internal sealed class TenantCluster
             FindTlsSecret = key => FindTlsSecret(key) is { } found ? new TlsSecret(found.Certificate) : null,
             GetTlsSecretSize = key => FindTlsSecret(key)?.CertificateBytes ?? 0,
             FindCaBundleText = FindCaBundle,
-            FindCaCertificates = FindCaBundle,
+            FindCaCertificates = key => FindCaBundle(key) is { } pem ? new CaBundle(pem) : null,
             FindSecretContent = FindContent,
             FindConfigMapContent = FindContent,
             FindProxyPort = AllocateProxyPort,

@@ -55,7 +55,9 @@ internal sealed record CertificateVerdict(ChainState State, string Issuer)
         var certificates = new X509Certificate2Collection();
         try
         {
-            certificates.ImportFromPem(Encoding.ASCII.GetString(Convert.FromBase64String(base64)));
+            // The parser would skip a certificate that follows a byte order mark.
+            var text = Encoding.UTF8.GetString(Convert.FromBase64String(base64));
+            certificates.ImportFromPem(text.Replace('\uFEFF', ' '));
         }
         catch (CryptographicException)
         {

@@ -1,12 +1,11 @@
-using System.Text;
-using System.Text.Unicode;
+using Clarion.Routing.Snapshots;
 
 namespace Clarion.Proxy.Filters.Access.BasicAuth;
 
 /// <summary>The user name and the password of a request (RFC 7617, section 2).</summary>
 internal sealed class BasicCredentials
 {
-    /// <summary>The limit on the decoded credentials. The cost of APR1 grows with the password's length.</summary>
+    /// <summary>The limit on the decoded credentials. The cost of a hash can grow with the password.</summary>
     private const int MaxBytes = 512;
 
     public required string User { get; init; }
@@ -23,11 +22,11 @@ internal sealed class BasicCredentials
         var decoded = buffer[..length];
         var colon = decoded.IndexOf((byte)':');
         // bcrypt repeats a password with NUL as the separator, so "a\0a" would match the hash of "a".
-        if (colon < 0 || decoded.Contains((byte)0) || !Utf8.IsValid(decoded[..colon]))
+        if (colon < 0 || decoded.Contains((byte)0))
             return null;
         return new BasicCredentials
         {
-            User = Encoding.UTF8.GetString(decoded[..colon]),
+            User = BasicAuthRule.GetUserKey(decoded[..colon]),
             Password = decoded[(colon + 1)..].ToArray(),
         };
     }

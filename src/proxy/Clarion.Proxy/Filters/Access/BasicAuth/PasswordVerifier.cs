@@ -150,9 +150,9 @@ internal sealed partial class PasswordVerifier : IPolicyState
     }
 
     [LoggerMessage(1531, LogLevel.Warning,
-        "Policy {Policy} rejects user {User}, because the password hash is not APR1, SHA, or bcrypt with a cost of at "
-        + "most {MaxCost}. Create the hash again with htpasswd -B")]
-    private static partial void LogUnsupportedHash(ILogger logger, string policy, string user, int maxCost);
+        "Policy {Policy} rejects user {User}, because the password hash is unsupported or too expensive. Create the "
+        + "hash again with htpasswd -B")]
+    private static partial void LogUnsupportedHash(ILogger logger, string policy, string user);
 
     /// <summary>A request that repeats a guess takes no token, so nothing would limit how many are delayed.</summary>
     private static async ValueTask<PasswordResult> JoinAsync(Task<PasswordResult> verification) =>
@@ -167,10 +167,11 @@ internal sealed partial class PasswordVerifier : IPolicyState
         if (SelectHash(rule, credentials.User) is not { } hash)
             return false;
         var isKnownUser = rule.Users.ContainsKey(credentials.User);
-        if (isKnownUser && !PasswordHashes.IsSupported(hash) && !Interlocked.Exchange(ref hasLoggedHash, true))
-            LogUnsupportedHash(state.Logger, policy, credentials.User, PasswordHashes.MaxBcryptCost);
-        var isMatch = PasswordHashes.Verify(credentials.Password, hash);
-        return isMatch && isKnownUser;
+        if (HtpasswdHash.Parse(hash) is { IsTooExpensive: false } parsed)
+            return PasswordHashes.Verify(credentials.Password, parsed) && isKnownUser;
+        if (isKnownUser && !Interlocked.Exchange(ref hasLoggedHash, true))
+            LogUnsupportedHash(state.Logger, policy, credentials.User);
+        return false;
     }
 
     private PasswordResult Complete(bool isValid, UInt128 digest, LimitedClient client, LimitedClient userAtClient)

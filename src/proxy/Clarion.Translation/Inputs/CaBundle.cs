@@ -1,0 +1,5 @@
+namespace Clarion.Translation.Inputs;
+
+/// <summary>The result of parsing CA certificates. Exactly one of the values is null.</summary>
+/// <param name="Pem">The certificates, without any other text.</param>
+public sealed record CaBundle(string? Pem, PemProblem? Problem = null);
