@@ -41,7 +41,8 @@ internal sealed class ManifestValidator(string clarionNamespace)
                 "Clarion ignores FRRConfigurations and does not install received routes",
                 "See https://clarion-lb.dev/guides/migrate-from-metallb/.")));
         findings.AddRange(objects.SelectMany(ForeignAnnotationValidator.ValidateGateway));
-        var secrets = objects.Where(manifest => manifest is { Kind: "Secret", ApiVersion: "v1" });
+        var secrets = objects.Where(manifest => manifest is { Kind: "Secret", ApiVersion: "v1" }).ToList();
+        findings.AddRange(secrets.SelectMany(TlsSecretValidator.Validate));
         findings.AddRange(ReferenceValidator.Validate([.. validObjects, .. secrets]));
         return [.. findings.Where(
             finding => !finding.IsFromCelRule || !findings.Any(other => Supersedes(other, finding)))];

@@ -37,7 +37,8 @@ internal sealed class ValidateCommand : DocumentedCommand
             + "reported as an error would not take effect. The exit code is 1 if there are errors.",
             "Gateway API objects, Ingresses and TrafficPolicies are translated as in the gateway controller. Secrets, "
             + "and other referenced objects that are not in the files, are assumed to be valid. The output lists them "
-            + "under \"Not checked\", together with every kind that the command does not validate.",
+            + "under \"Not checked\", together with every kind that the command does not validate. A TLS Secret "
+            + "whose PEM text is unusable gets a warning.",
         ];
         Add(files);
         Add(output);

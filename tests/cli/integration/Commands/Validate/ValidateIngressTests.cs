@@ -1,5 +1,7 @@
 using Clarion.CommandLine;
 using Clarion.Output;
+using Clarion.Tests.Integration.Commands.Migrate;
+using Clarion.Tests.Integration.Proxy;
 
 namespace Clarion.Tests.Integration.Commands.Validate;
 
@@ -112,6 +114,30 @@ public sealed class ValidateIngressTests
 
         Assert.Equal(exitCode, run.ExitCode);
         Assert.Contains("Helm value multiTenancy", run.Output);
+    }
+
+    [Theory]
+    [InlineData("data", "valid", "0 errors, 0 warnings")]
+    [InlineData("data", "placeholder", "0 errors, 0 warnings")]
+    [InlineData("data", "other", "tls.key does not match the certificate")]
+    [InlineData("stringData", "valid", "tls.crt is base64-encoded twice")]
+    public async Task TLS_Secret_with_PEM_text_is_checked(string field, string keyKind, string expected)
+    {
+        using var authority = new TestCertificateAuthority();
+        var (chain, validKey) = authority.Issue("a.example");
+        var key = keyKind switch
+        {
+            "valid" => validKey,
+            "other" => authority.Issue("b.example").Key,
+            _ => keyKind,
+        };
+
+        var run = await ValidateAsync(
+            "{apiVersion: v1, kind: Secret, type: kubernetes.io/tls, metadata: {name: site}, "
+                + $"{field}: {{tls.crt: {ClassScenarios.Encode(chain)}, tls.key: {ClassScenarios.Encode(key)}}}}}");
+
+        Assert.Contains(expected, run.Output);
+        Assert.Equal(ExitCode.Success, run.ExitCode);
     }
 
     private static string CreateIngress(string className, string annotations) => $$"""
