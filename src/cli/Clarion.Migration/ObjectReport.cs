@@ -128,10 +128,6 @@ public sealed class ObjectReport(InputObject input)
     internal void Fold(LostSetting effect, ObjectReport origin, LostSetting cause) =>
         Lost[Lost.IndexOf(effect)] = effect with { Id = cause.Id, Cause = origin.Input };
 
-    /// <summary>Adds the value in question to the detail of a loss, on one line.</summary>
-    internal static string AppendValue(string detail, string value) =>
-        $"{detail} The value is {UserText.Quote(value.Trim().ReplaceLineEndings(" "))}.";
-
     /// <summary>Reports each field that is set and that the caller does not handle.</summary>
     internal void LoseOtherFields(JsonObject? value, string path, params IReadOnlyList<string> handled)
     {

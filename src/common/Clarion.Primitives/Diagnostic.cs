@@ -17,6 +17,9 @@ namespace Clarion.Primitives;
 /// </param>
 public sealed record Diagnostic(ReasonText Reason, string? Detail = null)
 {
+    /// <summary>The detail without the credentials of its URLs, so that no output can contain them.</summary>
+    public string? Detail { get; init => field = Redact(value); } = Redact(Detail);
+
     /// <summary>The reason code, such as <c>InvalidAddresses</c>.</summary>
     public string Code => Reason.Code;
 
@@ -69,6 +72,8 @@ public sealed record Diagnostic(ReasonText Reason, string? Detail = null)
 
     /// <summary>Returns the object, the field, the detail and the fix in one line.</summary>
     public override string ToString() => DiagnosticText.Format(this, DiagnosticPrefix.SubjectAndField);
+
+    private static string? Redact(string? detail) => detail is null ? null : UrlCredentials.RemoveAll(detail);
 }
 
 /// <summary>The severity of a <see cref="Diagnostic"/>, most severe first.</summary>

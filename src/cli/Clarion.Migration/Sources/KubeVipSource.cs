@@ -183,7 +183,9 @@ internal sealed class KubeVipSource : IMigrationSource
         }
         else if (key != "search-order" || value?.ToString() == "desc")
         {
-            report.Lose(field, $"Clarion has no equivalent of {key}: {value}.", "Check that you do not need it.");
+            // The value of an unknown key can be a password.
+            var setting = key == "search-order" ? $"{key}: {value}" : key;
+            report.Lose(field, $"Clarion has no equivalent of {setting}.", "Check that you do not need it.");
         }
     }
 

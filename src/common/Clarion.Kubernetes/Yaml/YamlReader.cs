@@ -164,7 +164,7 @@ internal sealed class YamlReader(
     private JsonNode? Expand(AnchorAlias alias, int depth)
     {
         if (!anchors.TryGetValue(alias.Value, out var anchor))
-            throw CreateException(alias, $"alias *{alias.Value} has no anchor before it");
+            throw CreateException(alias, "the alias has no anchor before it; quote a value that starts with *");
         CountCopy(alias, anchor.Value, depth);
         return anchor.Value?.DeepClone();
     }

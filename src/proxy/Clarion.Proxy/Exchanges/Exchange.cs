@@ -54,7 +54,7 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// <summary>The client's credentials for authorization servers. <see cref="Headers"/> omits them.</summary>
     public StringValues ProxyAuthorization => ReceivedHeaders.ProxyAuthorization;
 
-    /// <summary>The received headers that need <see cref="GatewayPort.AllowsUnderscores"/>, or null.</summary>
+    /// <summary>The received headers that depend on <see cref="HeaderNamePolicies"/>, or null.</summary>
     public List<RequestHeader>? UnderscoreHeaders { get; set; }
 
     /// <summary>The framing of the request's body. Later changes to the headers do not affect it.</summary>

@@ -48,7 +48,8 @@ internal static class HealthProbe
         CancellationToken cancellationToken)
     {
         if (!path.StartsWith('/') || path.Any(character => character is <= ' ' or '\x7f'))
-            return new Failure(FailureCause.InvalidBackend, $"The health check has the invalid path \"{path}\".");
+            return new Failure(
+                FailureCause.InvalidBackend, $"The health check has the invalid path {UserText.QuoteUrl(path)}.");
         var sharedUpstream = snapshot.GetUpstream(target.Backend, target.ClientCertificate);
         var host = sharedUpstream.Hostname ?? snapshot.GetEndpoints(target.Backend).Dns?.Target.Host;
         // The clients of a passthrough route verify the certificate, and the proxy has no CA for it.
@@ -69,7 +70,9 @@ internal static class HealthProbe
             var status = (int)response.StatusCode;
             return status is >= 200 and < 400
                 ? null
-                : new Failure(FailureCause.UpstreamStatus, $"The endpoint responded to {path} with status {status}.");
+                : new Failure(
+                    FailureCause.UpstreamStatus,
+                    $"The endpoint responded to {UrlCredentials.Remove(path)} with status {status}.");
         }
         finally
         {

@@ -187,6 +187,7 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
             return exchange.RejectAsync(StatusCodes.Status404NotFound, LocalReplyReason.NoRoute);
         if (port.Protocol == PortProtocol.Tls && IsMisdirected(grant, port, table, listener))
             return exchange.RejectAsync(StatusCodes.Status421MisdirectedRequest, LocalReplyReason.Misdirected);
+        RequestSanitizer.AddUnderscoreHeaders(exchange, listener);
         exchange.RoutableRequest = exchange.RoutableRequest.ForListener(listener);
         if (exchange.RoutableRequest.LeavesNginxRoot)
             return exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest);

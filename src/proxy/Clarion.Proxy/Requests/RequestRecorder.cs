@@ -50,11 +50,11 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
     /// <summary>Counts a request whose backend would get another header with <c>allowUnderscores</c>.</summary>
     private void RecordDroppedHeader(Exchange exchange)
     {
-        if (exchange is not { UnderscoreHeaders: { } headers, Rule: { } rule, Port.AllowsUnderscores: false })
+        if (exchange is not { UnderscoreHeaders: { } headers, Rule: { } rule, Listener: { } listener })
             return;
         foreach (var (name, _, _) in headers)
         {
-            if (exchange.Headers[name].Count > 0)
+            if (exchange.Headers[name].Count > 0 || HeaderNamePolicies.Accepts(exchange.Port, listener, name.Text))
                 continue;
             var key = new FailureKey(FailureKey.GetKind(rule), rule.Route, Reason: "", Cause: "");
             var shortName = name.Text[..Math.Min(name.Text.Length, MaxHeaderNameLength)];

@@ -2,6 +2,8 @@ using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Forwarding;
 using Clarion.Proxy.Protocols.Http;
+using Clarion.Routing.Matching;
+using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 
@@ -64,16 +66,9 @@ internal static class RequestSanitizer
     {
         var port = exchange.Port;
         var headers = exchange.Headers;
-        if (port.AllowsUnderscores && exchange.UnderscoreHeaders is { } underscoreHeaders)
-        {
-            foreach (var header in underscoreHeaders)
-                headers.TryAdd(header.Name.Text, header.Values);
-        }
-
         exchange.Upgrade = ProtocolUpgrade.Read(exchange);
         exchange.Upgrade?.SetRequestHeaders();
         var isTrusted = ForwardedHeaders.AreTrusted(exchange);
-        // A trusted proxy overwrites only the exact spelling, and passes its client's other spellings through.
         if (port.ClientIPHeader is { } name && HeaderName.Get(name).IsAcceptedFromClients)
             headers[name] = isTrusted ? exchange.ReceivedHeaders[name] : default;
         ForwardedHeaders.Add(exchange);
@@ -81,6 +76,24 @@ internal static class RequestSanitizer
         {
             var (chain, scheme) = ClientIPHeader.Read(exchange.ReceivedHeaders, port);
             ForwardedHeaders.AppendToChain(exchange, chain, scheme);
+        }
+    }
+
+    /// <summary>
+    /// Adds the <see cref="Exchange.UnderscoreHeaders"/> that a listener accepts. None replaces another spelling, and
+    /// the filters that set or remove a header run later.
+    /// </summary>
+    public static void AddUnderscoreHeaders(Exchange exchange, GatewayListener listener)
+    {
+        if (exchange.UnderscoreHeaders is not { } headers)
+            return;
+        var port = exchange.Port;
+        foreach (var (name, values, _) in headers)
+        {
+            // A trusted proxy overwrites only the exact spelling, and passes its client's other spellings through.
+            if (HeaderNamePolicies.Accepts(port, listener, name.Text)
+                && !CanonicalHeaderName.Comparer.Equals(name.Canonical, port.ClientIPHeader))
+                exchange.Headers.TryAdd(name.Text, values);
         }
     }
 

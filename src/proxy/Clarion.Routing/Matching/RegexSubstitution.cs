@@ -114,7 +114,7 @@ public sealed class RegexSubstitution
         var (template, templateError) = TargetTemplate.Parse(text, captureCount, isRedirect);
         var field = isRedirect ? "location" : "replacement";
         if (template is null)
-            return (null, $"The {field} {UserText.Quote(text)} {templateError}.");
+            return (null, $"The {field} {UserText.QuoteUrl(text)} {templateError}.");
         return (new RegexSubstitution(new CapturingPattern(root, captureCount), template), null);
     }
 

@@ -124,7 +124,10 @@ public sealed record GatewayPort(
     /// </summary>
     public int? MaxHeaderBytes { get; init; }
 
-    /// <summary>Whether request headers are accepted if their names have other punctuation than hyphens.</summary>
+    /// <summary>
+    /// Whether request headers are accepted if their names have other punctuation than hyphens. A host can override
+    /// that (<see cref="HeaderNamePolicies"/>).
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool AllowsUnderscores { get; init; }
 }

@@ -144,7 +144,9 @@ internal sealed class BackendTlsPolicyState
                 .OrderBy(entry => entry.Key, StringComparer.Ordinal)
             where option is not { Key: VerifyOption, Value: "none" }
             select RoutingReason.SettingIgnored.ToDiagnostic(
-                $"Option {UserText.Quote(option.Key)} with value {UserText.Quote(option.Value)} has no effect.",
+                option.Key == VerifyOption
+                    ? $"Option {VerifyOption} cannot be {UserText.Quote(option.Value)}, so it has no effect."
+                    : $"Option {UserText.Quote(option.Key)} has no effect.",
                 $"Remove it. The only supported option is {VerifyOption}: none.");
         var targets =
             from target in policy.Spec.TargetRefs

@@ -33,7 +33,7 @@ internal static class FilterCombinations
         if (FindVariable(path) is { } variable)
         {
             return RuleDiagnostics.Create(
-                $"has replacement path {UserText.Quote(path)}, but {variable} is not replaced, because Gateway API "
+                $"has replacement path {UserText.QuoteUrl(path)}, but {variable} is not replaced, because Gateway API "
                     + "has no capture groups or variables",
                 "Use a PathPrefix match with ReplacePrefixMatch, or write a literal dollar sign as %24.");
         }

@@ -158,9 +158,13 @@ internal static class RuleValidator
 
         if (ParsedExpression.Get(match.Value).Error is not { } cause)
             return null;
+
+        // The value of a header or a query parameter can be an API key.
+        var subject = match.Name == "path"
+            ? $"regular expression {UserText.Quote(match.Value)}"
+            : $"a regular expression for {UserText.Quote(match.Name)}";
         return RuleDiagnostics.Create(
-            $"has regular expression {UserText.Quote(match.Value)}, which {cause}",
-            "Correct or simplify the expression, using RE2 syntax.");
+            $"has {subject}, which {cause}", "Correct or simplify the expression, using RE2 syntax.");
     }
 
     private static Diagnostic? ValidateHeaderModifiers(HttpRouteFilter filter)
@@ -201,12 +205,12 @@ internal static class RuleValidator
         {
             var policyField = filter.UrlRewrite is null ? "regexRedirect" : "regexRewrite";
             return RuleDiagnostics.Create(
-                $"has replacement path {UserText.Quote(invalidPath)}, but the filter cannot set a query with \"?\"",
+                $"has replacement path {UserText.QuoteUrl(invalidPath)}, but the filter cannot set a query with \"?\"",
                 $"Replace the filter with spec.{policyField} in a TrafficPolicy for the rule, which can set a query.");
         }
 
         return RuleDiagnostics.Create(
-            $"has a filter with invalid path {UserText.Quote(invalidPath)}",
+            $"has a filter with invalid path {UserText.QuoteUrl(invalidPath)}",
             "Percent-encode the characters that are not allowed in a URL path.");
     }
 

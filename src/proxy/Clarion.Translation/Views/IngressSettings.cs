@@ -103,7 +103,7 @@ internal static class IngressSettings
             entry => entry.Key, StringComparer.Ordinal))
         {
             if (prefixes.Any(prefix => name.StartsWith(NginxAnnotations.Prefix + prefix, StringComparison.Ordinal)))
-                values[name[NginxAnnotations.Prefix.Length..]] = PolicyRedactor.RedactUrls(value);
+                values[name[NginxAnnotations.Prefix.Length..]] = UrlCredentials.Remove(value);
         }
 
         if (values.Count == 0)

@@ -1,16 +1,16 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
 using Clarion.Api;
 using Clarion.Api.Policies;
+using Clarion.Translation.Policies.Reading;
 
 namespace Clarion.Translation.Views;
 
 /// <summary>Removes the credentials that can be written into the settings of a policy instead of a Secret.</summary>
-public static partial class PolicyRedactor
+public static class PolicyRedactor
 {
-    /// <summary>The placeholder for a redacted value.</summary>
-    public const string Placeholder = "(removed)";
+    /// <summary>The fields with a URL, or with a path that can have a query.</summary>
+    public static IReadOnlyList<string> UrlFields { get; } = ["url", "signInURL", "location", "path", "replacement"];
 
     /// <summary>Returns the redacted spec of a policy as JSON.</summary>
     public static JsonObject GetSpec(TrafficPolicy policy)
@@ -20,34 +20,29 @@ public static partial class PolicyRedactor
         return spec;
     }
 
-    /// <summary>Redacts the values of request headers, inline bodies and parts of URLs in place.</summary>
-    public static void RedactSpec(JsonNode? node, bool isRequestHeader = false)
+    /// <summary>Redacts the values of headers, inline bodies and parts of URLs in place.</summary>
+    public static void RedactSpec(JsonNode? node)
     {
         foreach (var item in node as JsonArray ?? [])
-            RedactSpec(item, isRequestHeader);
+            RedactSpec(item);
         if (node is not JsonObject mapping)
             return;
         foreach (var (name, value) in mapping.ToList())
         {
-            if (name == "inline" || (isRequestHeader && name == "value"))
-                mapping[name] = Placeholder;
-            else if (value?.GetValueKind() == JsonValueKind.String)
-                mapping[name] = RedactUrls(value.ToString());
+            if (name is "inline" or "value")
+                mapping[name] = UrlCredentials.Placeholder;
+            else if (name is "remove" or "requestHeaders" && value is JsonArray names)
+                mapping[name] = new JsonArray([.. names.Select(RedactHeaderName)]);
+            else if (value?.GetValueKind() != JsonValueKind.String)
+                RedactSpec(value);
+            else if (name is "name" or "header")
+                mapping[name] = RedactHeaderName(value);
+            else if (UrlFields.Contains(name))
+                mapping[name] = UrlCredentials.Remove(value.ToString());
             else
-                RedactSpec(value, isRequestHeader || name == "request");
+                mapping[name] = UrlCredentials.RemoveAll(value.ToString());
         }
     }
 
-    /// <summary>Redacts the URLs in the text of a diagnostic.</summary>
-    public static Diagnostic Redact(Diagnostic diagnostic) =>
-        diagnostic with { Detail = RedactUrls(diagnostic.Message), Fix = RedactUrls(diagnostic.Fix) };
-
-    /// <summary>Redacts the user information and the query of each HTTP or HTTPS URL in a text.</summary>
-    public static string RedactUrls(string text) => UrlCredentialsPattern().Replace(text, Placeholder);
-
-    /// <remarks>Without an explicit timeout, the generated code reads a default from the process.</remarks>
-    [GeneratedRegex(
-        """(?<=https?://)[^/\s"]+(?=@)|(?<=https?://[^\s"?]{1,2048}\?)[^\s"]+""", RegexOptions.None,
-        matchTimeoutMilliseconds: -1)]
-    private static partial Regex UrlCredentialsPattern();
+    private static JsonNode RedactHeaderName(JsonNode? name) => ValueReader.RedactHeaderName($"{name}");
 }

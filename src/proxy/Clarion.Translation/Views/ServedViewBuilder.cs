@@ -72,8 +72,8 @@ public static class ServedViewBuilder
     }
 
     private static ServedProblem DescribeProblem(Diagnostic diagnostic) => new(
-        diagnostic.Code, PolicyRedactor.RedactUrls(diagnostic.Message), PolicyRedactor.RedactUrls(diagnostic.Fix),
-        diagnostic.Severity, diagnostic.Effect, diagnostic.Field, diagnostic.Related);
+        diagnostic.Code, diagnostic.Message, diagnostic.Fix, diagnostic.Severity, diagnostic.Effect, diagnostic.Field,
+        diagnostic.Related);
 
     private static ServedBackend DescribeBackend(IReadOnlyList<string> endpoints) =>
         ExternalEndpoint.Find(endpoints) is { } external

@@ -41,6 +41,20 @@ public sealed class SnippetTests : AnnotationTest
         Assert.Empty(Cluster.GetProblems("a/site"));
     }
 
+    [Theory]
+    [InlineData("configuration-snippet=return 200 a;", "text/html")]
+    [InlineData("configuration-snippet=return 200 a; default_type application/json;", "application/json")]
+    [InlineData("server-snippet=default_type text/plain; location / { return 200 a; }", "text/plain")]
+    [InlineData("server-snippet=default_type text/plain;|configuration-snippet=return 200 a;", "text/plain")]
+    public async Task Returned_text_has_the_default_type(string snippets, string expected)
+    {
+        PutSite(snippets.Split('|'));
+
+        using var response = await SendAsync($"{Url}a");
+
+        Assert.Equal(expected, response.Content.Headers.ContentType?.MediaType);
+    }
+
     [Fact]
     public async Task Added_header_is_in_a_fixed_redirect_but_not_in_the_redirect_to_a_sign_in_page()
     {

@@ -29,7 +29,7 @@ public sealed class ConditionMessageTests
         var rewrite = new HttpUrlRewrite(Path: new HttpPathModifier("ReplaceFullPath", "/app?view=a"));
         AddRoute(CreateBackendRule("web") with { Filters = [new HttpRouteFilter("URLRewrite", UrlRewrite: rewrite)] });
         Assert.Equal(
-            "rules[0] has replacement path \"/app?view=a\", but the filter cannot set a query with \"?\". "
+            "rules[0] has replacement path \"/app?(removed)\", but the filter cannot set a query with \"?\". "
                 + "Replace the filter with spec.regexRewrite in a TrafficPolicy for the rule, which can set a query.",
             GetRouteMessage("Accepted"));
     }

@@ -194,7 +194,10 @@ internal sealed class IngressSource : IMigrationSource
         var diagnostic = problem.Diagnostic;
         return info?.Support == AnnotationSupport.Supported
             ? diagnostic
-            : diagnostic with { Detail = ObjectReport.AppendValue(diagnostic.Message, problem.Value) };
+            : diagnostic with
+            {
+                Detail = SettingValues.Append(diagnostic.Message, problem.Annotation, problem.Value, info is not null),
+            };
     }
 
     private static bool NeedsPermission(Diagnostic problem) => problem
@@ -246,8 +249,9 @@ internal sealed class IngressSource : IMigrationSource
                 continue;
             }
 
+            var detail = $"Clarion ignores the unknown annotation {name}.";
             candidate.Report.Lose($"metadata.annotations[{name}]",
-                ObjectReport.AppendValue($"Clarion ignores the unknown annotation {name}.", $"{value}"),
+                SettingValues.Append(detail, name, $"{value}", isKnown: false),
                 "Check that the tool that reads it does not restrict access.", LossImpact.NotChecked);
         }
     }

@@ -78,7 +78,7 @@ internal sealed class NginxArguments
     private (LossImpact Impact, string Detail, string Fix)? FindDifference(string name, string value) => name switch
     {
         _ when Converted.Contains(name) && value.Contains('$', StringComparison.Ordinal) => (
-            LossImpact.NotChecked, $"The value \"{value}\" depends on a variable.",
+            LossImpact.NotChecked, $"The value {UserText.QuoteUrl(value)} depends on a variable.",
             "Replace the variable with its value, or run the command on the cluster."),
         _ when Converted.Contains(name) => null,
         "watch-namespace" or "watch-namespace-selector" or "default-backend-service" when value.Length == 0 => null,

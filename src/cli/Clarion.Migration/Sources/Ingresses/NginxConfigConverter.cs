@@ -181,8 +181,9 @@ internal sealed class NginxConfigConverter(
         var settings = Parse(
             ("auth-url", reader.Take(Key)), ("auth-signin", reader.Take("global-auth-signin")),
             ("auth-response-headers", reader.Take("global-auth-response-headers")));
-        if (reader.Take(Key) is not { } text)
+        if (reader.Take(Key) is not { } url)
             return null;
+        var text = UrlCredentials.Remove(url);
         if (settings.FailsClosed || settings.ExternalAuth is not { Url: { UsesTls: false, Service: { } service } } auth)
         {
             var cause = settings.Problems.Count > 0
@@ -311,7 +312,7 @@ internal sealed class NginxConfigConverter(
             }
 
             // Backends may trust a request header that nginx overwrites, and a client could now set that header.
-            reader.Lose(key, $"Header {name} is empty or has an nginx variable: \"{value}\".",
+            reader.Lose(key, $"Header {name} is empty or has an nginx variable.",
                 "Remove the header or give it a fixed value in headers of the TrafficPolicy.",
                 key == "proxy-set-headers" ? LossImpact.AccessControl : LossImpact.Setting);
         }

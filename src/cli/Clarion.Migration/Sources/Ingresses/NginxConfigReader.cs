@@ -69,10 +69,10 @@ internal sealed class NginxConfigReader(NginxInstallation installation, ObjectRe
             var text = Format(value);
             if (NginxConfigKeys.Classify(key, text) is not var (impact, detail, fix))
                 report.Notes.Add($"ingress-nginx v1.15 ignores the unknown key {key} too, so you can remove it.");
-            else if (impact == LossImpact.Tuning || key.EndsWith(".yaml", StringComparison.Ordinal))
+            else if (impact == LossImpact.Tuning)
                 Lose(key, detail, fix, impact);
             else
-                Lose(key, ObjectReport.AppendValue(detail, text), fix, impact);
+                Lose(key, SettingValues.Append(detail, key, $"{value}", impact != LossImpact.NotChecked), fix, impact);
         }
     }
 

@@ -9,11 +9,11 @@ namespace Clarion.Migration.Sources.Ingresses;
 /// <summary>Reports the results of a <see cref="SiteProbe"/> on the entries that have the cause and the fix.</summary>
 internal static class OutageReporter
 {
-    /// <summary>The annotations without which requests get a response, but from or for another URL.</summary>
+    /// <summary>The annotations without which a response, or its cookie, is from or for another URL.</summary>
     private static readonly string[] UrlAnnotations =
     [
         "permanent-redirect", "temporal-redirect", "rewrite-target", "app-root", "auth-signin", "upstream-vhost",
-        "proxy-redirect-from", "proxy-redirect-to",
+        "proxy-redirect-from", "proxy-redirect-to", "proxy-cookie-domain", "proxy-cookie-path",
     ];
 
     /// <summary>Marks the problems and differences of an Ingress that change the responses to some requests.</summary>

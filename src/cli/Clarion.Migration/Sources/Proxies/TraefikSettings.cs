@@ -26,8 +26,12 @@ internal static class TraefikSettings
     {
         foreach (var setting in settings.Where(IsEntryPointMiddleware))
         {
+            // A command line or a script can have other options, with credentials.
+            var words = setting.Value.Split(' ', '\n');
+            var options = words.Where(word => IsMiddlewareOption(Split(word))).ToList();
+            var middleware = options.Count > 0 ? string.Join(' ', options) : setting.Value;
             report.Lose(setting.Path,
-                $"Traefik applies the middleware {UserText.Quote(setting.Value)} to every route of an entry point. "
+                $"Traefik applies the middleware {UserText.Quote(middleware)} to every route of an entry point. "
                     + "Clarion would serve those routes without it.",
                 "Put the equivalent in a TrafficPolicy for the Gateway or the IngressClass before you move a site.",
                 LossImpact.AccessControl);

@@ -3,7 +3,6 @@ using Clarion.Api.Meta;
 using Clarion.Commands.Bgp;
 using Clarion.Commands.Layer2;
 using Clarion.Placement.Reasons;
-using Clarion.Translation.Views;
 
 namespace Clarion.Commands.Dashboard;
 
@@ -64,7 +63,7 @@ internal static class DetailTables
                    ObjectCells.CreateLink(
                        $"{involvedObject.Kind}/{new ObjectKey(involvedObject.Namespace ?? "", involvedObject.Name)}"),
                    ((Cell)item.Reason).WithTone(item.Type == "Warning" ? Tone.Warning : Tone.Plain),
-                   PolicyRedactor.RedactUrls(item.Message),
+                   RecordedText.Redact(item.Message),
                },
         ])
     {

@@ -32,8 +32,9 @@ internal sealed class DiagCommand : DocumentedCommand
             "The archive contains Kubernetes objects, Events, the logs of Clarion's pods, version information, the "
             + "output of the inspection commands and the state of the speakers.",
             "The archive contains no Secrets. Passwords in BGPPeers, the legacy ConfigMap and environment variables "
-            + "are redacted, as are third-party annotations and the request headers in TrafficPolicies. Names, "
-            + "addresses and labels are kept, so review the archive before you share it.",
+            + "are redacted, as are third-party annotations, the arguments of snippets, the header values in "
+            + "TrafficPolicies, and the user information and queries of URLs. Names, addresses, paths and labels are "
+            + "kept, so review the archive before you share it.",
             "The exit code is 1 if some data could not be collected. The archive is still written and lists what is "
             + "missing.",
         ];

@@ -2,10 +2,10 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Clarion.Api.Vocabulary;
 using Clarion.Kubernetes.Yaml;
 using Clarion.Translation.Ingresses.Nginx;
-using Clarion.Translation.Views;
 
 namespace Clarion.Commands.Diag;
 
@@ -13,10 +13,10 @@ namespace Clarion.Commands.Diag;
 /// Redacts secrets from a support bundle. Secrets are never collected, but passwords can also appear in BGPPeers, the
 /// legacy ConfigMap, pod environment variables and annotations that hold a plain or encoded copy of an object.
 /// </summary>
-internal sealed class Redactor
+internal sealed partial class Redactor
 {
     /// <summary>The placeholder for a redacted value.</summary>
-    public const string Placeholder = PolicyRedactor.Placeholder;
+    public const string Placeholder = UrlCredentials.Placeholder;
 
     /// <summary>
     /// The minimum length for a secret to be redacted from all other text as well. A shorter secret could be part of
@@ -27,7 +27,7 @@ internal sealed class Redactor
     /// <summary>The prefix of Clarion's environment variables, which hold no secrets and help with diagnosis.</summary>
     private const string ClarionVariablePrefix = "METALLB_";
 
-    private static readonly string[] SecretFields = ["password", "token", "secretkey", "stringData"];
+    private static readonly string[] SecretFields = ["token", "secretkey", "stringData"];
     private static readonly string[] SecretNameParts = ["PASS", "SECRET", "TOKEN", "KEY"];
 
     private readonly HashSet<string> knownSecrets = new(StringComparer.Ordinal);
@@ -57,8 +57,11 @@ internal sealed class Redactor
     {
         foreach (var secret in knownSecrets.OrderByDescending(value => value.Length))
             text = text.Replace(secret, Placeholder, StringComparison.Ordinal);
-        return PolicyRedactor.RedactUrls(text);
+        return UrlCredentials.RemoveAll(text);
     }
+
+    /// <summary>Removes the queries from the request targets in a log, because clients put tokens there.</summary>
+    public static string RedactLog(string text) => LoggedQueryPattern().Replace(text, $"${{1}}{Placeholder}");
 
     /// <summary>
     /// Redacts a YAML document and drops its comments. If the text is not valid YAML, returns only a comment with the
@@ -72,6 +75,14 @@ internal sealed class Redactor
         return YamlText.Write(root);
     }
 
+    /// <summary>The legacy ConfigMap has no schema, so the name of its password field can be misspelled.</summary>
+    private static bool IsSecretField(string name) => SecretFields.Contains(name)
+        || (name.Contains("passw", StringComparison.OrdinalIgnoreCase) && name != "passwordSecret");
+
+    /// <summary>Matches the field of the access log, and the message about a failed health check.</summary>
+    [GeneratedRegex("""("target":"[^"?]*\?)(?:[^"\\]|\\.)+|(?<1>responded to /[^\s?]*\?)\S+""")]
+    private static partial Regex LoggedQueryPattern();
+
     private void RedactObject(JsonObject mapping)
     {
         mapping.Remove("managedFields");
@@ -81,8 +92,10 @@ internal sealed class Redactor
             RedactVariables(variables);
         foreach (var (name, value) in mapping.ToList())
         {
-            if (SecretFields.Contains(name) && value is not null)
+            if (IsSecretField(name) && value is not null)
                 mapping[name] = RememberAndRedact(value);
+            else if (name == "message" && value is JsonValue)
+                mapping[name] = RecordedText.Redact(value.ToString());
             else
                 Redact(value);
         }

@@ -181,7 +181,7 @@ internal sealed class SupportBundleCollector(ClusterSession session, SupportBund
             pod, container, isPreviousInstance, MaxLogLines, cancellationToken);
         var name = $"logs/{pod.Name}.{container}{(isPreviousInstance ? ".before" : "")}.log";
         if (result.TryGet(out var text, out var error))
-            Add(name, text);
+            Add(name, Redactor.RedactLog(text));
         else
             RecordMissing(name, error.Message);
     }

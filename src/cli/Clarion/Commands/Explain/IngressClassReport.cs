@@ -2,7 +2,6 @@ using Clarion.Api;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Inspection.Findings;
-using Clarion.Translation.Views;
 
 namespace Clarion.Commands.Explain;
 
@@ -95,7 +94,7 @@ internal static class IngressClassReport
             .. view.FindEvents(metadata).Select(item => new Cell[]
             {
                 Cell.FromAge(item.LastTimestamp, cluster.Snapshot.Timestamp),
-                ((Cell)item.Reason).WithTone(Tone.Warning), PolicyRedactor.RedactUrls(item.Message),
+                ((Cell)item.Reason).WithTone(Tone.Warning), RecordedText.Redact(item.Message),
             }),
         ])
     {

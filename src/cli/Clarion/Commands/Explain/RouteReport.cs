@@ -149,7 +149,8 @@ internal static class RouteReport
         return advice.Append(
             $"The proxies dropped headers with underscores or other punctuation, most recently \"{latest.Detail}\" "
             + $"(affected requests: {failures.DroppedHeaders.Sum(dropped => dropped.Count)}). If the backend needs "
-            + "them, set headers.allowUnderscores in the TrafficPolicy of the Gateway or IngressClass.");
+            + "them, set headers.allowUnderscores in the TrafficPolicy of the Gateway or IngressClass, or add "
+            + "\"underscores_in_headers on;\" to the server-snippet of an Ingress.");
     }
 
     private static IEnumerable<Cell> GetProblemAdvice(

@@ -1,7 +1,6 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Inspection.Findings;
-using Clarion.Translation.Views;
 
 namespace Clarion.Commands.Gateways;
 
@@ -81,7 +80,7 @@ internal static class GatewayCommand
         if (conditions is null)
             return ((Cell)"waiting for the gateway controller").WithTone(Tone.Bad);
         if (GatewayFindings.GetProblemConditions(conditions).FirstOrDefault() is { } problem)
-            return ((Cell)$"{problem.Reason}: {PolicyRedactor.RedactUrls(problem.Message ?? "")}").WithTone(Tone.Bad);
+            return ((Cell)$"{problem.Reason}: {RecordedText.Redact(problem.Message)}").WithTone(Tone.Bad);
         return ((Cell)healthyText).WithTone(Tone.Good);
     }
 }

@@ -12,7 +12,6 @@ using Clarion.Translation;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Reasons;
 using Clarion.Translation.Results;
-using Clarion.Translation.Views;
 
 namespace Clarion.Commands.Validate;
 
@@ -193,7 +192,7 @@ internal sealed class GatewayValidator
         // The Gateway or class may belong to another controller, and the cluster may have more ReferenceGrants.
         var isUncertain = routesWithoutParent.Contains(manifest) || possibleIngresses.Contains(manifest)
             || AssumedGrants.IsMissing(diagnostic);
-        findings.Add(manifest.Locate(PolicyRedactor.Redact(diagnostic) with
+        findings.Add(manifest.Locate(diagnostic with
         {
             Severity = isUncertain ? DiagnosticSeverity.Warning : diagnostic.Severity,
             Field = diagnostic.Field.Length == 0 ? "spec" : diagnostic.Field,

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Clarion.Model.Validation;
 using Clarion.Schemas;
+using Clarion.Translation.Views;
 
 namespace Clarion.Commands.Validate;
 
@@ -9,6 +10,13 @@ namespace Clarion.Commands.Validate;
 /// </summary>
 internal static class SchemaFindings
 {
+    /// <summary>The fields whose content can be a credential, also if it has the wrong structure.</summary>
+    private static readonly string[] CredentialFields =
+    [
+        "password", "passwordSecret", "inline", "body", "headers", "queryParams", "requestHeaderModifier",
+        "responseHeaderModifier", "annotations", "options",
+    ];
+
     /// <summary>Returns an error for each schema violation and a warning for each unknown field.</summary>
     public static IEnumerable<ManifestDiagnostic> Validate(ManifestObject manifest, SchemaNode schema)
     {
@@ -42,26 +50,41 @@ internal static class SchemaFindings
     private static (string Detail, string? Fix) Describe(SchemaViolation violation)
     {
         var value = violation.Value;
+        var quoted = Quote(violation);
         var schema = violation.Schema;
         var count = value is JsonArray list ? list.Count : (value as JsonObject)?.Count;
         return violation.Kind switch
         {
             ViolationKind.Type when value is null => ("the list item is empty", "Add a value or remove the item."),
-            ViolationKind.Type => DescribeWrongType(value, schema),
+            ViolationKind.Type => DescribeWrongType(quoted, schema),
             ViolationKind.Required => ($"required field \"{violation.Path.Split('.')[^1]}\" is missing", null),
-            ViolationKind.Duplicate => ($"\"{value}\" is listed twice", "Remove the duplicate."),
-            ViolationKind.Minimum => ($"\"{value}\" is too small", $"Use {schema.Minimum} or more."),
-            ViolationKind.Maximum => ($"\"{value}\" is too large", $"Use {schema.Maximum} or less."),
+            ViolationKind.Duplicate => ($"{quoted} is listed twice", "Remove the duplicate."),
+            ViolationKind.Minimum => ($"{quoted} is too small", $"Use {schema.Minimum} or more."),
+            ViolationKind.Maximum => ($"{quoted} is too large", $"Use {schema.Maximum} or less."),
             ViolationKind.MinItems => ($"there are {count} items", $"Use at least {schema.MinItems}."),
             ViolationKind.MaxItems => ($"there are {count} items", $"Use at most {schema.MaxItems}."),
-            ViolationKind.MinLength => ($"\"{value}\" is shorter than {schema.MinLength} characters", null),
+            ViolationKind.MinLength => ($"{quoted} is shorter than {schema.MinLength} characters", null),
             ViolationKind.MaxLength => ($"the value is longer than {schema.MaxLength} characters", null),
             ViolationKind.AllowedValues =>
-                ($"\"{value}\" is not one of {string.Join(", ", schema.AllowedValues)}", null),
-            ViolationKind.Pattern => ($"\"{value}\" does not match {schema.PatternText}", null),
-            ViolationKind.Format => ($"\"{value}\" does not have the format {schema.Format}", null),
-            _ => (value is JsonValue ? $"\"{value}\" {violation.Detail}" : violation.Detail, null),
+                ($"{quoted} is not one of {string.Join(", ", schema.AllowedValues)}", null),
+            ViolationKind.Pattern => ($"{quoted} does not match {schema.PatternText}", null),
+            ViolationKind.Format => ($"{quoted} does not have the format {schema.Format}", null),
+            _ => (value is JsonValue ? $"{quoted} {violation.Detail}" : violation.Detail, null),
         };
+    }
+
+    /// <summary>Quotes the offending value, unless it can be or contain a credential.</summary>
+    private static string Quote(SchemaViolation violation)
+    {
+        // The value of a duplicate is only its name.
+        if (violation.Kind == ViolationKind.Duplicate)
+            return $"\"{violation.Value}\"";
+        var fields = violation.Path.Split('.', '[');
+        if (violation.Value is not JsonValue value || fields.Intersect(CredentialFields).Any())
+            return "the value";
+        return fields.Intersect(PolicyRedactor.UrlFields).Any()
+            ? UserText.QuoteUrl(value.ToString())
+            : $"\"{value}\"";
     }
 
     private static string SuggestField(string name, SchemaNode parentSchema)
@@ -73,7 +96,7 @@ internal static class SchemaFindings
             : $"Did you mean \"{suggestion}\"?";
     }
 
-    private static (string Detail, string Fix) DescribeWrongType(JsonNode value, SchemaNode schema)
+    private static (string Detail, string Fix) DescribeWrongType(string quoted, SchemaNode schema)
     {
         var (expected, fix) = schema.TypeName switch
         {
@@ -83,6 +106,6 @@ internal static class SchemaFindings
             "boolean" => ("a boolean", "Write true or false without quotes."),
             _ => ("an integer", "Write a whole number without quotes."),
         };
-        return ($"\"{value}\" is not {expected}", fix);
+        return ($"{quoted} is not {expected}", fix);
     }
 }

@@ -192,8 +192,9 @@ internal static class GatewayFindings
     /// cluster, every setting that does not work as configured is a problem, unless it is acknowledged.
     /// </summary>
     public static IEnumerable<Diagnostic>? FindServedProblems(GatewayView view, ObjectId subject) =>
-        view.Served.Find(subject)?.Problems.Select(problem => new Diagnostic(GetReason(problem.Code), problem.Message)
+        view.Served.Find(subject)?.Problems.Select(problem => new Diagnostic(GetReason(problem.Code))
         {
+            Detail = RecordedText.Redact(problem.Message),
             Severity = IsNotice(problem) ? DiagnosticSeverity.Warning : DiagnosticSeverity.Error,
             Subject = subject,
             Related = problem.Related,
@@ -216,7 +217,7 @@ internal static class GatewayFindings
 
     /// <summary>Converts the reason and the message of a condition or an Event.</summary>
     public static Diagnostic FromRecordedText(ObjectId subject, string? code, string? message) =>
-        Diagnostic.FromReportedText(GetReason(code), PolicyRedactor.RedactUrls(message ?? "")) with
+        Diagnostic.FromReportedText(GetReason(code), RecordedText.Redact(message)) with
         {
             Subject = subject,
             Effect = TryParse(code, out var reason) ? reason.ToDiagnostic("").Effect : DiagnosticEffect.Unknown,

@@ -45,7 +45,7 @@ internal sealed class IngressHost
         var redirects = Certificates.RequiresTls && host.Oldest!.Settings.Redirects.RedirectsToHttps(hasTls: true);
         Part = AddClientValidation(new GatewayListener(host.Name, host.Name, rules, Certificates.Names)
         {
-            Policies = redirects ? [IngressNames.HttpsRedirectPolicy] : null,
+            Policies = GetListenerPolicies(redirects),
             Tls = ingressClass.Tls,
             Rewrites = builder.BuildRewrites(),
             UsesNginxPaths = host.Oldest is { IsNginxClass: true },
@@ -78,6 +78,17 @@ internal sealed class IngressHost
     public AuthResolution? FindAuth(IngressState ingress) => links.AuthServers.GetValueOrDefault(ingress);
 
     private static bool IsAcmeRule(HttpRule rule) => PathSpec.IsAcmePath(rule.Matches[0].Path!.Value!);
+
+    private List<string>? GetListenerPolicies(bool redirectsToHttps)
+    {
+        var policies = new List<string>();
+        if (Host.Snippets is { Owner.Mode: IngressMode.Served, Server: { } server }
+            && server.HeaderNames.Override(ingressClass.AllowsUnderscores) is { } names)
+            policies.Add(HeaderNamePolicies.GetKey(names));
+        if (redirectsToHttps)
+            policies.Add(IngressNames.HttpsRedirectPolicy);
+        return policies.Count > 0 ? policies : null;
+    }
 
     private long MeasureCopy()
     {

@@ -142,10 +142,17 @@ public sealed class IngressClassService
 
     internal string? FindAnnotation(string name) => Class.Metadata.Annotations?.GetValueOrDefault(name);
 
-    internal Diagnostic CreateAnnotationError(string name, string remedy) => RoutingReason.SettingIgnored.ToDiagnostic(
-        $"Annotation {name} of IngressClass {Class.Metadata.Name} is ignored because it has the invalid value "
-            + $"{UserText.Quote(FindAnnotation(name) ?? "")}.",
-        remedy).AtAnnotation(name);
+    internal Diagnostic CreateAnnotationError(string name, string remedy)
+    {
+        // The annotations for the Service can have the credentials of a cloud provider.
+        var value = name == IngressClassAnnotations.ServiceAnnotations
+            ? UrlCredentials.Placeholder
+            : UserText.Quote(FindAnnotation(name) ?? "");
+        return RoutingReason.SettingIgnored.ToDiagnostic(
+            $"Annotation {name} of IngressClass {Class.Metadata.Name} is ignored because it has the invalid value "
+                + $"{value}.",
+            remedy).AtAnnotation(name);
+    }
 
     private ObjectMeta AssignToClass(ObjectMeta metadata)
     {

@@ -53,6 +53,8 @@ internal sealed class IngressClassState
         new(IngressNames.CleartextPolicy, new ProxyPolicy { RedirectsToHttps = false }, []),
         new(IngressNames.DenyAllPolicy, ProxyPolicy.DenyAll, []),
         new(IngressNames.NotFoundPolicy, new ProxyPolicy { DirectResponse = new DirectResponseRule(404) }, []),
+        .. Enum.GetValues<AcceptedHeaderNames>()
+            .Select(names => new PolicyPart(HeaderNamePolicies.GetKey(names), new ProxyPolicy(), [])),
     ];
 
     public IngressClassService Service => service;
@@ -103,6 +105,9 @@ internal sealed class IngressClassState
     /// <summary>The protection that no Ingress of the class can override.</summary>
     public Protection MinimumProtection { get; }
 
+    /// <inheritdoc cref="GatewayPort.AllowsUnderscores"/>
+    public bool AllowsUnderscores => FindPortSettings(PolicyField.AllowUnderscores)?.AllowsUnderscores == true;
+
     /// <param name="port">80 or 443.</param>
     public GatewayPort CreatePort(int port, int proxyPort)
     {
@@ -117,7 +122,7 @@ internal sealed class IngressClassState
             TrustsForwardedHost = clientIP?.TrustsForwardedHost == true,
             ProxyProtocol = clientIP?.ProxyProtocol ?? ProxyProtocolMode.Optional,
             MaxHeaderBytes = FindPortSettings(PolicyField.HeaderSize)?.MaxHeaderBytes,
-            AllowsUnderscores = FindPortSettings(PolicyField.AllowUnderscores)?.AllowsUnderscores == true,
+            AllowsUnderscores = AllowsUnderscores,
         };
     }
 

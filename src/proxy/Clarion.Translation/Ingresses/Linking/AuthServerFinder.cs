@@ -129,7 +129,7 @@ internal sealed class AuthServerFinder(IngressState ingress)
     }
 
     private AuthResolution CreateMissingPathError(MergedHost host) => CreateMissingServerError(
-        $"has the path {UserText.Quote(auth.Url.PathAndQuery)}, which no Ingress serves for {host.Description}");
+        $"has the path {UserText.QuoteUrl(auth.Url.PathAndQuery)}, which no Ingress serves for {host.Description}");
 
     private AuthResolution CreateServer(Location location, MergedHost protectedHost)
     {

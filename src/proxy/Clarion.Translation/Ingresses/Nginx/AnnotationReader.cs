@@ -137,9 +137,7 @@ internal sealed class AnnotationReader(ObjectKey ingress, IReadOnlyDictionary<st
     /// <param name="entry">The offending part of the value, or null for the whole value.</param>
     public void ReportInvalid(string name, string fix, string? entry = null)
     {
-        var value = GetValue(name) ?? "";
-        var detail = $"Invalid value {UserText.Quote(entry ?? value)} "
-            + $"in annotation {NginxAnnotations.Prefix}{name}.";
+        var detail = $"Invalid value {Quote(name, entry)} in annotation {NginxAnnotations.Prefix}{name}.";
         Report(AnnotationProblemKind.InvalidValue, name, detail, fix);
     }
 
@@ -148,8 +146,7 @@ internal sealed class AnnotationReader(ObjectKey ingress, IReadOnlyDictionary<st
     public void ReportUnsupported(string name, string reason, string fix) => Report(
         AnnotationProblemKind.Unsupported,
         name,
-        $"Value {UserText.Quote(GetValue(name) ?? "")} in annotation {NginxAnnotations.Prefix}{name} "
-            + $"is not supported, because {reason}.",
+        $"Value {Quote(name)} in annotation {NginxAnnotations.Prefix}{name} is not supported, because {reason}.",
         fix);
 
     /// <summary>Adds a problem, and applies the acknowledgment to it.</summary>
@@ -174,6 +171,14 @@ internal sealed class AnnotationReader(ObjectKey ingress, IReadOnlyDictionary<st
 
     private static string GetDigest(string text) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, DigestBytes);
+
+    /// <summary>Quotes a value without its credentials. The header value that selects a canary is often one.</summary>
+    private string Quote(string name, string? entry = null) => name switch
+    {
+        "canary-by-header-value" or "canary-by-header-pattern" => UrlCredentials.Placeholder,
+        "auth-tls-match-cn" or "server-alias" => UserText.Quote(entry ?? GetValue(name) ?? ""),
+        _ => UserText.QuoteUrl(entry ?? GetValue(name) ?? ""),
+    };
 
     private void Report(AnnotationProblemKind kind, string name, string detail, string fix) =>
         Add(new AnnotationProblem(kind, NginxAnnotations.Prefix + name, GetValue(name) ?? "", detail, fix)

@@ -14,6 +14,14 @@ public static class NginxDifferences
     /// <summary>The start of the names that cert-manager generates for the Services of its solvers.</summary>
     internal const string SolverPrefix = "cm-acme-http-solver-";
 
+    /// <summary>The proxy's default limit on the headers of a request.</summary>
+    internal const int MaxRequestHeaderBytes = 64 * 1024;
+
+    private const int MaxResponseHeaderBytes = 256 * 1024;
+
+    private const string LargeResponseHeaders = "With a value above 256k, response headers are limited to 256 KiB.";
+    private const string LargeResponseHeadersFix = "Make sure that the backends send smaller headers and cookies.";
+
     public static IReadOnlyList<NginxDifference<AnnotationUse>> Annotations { get; } =
     [
         Minor(
@@ -83,6 +91,8 @@ public static class NginxDifferences
             "A client must pass the source ranges before it is redirected.",
             "Remove the source ranges from an Ingress that only redirects."),
         Major(
+            "proxy-buffer-size", use => ExceedsResponseLimit(use.Value), LargeResponseHeaders, LargeResponseHeadersFix),
+        Major(
             "proxy-http-version", use => use.Value == "1.0",
             "With the value 1.0, backends still receive HTTP/1.1.",
             "Make sure that the backends support HTTP/1.1."),
@@ -148,6 +158,18 @@ public static class NginxDifferences
             "With the value Low or Medium, Ingresses can still use every supported annotation.",
             "Restrict annotations with a ValidatingAdmissionPolicy."),
         Key(
+            "client-header-buffer-size", ExceedsRequestLimit,
+            "With a value above 64k, request headers are still limited to 64 KiB.",
+            "Set limits.headerSize in the TrafficPolicy of the class."),
+        Key(
+            "default-type", value => value != "text/html",
+            "The text of a return in a snippet has the type text/html.",
+            "Add default_type to those snippets."),
+        Key(
+            "enable-syslog", value => AnnotationSyntax.ParseBoolean(value) == true,
+            "With the value true, the syslog server still receives no logs.",
+            "Turn on the access log of the proxy, and collect it from standard output."),
+        Key(
             "global-auth-cache-key", _ => true,
             "The authorization server receives every request, and no cached decision covers its outages.",
             "Make sure that the server has enough capacity and replicas."),
@@ -167,6 +189,7 @@ public static class NginxDifferences
             "no-tls-redirect-locations", value => value != ChallengeDirectory,
             "Only HTTP-01 challenges skip the redirect to HTTPS.",
             "Serve the other paths from an Ingress that sets ssl-redirect to false."),
+        Key("proxy-buffer-size", ExceedsResponseLimit, LargeResponseHeaders, LargeResponseHeadersFix),
         Key(
             "proxy-http-version", value => value == "1.0",
             "With the value 1.0, backends still receive HTTP/1.1.",
@@ -184,6 +207,14 @@ public static class NginxDifferences
             "With the value 0, backend connections are still reused.",
             "Set upstream.reuseConnections to Never in a TrafficPolicy."),
     ];
+
+    /// <summary>Returns whether a buffer of nginx holds larger request headers than the proxy accepts.</summary>
+    internal static bool ExceedsRequestLimit(string size) =>
+        size.Length > 0 && LimitAnnotations.ParseSize(size) > MaxRequestHeaderBytes;
+
+    /// <summary>Returns whether a buffer of nginx holds larger response headers than the proxy accepts.</summary>
+    internal static bool ExceedsResponseLimit(string size) =>
+        size.Length > 0 && LimitAnnotations.ParseSize(size) > MaxResponseHeaderBytes;
 
     private static NginxDifference<AnnotationUse> Major(
         string names, Func<AnnotationUse, bool> affects, string detail, string fix) => new(names, affects, detail, fix);

@@ -15,16 +15,22 @@ internal sealed class NginxSnippet
     public const int MaxRules = 64;
 
     /// <param name="name"><see cref="Server"/> or <see cref="Configuration"/>.</param>
-    public NginxSnippet(string name, string text)
+    /// <param name="server">The <c>server-snippet</c> from which this snippet inherits, or null.</param>
+    public NginxSnippet(string name, string text, NginxSnippet? server = null)
     {
         Name = name;
         Text = text.Trim();
         var ranges = new SnippetRanges();
-        foreach (var directive in SnippetParser.Parse(Text))
+        var directives = SnippetParser.Parse(text);
+        DefaultType = directives.Select(directive => SnippetRules.ReadDefaultType(directive.Words))
+            .LastOrDefault(type => type is not null) ?? server?.DefaultType ?? "text/html";
+        foreach (var directive in directives)
         {
-            if (ranges.TryAdd(directive.Words))
+            if (ranges.TryAdd(directive.Words) || SnippetRules.ReadDefaultType(directive.Words) is not null)
                 continue;
-            if (Rules.Count < MaxRules && SnippetRules.Read(directive, IsServer) is { } rule)
+            if (IsServer && HeaderNames.Add(directive.Words) is { } headerNames)
+                HeaderNames = headerNames;
+            else if (Rules.Count < MaxRules && SnippetRules.Read(directive, IsServer, DefaultType) is { } rule)
                 Rules.Add(rule);
             else
                 Directives.Add(directive);
@@ -46,6 +52,12 @@ internal sealed class NginxSnippet
 
     /// <summary>The result of <c>allow</c> and <c>deny</c> outside of locations, or null if there are none.</summary>
     public SourceRangeRule? Ranges { get; }
+
+    /// <summary>The directives for the names of request headers, which nginx accepts only in a server.</summary>
+    public HeaderNameDirectives HeaderNames { get; }
+
+    /// <summary>The content type of a <c>return</c> with text, unless its location has another one.</summary>
+    public string DefaultType { get; }
 
     /// <summary>The supported locations, rewrites and returns, in the order in which they were written.</summary>
     public List<SnippetRule> Rules { get; } = [];

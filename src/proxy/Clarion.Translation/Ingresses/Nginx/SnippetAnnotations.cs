@@ -8,9 +8,6 @@ internal sealed class SnippetAnnotations
 {
     private const string Auth = "auth-snippet";
 
-    /// <summary>The number of directives that one message quotes.</summary>
-    private const int MaxQuoted = 3;
-
     private readonly AnnotationReader reader;
     private readonly SnippetHeaders headers;
     private NginxSettings settings;
@@ -71,33 +68,31 @@ internal sealed class SnippetAnnotations
         return seconds > 0 ? TimeSpan.FromSeconds(Math.Max(seconds, 1)) : null;
     }
 
-    private static string Quote(List<SnippetDirective> directives)
-    {
-        var quoted = directives.Take(MaxQuoted).Select(directive =>
-            UserText.Quote(string.Join(' ', directive.Text.Split('\n', StringSplitOptions.TrimEntries))));
-        var rest = directives.Count > MaxQuoted ? $" and {directives.Count - MaxQuoted} more" : "";
-        return string.Join(", ", quoted) + rest;
-    }
-
     private NginxSettings ReadAll()
     {
-        var server = Parse(NginxSnippet.Server);
-        var location = Parse(NginxSnippet.Configuration);
+        var server = Parse(NginxSnippet.Server, null);
+        var location = Parse(NginxSnippet.Configuration, server);
         settings = settings with { ServerSnippet = server, ConfigurationSnippet = location };
         Apply(NginxSnippet.Server, server?.Directives ?? []);
         Apply(NginxSnippet.Configuration, location?.Directives ?? []);
         if (reader.Has("auth-url"))
-            Apply(Auth, SnippetParser.Parse(reader.Take(Auth) ?? ""));
+            Apply(Auth, SnippetParser.Parse(TakeText(Auth) ?? ""));
         var ranges = SnippetRanges.Intersect(settings.Inherit(server?.Ranges), settings.LocationRanges);
         return headers.AddTo(settings with { Policy = settings.Policy with { SourceRanges = ranges } });
     }
 
-    private NginxSnippet? Parse(string name) =>
-        reader.Take(name) is { Length: > 0 } text ? new NginxSnippet(name, text) : null;
+    private NginxSnippet? Parse(string name, NginxSnippet? server) =>
+        TakeText(name) is { } text ? new NginxSnippet(name, text, server) : null;
+
+    /// <summary>Returns a snippet with its leading blank lines, which count for line numbers, or null.</summary>
+    private string? TakeText(string name) =>
+        reader.Take(name) is { Length: > 0 } ? reader.All[NginxAnnotations.Prefix + name] : null;
 
     private void Apply(string snippet, List<SnippetDirective> directives)
     {
         var overridden = new List<SnippetDirective>();
+        var misplaced = new List<SnippetDirective>();
+        var missed = new List<SnippetDirective>();
         var ignored = new List<SnippetDirective>();
         var unsupported = new List<SnippetDirective>();
         foreach (var directive in directives.Where(directive => !IsNotNeeded(directive.Words, snippet)))
@@ -113,15 +108,30 @@ internal sealed class SnippetAnnotations
             {
                 overridden.Add(directive);
             }
+            else if (default(HeaderNameDirectives).Add(words) is not null)
+            {
+                misplaced.Add(directive);
+            }
             else if (!TryApply(snippet, words))
             {
-                (HarmlessDirectives.CanIgnore(words) ? ignored : unsupported).Add(directive);
+                if (!HarmlessDirectives.CanIgnore(words))
+                    unsupported.Add(directive);
+                else
+                    (snippet != Auth && HarmlessDirectives.IsMissed(words) ? missed : ignored).Add(directive);
             }
         }
 
         Report(
             snippet, AnnotationProblemKind.NoEffect, overridden, "directives that the settings of each path override",
             $"Remove them, or move those for headers to {NginxSnippet.Configuration}.");
+        Report(
+            snippet, AnnotationProblemKind.NoEffect, misplaced, "directives that can only apply to a whole host",
+            $"Move them to {NginxSnippet.Server}.");
+        Report(
+            snippet, AnnotationProblemKind.NoEffect, missed,
+            "directives that Clarion ignores, although the site or a protection can depend on them",
+            "Configure the same behavior in the application or in a TrafficPolicy, and then remove them.",
+            DiagnosticEffect.Degraded);
         Report(
             snippet, AnnotationProblemKind.NoEffect, ignored, "directives that Clarion ignores",
             "Remove them, or use the corresponding setting of a TrafficPolicy.");
@@ -132,15 +142,18 @@ internal sealed class SnippetAnnotations
     }
 
     private void Report(
-        string snippet, AnnotationProblemKind kind, List<SnippetDirective> directives, string finding, string fix)
+        string snippet, AnnotationProblemKind kind, List<SnippetDirective> directives, string finding, string fix,
+        DiagnosticEffect effect = DiagnosticEffect.Ignored)
     {
         if (directives.Count == 0)
             return;
         var annotation = NginxAnnotations.Prefix + snippet;
         var value = string.Join('\n', directives.Select(directive => directive.Text));
-        var detail = $"Annotation {annotation} has {finding}: {Quote(directives)}.";
-        reader.Add(new AnnotationProblem(kind, annotation, value, detail, fix)
+        var detail = $"Annotation {annotation} has {finding}: {DirectiveNames.Describe(directives)}.";
+        var problem = new AnnotationProblem(kind, annotation, value, detail, fix);
+        reader.Add(problem with
         {
+            Diagnostic = problem.Diagnostic with { Effect = effect },
             CouldRestrictAccess = kind == AnnotationProblemKind.Unsupported,
         });
     }

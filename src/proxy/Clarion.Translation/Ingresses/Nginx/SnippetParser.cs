@@ -6,7 +6,11 @@ namespace Clarion.Translation.Ingresses.Nginx;
 /// <param name="Text">The statement as it was written.</param>
 /// <param name="Words">The name and the arguments. Empty for a block and for text that cannot be parsed.</param>
 /// <param name="Block">The words before the braces of a block and the text between them, or null.</param>
-internal sealed record SnippetDirective(string Text, string[] Words, (string[] Header, string Body)? Block = null);
+internal sealed record SnippetDirective(string Text, string[] Words, (string[] Header, string Body)? Block = null)
+{
+    /// <summary>The line of the snippet on which the statement starts, counted from 1.</summary>
+    public int Line { get; init; }
+}
 
 /// <summary>Splits a snippet into directives by nginx's rules for quotes, escapes and comments.</summary>
 internal sealed class SnippetParser
@@ -18,19 +22,26 @@ internal sealed class SnippetParser
     private int position;
     private int tokenCount;
 
-    private SnippetParser(string text) => this.text = text;
+    private SnippetParser(string text)
+    {
+        this.text = text.TrimEnd();
+        position = this.text.Length - this.text.AsSpan().TrimStart().Length;
+    }
 
     /// <returns>The directives. After a syntax error, the last one contains all remaining text.</returns>
     public static List<SnippetDirective> Parse(string text)
     {
         var parser = new SnippetParser(text);
         var directives = new List<SnippetDirective>();
+        var line = 1;
+        var start = 0;
         while (parser.MoveToToken())
         {
-            var start = parser.position;
+            line += text.AsSpan(start..parser.position).Count('\n');
+            start = parser.position;
             if (parser.ReadDirective() is not { } directive)
-                return [.. directives, new SnippetDirective(text[start..], [])];
-            directives.Add(directive);
+                return [.. directives, new SnippetDirective(parser.text[start..], []) { Line = line }];
+            directives.Add(directive with { Line = line });
         }
 
         return directives;

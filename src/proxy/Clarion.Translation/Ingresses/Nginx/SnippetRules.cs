@@ -12,18 +12,20 @@ namespace Clarion.Translation.Ingresses.Nginx;
 /// <summary>Reads the directives <c>location</c>, <c>rewrite</c> and <c>return</c>.</summary>
 internal static class SnippetRules
 {
-    private const string DefaultType = "text/html";
+    /// <summary>The limit on the length of a default type, which each rule of its snippet repeats.</summary>
+    private const int MaxTypeLength = 256;
 
     private static readonly HttpPathMatch AllPaths = new("PathPrefix", "/");
 
     /// <param name="isServer">Whether a rewrite can change the path before the location is selected.</param>
+    /// <param name="defaultType">The value of <see cref="NginxSnippet.DefaultType"/>.</param>
     /// <returns>The rule, or null if the directive is another one or is unsupported.</returns>
-    public static SnippetRule? Read(SnippetDirective directive, bool isServer)
+    public static SnippetRule? Read(SnippetDirective directive, bool isServer, string defaultType)
     {
         if (directive.Block is (["location", .. var arguments], var body))
-            return ReadLocation(directive.Text, arguments, SnippetParser.Parse(body));
+            return ReadLocation(directive.Text, arguments, SnippetParser.Parse(body), defaultType);
         var words = directive.Words;
-        if (ReadResponse(words, "^", DefaultType) is { } response)
+        if (ReadResponse(words, "^", defaultType) is { } response)
         {
             var kind = words[0] == "return" ? SnippetRuleKind.Return : SnippetRuleKind.Rewrite;
             return new SnippetRule(directive.Text, kind, AllPaths, response)
@@ -41,7 +43,12 @@ internal static class SnippetRules
             : null;
     }
 
-    private static SnippetRule? ReadLocation(string text, string[] arguments, List<SnippetDirective> body)
+    /// <summary>Returns the value of <c>default_type</c>, or null for another directive or a variable.</summary>
+    public static string? ReadDefaultType(string[] words) =>
+        words is ["default_type", { Length: > 0 and <= MaxTypeLength } type] && IsFixedText(type) ? type : null;
+
+    private static SnippetRule? ReadLocation(
+        string text, string[] arguments, List<SnippetDirective> body, string defaultType)
     {
         var (modifier, path) = SplitModifier(arguments);
         if (CreateMatch(modifier, path) is not { } match)
@@ -52,7 +59,7 @@ internal static class SnippetRules
             "~*" => $"(?i){path}",
             _ => "^",
         };
-        var contentType = FindContentType(path, body);
+        var contentType = FindContentType(path, body, defaultType);
         var ranges = new SnippetRanges();
         var headers = new SnippetHeaders(NginxSettings.Empty);
         ProxyPolicy? response = null;
@@ -122,14 +129,14 @@ internal static class SnippetRules
     private static bool IsFixedText(string text) =>
         ValueReader.IsPrintableAscii(text) && !AnnotationSyntax.HasVariable(text);
 
-    private static string FindContentType(string path, List<SnippetDirective> body) =>
+    private static string FindContentType(string path, List<SnippetDirective> body, string defaultType) =>
         body.Select(directive => GetContentType(directive.Words)).LastOrDefault(type => type is not null)
         ?? path.Split('.')[^1] switch
         {
             "txt" => "text/plain",
             "json" => "application/json",
             "xml" => "text/xml",
-            _ => DefaultType,
+            _ => defaultType,
         };
 
     /// <summary>Reads a <c>return</c>, or a <c>rewrite</c> that redirects.</summary>

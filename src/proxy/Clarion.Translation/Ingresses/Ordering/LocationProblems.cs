@@ -22,7 +22,7 @@ internal static class LocationProblems
             .Select(conflict => Describe(host, conflict));
         var ranges = host.WithRules.Where(ingress => ingress.IsUsable && !ingress.IsSolver(host.Name))
             .Select(ingress => CheckSnippetRanges(host, ingress)).OfType<IngressProblem>();
-        return [.. pathProblems, .. conflicts, .. FindUnusedAppRoots(host), .. ranges];
+        return [.. pathProblems, .. conflicts, .. FindUnusedAppRoots(host), .. FindUnusedHeaderNames(host), .. ranges];
     }
 
     public static IngressProblem Describe(MergedHost host, LocationConflict conflict)
@@ -130,6 +130,19 @@ internal static class LocationProblems
         static Protection Create(IEnumerable<SourceRangeRule?> ranges) =>
             Protection.Create(ranges.Select(rule => new ProxyPolicy { SourceRanges = rule }));
     }
+
+    /// <summary>As in nginx, the header names are decided before the path, so only for a whole host.</summary>
+    private static IEnumerable<IngressProblem> FindUnusedHeaderNames(MergedHost host) =>
+        from ingress in host.WithRules
+        let own = ingress.Settings.ServerSnippet?.HeaderNames ?? default
+        let classAllows = ingress.Class.AllowsUnderscores
+        where own != default && own.Override(classAllows) != host.Snippets.Server!.HeaderNames.Override(classAllows)
+        select new IngressProblem(
+            ingress,
+            RoutingReason.SettingIgnored,
+            $"The directives underscores_in_headers and ignore_invalid_headers are not used for {host.Description}, "
+                + $"because the older Ingress {host.Snippets.Owner!.Key} has another {NginxSnippet.Server}.",
+            "Move them to the snippet of that Ingress.");
 
     private static IEnumerable<IngressProblem> FindUnusedAppRoots(MergedHost host) =>
         from winner in host.Locations

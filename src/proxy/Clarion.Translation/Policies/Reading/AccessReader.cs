@@ -79,7 +79,7 @@ internal sealed class AccessReader(PolicyContext context)
         foreach (var name in auth.ResponseHeaders ?? [])
             context.CheckWritableHeader(name, $"{Field}.responseHeaders");
         if (auth.SignInUrl is { } url && !ValueReader.IsUrlOrPath(url))
-            context.RejectValue($"{Field}.signInURL", url, "Use a percent-encoded path or HTTP URL.");
+            context.RejectUrl($"{Field}.signInURL", url, "Use a percent-encoded path or HTTP URL.");
 
         var service = auth.BackendRef?.ToBackendReference() ?? new BackendReference("");
         var backend = context.ResolveBackend(service, $"{Field}.backendRef");

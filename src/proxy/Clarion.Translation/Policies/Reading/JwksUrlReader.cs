@@ -22,7 +22,7 @@ internal static class JwksUrlReader
     {
         if (!ValueReader.IsUrl(text, "https"))
         {
-            context.RejectValue(Field, text, "Use an https:// URL without credentials or a fragment.");
+            context.RejectUrl(Field, text, "Use an https:// URL without credentials or a fragment.");
             return null;
         }
 

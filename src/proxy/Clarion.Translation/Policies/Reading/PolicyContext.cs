@@ -72,6 +72,10 @@ internal sealed class PolicyContext(string kind, ObjectMeta metadata, TrackedObj
     public void RejectValue(string field, string value, string remedy) =>
         Reject(field, $"has the invalid value {UserText.Quote(value)}", remedy);
 
+    /// <summary>Rejects a URL or a path, and omits its credentials.</summary>
+    public void RejectUrl(string field, string url, string remedy) =>
+        RejectValue(field, UrlCredentials.Remove(url), remedy);
+
     /// <summary>Records that a referenced Secret or ConfigMap is unusable.</summary>
     public void RejectReference(string detail, string remedy) =>
         referenceErrors.Add(RoutingReason.InvalidReference.ToDiagnostic(detail, remedy));

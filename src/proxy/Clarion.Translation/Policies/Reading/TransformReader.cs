@@ -37,7 +37,7 @@ internal sealed class TransformReader(PolicyContext context)
     {
         const string Field = "spec.regexRedirect.location";
         if (!ValueReader.IsUrlOrPath(redirect.Location.Replace('$', 'x')))
-            context.RejectValue(Field, redirect.Location, "Use a percent-encoded path or HTTP URL.");
+            context.RejectUrl(Field, redirect.Location, "Use a percent-encoded path or HTTP URL.");
         var status = redirect.StatusCode ?? 302;
         if (status is not (301 or 302 or 303 or 307 or 308))
             context.RejectValue("spec.regexRedirect.statusCode", $"{status}", "Use 301, 302, 303, 307 or 308.");

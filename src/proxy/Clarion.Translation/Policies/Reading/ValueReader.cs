@@ -94,8 +94,12 @@ internal static class ValueReader
     public static void CheckHeaderName(this PolicyContext context, string? name, string field)
     {
         if (name is not null && !IsToken(name))
-            context.RejectValue(field, name, "Use an HTTP header name such as X-User.");
+            context.RejectValue(field, RedactHeaderName(name), "Use an HTTP header name such as X-User.");
     }
+
+    /// <summary>Removes the value from a whole header line that was written in place of a name.</summary>
+    public static string RedactHeaderName(string name) =>
+        name.Split(':', 2) is [var start, not ""] ? $"{start}: {UrlCredentials.Placeholder}" : name;
 
     /// <summary>Validates the name of a header that the proxy writes or removes.</summary>
     public static void CheckWritableHeader(this PolicyContext context, string name, string field)
@@ -109,14 +113,14 @@ internal static class ValueReader
     public static void CheckPath(this PolicyContext context, string? path, string field)
     {
         if (path is not null && !(path.StartsWith('/') && RuleValidator.IsValidPath(path)))
-            context.RejectValue(field, path, "Use a percent-encoded path that starts with / and has no query.");
+            context.RejectUrl(field, path, "Use a percent-encoded path that starts with / and has no query.");
     }
 
     /// <summary>Validates an absolute path with an optional query.</summary>
     public static void CheckPathAndQuery(this PolicyContext context, string? target, string field)
     {
         if (target is not null && !IsPathAndQuery(target))
-            context.RejectValue(field, target, "Use a percent-encoded path that starts with one slash.");
+            context.RejectUrl(field, target, "Use a percent-encoded path that starts with one slash.");
     }
 
     /// <summary>Returns whether the text is an absolute path or HTTP URL, with an optional query.</summary>

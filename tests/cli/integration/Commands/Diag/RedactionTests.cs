@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Clarion.Commands.Diag;
+using Clarion.Inspection;
 using Clarion.Output;
 
 namespace Clarion.Tests.Integration.Commands.Diag;
@@ -38,6 +39,29 @@ public sealed class RedactionTests
                 """{"env": [{"name": "VERBOSE", "value": "true"}, {"name": "API_KEY", "value": "pw42"}]}"""));
         Assert.Equal("ready: true, key (removed)", redactor.Redact("ready: true, key pw42"));
     }
+
+    [Theory]
+    [InlineData("""{"target":"/a?key=pw\"42","status":200}""", """{"target":"/a?(removed)","status":200}""")]
+    [InlineData("""{"target":"/a","cause":"b?c"}""", """{"target":"/a","cause":"b?c"}""")]
+    [InlineData("The endpoint responded to /a?pw42 with", "The endpoint responded to /a?(removed) with")]
+    public void Redaction_removes_the_queries_from_a_log(string line, string expected) =>
+        Assert.Equal(expected, Redactor.RedactLog(line));
+
+    [Theory]
+    [InlineData("see https://a.example/b#c and ann@a.example", "see https://a.example/b#c and ann@a.example")]
+    [InlineData("docker-pullable://a.example/b@sha256:00", "docker-pullable://a.example/b@sha256:00")]
+    [InlineData("grpc://ann:p@w/42@a/?b or HTTP://c?d", "grpc://(removed)@a/?(removed) or HTTP://c?(removed)")]
+    [InlineData("https://a.example/?mail=ann@a.example&key=pw42", "https://(removed)")]
+    [InlineData("\"a \\\"https://a.example/?pw42\\\" b\"", "\"a \\\"https://a.example/?(removed)\\\" b\"")]
+    public void Redaction_removes_only_the_user_information_and_the_query_of_a_URL(string text, string expected) =>
+        Assert.Equal(expected, redactor.Redact(text));
+
+    [Theory]
+    [InlineData("Invalid value \"CN=(?=a)\" in annotation nginx.ingress.kubernetes.io/auth-tls-match-cn.")]
+    [InlineData("spec.a.path has the invalid value \"/?(removed)\". Use a path. spec.b has the invalid value \"(?\".")]
+    [InlineData("Annotation server-snippet has unsupported configuration: if on line 1. To keep it, use \"a\".")]
+    public void Recorded_message_without_a_credential_is_unchanged(string message) =>
+        Assert.Equal(message, RecordedText.Redact(message));
 
     private string RedactJson(string json)
     {

@@ -43,7 +43,7 @@ public sealed class MigrateIngressTests
         "setting")]
     [InlineData("nginx", "N/whitelist-source-range: 10.0.0/8", "stopsWorking")]
     [InlineData("nginx", "N/auth-type: basic, N/auth-secret: other/users", "stopsWorking")]
-    [InlineData("nginx", "N/proxy-cookie-path: / /shop", "setting")]
+    [InlineData("nginx", "N/proxy-cookie-path: / /shop", "stopsWorking")]
     [InlineData("traefik", "traefik.ingress.kubernetes.io/router.middlewares: login@file", "stopsWorking")]
     [InlineData("nginx", "appprotect.f5.com/app-protect-enable: 'True'", "")]
     [InlineData("f5", "appprotect.f5.com/app-protect-enable: 'True'", "stopsWorking")]

@@ -44,6 +44,10 @@ public sealed class MigrateNginxDifferenceTests
     [InlineData("gzip-disable: msie6, no-tls-redirect-locations: /.well-known/acme-challenge", "tuning tuning")]
     [InlineData("gzip-disable: curl, no-tls-redirect-locations: /a", "setting setting")]
     [InlineData("annotation-value-word-blocklist: lua", "setting")]
+    [InlineData("proxy-buffer-size: 256k, client-header-buffer-size: 64k", "tuning tuning")]
+    [InlineData("proxy-buffer-size: 1m, client-header-buffer-size: 128k", "setting setting")]
+    [InlineData("default-type: text/html, enable-syslog: false", "tuning tuning")]
+    [InlineData("default-type: text/plain, enable-syslog: true", "setting setting")]
     public async Task Key_is_classified_by_its_whole_name_and_its_value(string config, string impacts) =>
         Assert.Equal(impacts, GetImpacts((await MigrateAsync(CreateValues(config)))[0]!));
 
@@ -51,6 +55,11 @@ public sealed class MigrateNginxDifferenceTests
     [InlineData("proxy-buffer-size=8k enable-access-log=false", "tuning tuning")]
     [InlineData("proxy-http-version=1.1", "tuning")]
     [InlineData("proxy-http-version=1.0", "setting")]
+    [InlineData("proxy-buffer-size=1m", "setting")]
+    [InlineData("proxy-cookie-path=/a\t/b", "stopsWorking")]
+    [InlineData("server-snippet=underscores_in_headers\ton;ignore_invalid_headers\toff;", "")]
+    [InlineData("configuration-snippet=gzip\ton;", "setting")]
+    [InlineData("configuration-snippet=proxy_cookie_flags\t~\tsecure;", "stopsWorking")]
     public async Task Annotation_is_tuning_unless_it_changes_behavior(string annotations, string impacts)
     {
         var reports = await MigrateAsync(CreateValues(""), CreateIngress(annotations));

@@ -93,8 +93,8 @@ public sealed class MigrateReviewTests : IDisposable
     [InlineData("allowlist-source-range: 10.0.0.0/8", "", ExitCode.Inconclusive, "\"10.0.0.0/8\"")]
     [InlineData("block-cidr: 10.0.0.0/8", "", ExitCode.Inconclusive, "\"10.0.0.0/8\"")]
     [InlineData("", $"{Nginx}configuration-snippets: 'expires 1h;'", ExitCode.Success, "ignores it too")]
-    [InlineData("", $"{Nginx}configuration-snipet: 'gzip on; deny all;'", ExitCode.RequestsBroken, "deny all;")]
-    [InlineData("", $"{Nginx}auth-urls: 'http://a/'", ExitCode.RequestsBroken, "\"http://a/\"")]
+    [InlineData("", $"{Nginx}configuration-snipet: 'gzip on; deny all;'", ExitCode.RequestsBroken, "deny on line")]
+    [InlineData("", $"{Nginx}auth-urls: 'http://a/'", ExitCode.RequestsBroken, "mean \"auth-url\"?")]
     [InlineData("", "example.com/team: shop", ExitCode.Success, "example.com/team")]
     public async Task Ignored_setting_is_a_note_unless_it_resembles_an_access_control(
         string config, string annotations, int exitCode, string phrase)

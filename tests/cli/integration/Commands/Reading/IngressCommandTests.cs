@@ -6,9 +6,9 @@ using Clarion.Api.Vocabulary;
 using Clarion.CommandLine;
 using Clarion.Inspection;
 using Clarion.Output;
+using Clarion.Primitives;
 using Clarion.Tests.Integration.Commands.Diag;
 using Clarion.Tests.Integration.Proxy.Ingresses;
-using Clarion.Translation.Views;
 
 namespace Clarion.Tests.Integration.Commands.Reading;
 
@@ -336,7 +336,7 @@ public sealed class IngressCommandTests
     [InlineData("See http://a.example/x?key=1&b=2 now?", "See http://a.example/x?(removed) now?")]
     [InlineData("https://a.example/@me", "https://a.example/@me")]
     public void Credentials_in_URLs_are_redacted(string text, string expected) =>
-        Assert.Equal(expected, PolicyRedactor.RedactUrls(text));
+        Assert.Equal(expected, UrlCredentials.RemoveAll(text));
 
     private static string CreateAcknowledgedIngress(string name) => $$"""
         kind: Ingress

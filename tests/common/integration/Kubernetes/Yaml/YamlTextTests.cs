@@ -77,7 +77,7 @@ public sealed class YamlTextTests
     [InlineData("a: 1\nb: 2\na: 3", 3, 1, "duplicate key \"a\"")]
     [InlineData("a: 1\n  b: 2", 2, 4, "")]
     [InlineData("a: [1, 2", 2, 1, "")]
-    [InlineData("a: *nowhere", 1, 4, "alias *nowhere has no anchor before it")]
+    [InlineData("a: *nowhere", 1, 4, "the alias has no anchor before it; quote a value that starts with *")]
     [InlineData("a: 1\n---\nb: 2", 2, 1, "more than one document")]
     [InlineData("a: .inf", 1, 4, ".inf cannot be represented in JSON")]
     [InlineData("a: !!binary x", 1, 4, "not valid base64")]

@@ -18,7 +18,7 @@ namespace Clarion.Tests.Integration.Proxy.Fuzzing.Snippets;
 /// </summary>
 public sealed class SnippetFuzzTests : IngressProxyTest
 {
-    private const string Module = "/usr/lib/nginx/modules/ngx_http_headers_more_filter_module.so";
+    internal const string Module = "/usr/lib/nginx/modules/ngx_http_headers_more_filter_module.so";
     private const int SitesPerSeed = 300;
 
     private static readonly string[] Names = ["A", "B", "C"];
@@ -113,7 +113,7 @@ public sealed class SnippetFuzzTests : IngressProxyTest
             """;
     }
 
-    private static RunningCommand StartNginx(string folder, string backend, IEnumerable<string> servers)
+    internal static RunningCommand StartNginx(string folder, string backend, IEnumerable<string> servers)
     {
         File.WriteAllText($"{folder}/nginx.conf", $$"""
             load_module {{Module}};

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.RegularExpressions;
 using Clarion.Api.Vocabulary;
+using Clarion.Primitives;
 using Clarion.Translation.Ingresses.Nginx;
 using static Clarion.Tests.Unit.Routing.Nginx.NginxInput;
 
@@ -48,19 +49,38 @@ public sealed class NginxSnippetTests
     [InlineData("proxy_set_header X-Forwarded-Host other.example;", "auth-snippet")]
     [InlineData("proxy_set_header X_Original_URL https://other.example$request_uri;", "auth-snippet")]
     [InlineData("proxy_set_header Host $host;", "auth-snippet")]
-    public void Unsupported_directive_fails_closed_and_is_quoted(string text, string name = "configuration-snippet")
+    public void Unsupported_directive_fails_closed_and_is_located(string text, string name = "configuration-snippet")
     {
-        var settings = Read($"{Login} | {name}=proxy_buffering off; {text}");
+        var settings = Read($"{Login} | {name}=proxy_buffering off;\n{text}");
 
         Assert.True(settings.FailsClosed);
-        Assert.Contains($"\"{text}\"", Assert.Single(settings.Problems).Diagnostic.Message, StringComparison.Ordinal);
+        Assert.Equal(text, Assert.Single(settings.Problems).Value);
+        Assert.EndsWith(" on line 2.", settings.Problems[0].Diagnostic.Message, StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("\n\n# key\nif($key) {\n}\nset $a\nkey; ssi on;", "if on line 4, set on line 6, ssi on line 7")]
+    [InlineData("ssi a; ssi b;\r\nssi c; ssi d;", "ssi on line 1, ssi on line 1, ssi on line 2 and 1 more")]
+    [InlineData("set $a half;key;", "set on line 1, an unknown directive on line 1")]
+    [InlineData("proxy_5ecret;", "an unknown directive on line 1")]
+    [InlineData("gzip on;\nproxy_set_header A 'key;\n", "proxy_set_header with a syntax error on line 2")]
+    [InlineData("'key", "a syntax error on line 1")]
+    public void Message_has_the_names_and_lines_of_directives(string text, string expected) => Assert.EndsWith(
+        $"has unsupported configuration: {expected}.", Read($"server-snippet={text}").Problems[0].Diagnostic.Message,
+        StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("ssi on;", "7c09b29baa5a86ab")]
+    [InlineData("\n  ssi on;\n", "7c09b29baa5a86ab")]
+    public void Acknowledgment_does_not_depend_on_the_line(string text, string digest) => Assert.False(
+        Read($"configuration-snippet={text} | {Annotations.AcknowledgeUnsupported}=configuration-snippet@{digest}")
+            .FailsClosed);
 
     [Theory]
     [InlineData("proxy_http_version 1.1; proxy_set_header Upgrade $http_upgrade;")]
     [InlineData("proxy_set_header Connection \"Upgrade\"; proxy_set_header Host $host;")]
     [InlineData("proxy_buffers 4 256k; # deny all;")]
-    [InlineData("server_tokens off; large_client_header_buffers 4 32k;")]
+    [InlineData("server_tokens off; large_client_header_buffers 4 16k; proxy_buffer_size 256k;")]
     [InlineData("proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for;")]
     [InlineData("proxy_set_header X-Real-IP '';")]
     public void Directive_that_is_not_needed_has_no_effect(string text)
@@ -70,16 +90,34 @@ public sealed class NginxSnippetTests
     }
 
     [Theory]
-    [InlineData("chunked_transfer_encoding off;")]
-    [InlineData("keepalive_timeout 5s;")]
-    [InlineData("large_client_header_buffers 4 1m;")]
-    [InlineData("proxy_http_version 1.0;")]
-    public void Harmless_directive_without_effect_is_reported(string text)
+    [InlineData("chunked_transfer_encoding off;", false)]
+    [InlineData("keepalive_timeout 5s;", false)]
+    [InlineData("large_client_header_buffers 4 32k;", false)]
+    [InlineData("proxy_http_version 1.0;", false)]
+    [InlineData("underscores_in_headers on;", false)]
+    [InlineData("expires 30d;", false)]
+    [InlineData("proxy_intercept_errors off;", false)]
+    [InlineData("limit_rate 0;", false)]
+    [InlineData("large_client_header_buffers 4 1m;", true)]
+    [InlineData("client_header_buffer_size 128k;", true)]
+    [InlineData("proxy_buffer_size 512k;", true)]
+    [InlineData("expires -1;", true)]
+    [InlineData("charset utf-8;", true)]
+    [InlineData("error_page 404 = /index.html;", true)]
+    [InlineData("proxy_intercept_errors on;", true)]
+    [InlineData("proxy_force_ranges on;", true)]
+    [InlineData("proxy_cookie_flags ~ secure httponly;", true)]
+    [InlineData("proxy_cookie_path / /shop;", true)]
+    [InlineData("proxy_ignore_client_abort on;", true)]
+    [InlineData("limit_rate 1m;", true)]
+    public void Ignored_directive_is_reported_and_degrades_a_site_that_can_depend_on_it(string text, bool degrades)
     {
-        var settings = Read($"server-snippet={text}");
+        var settings = Read($"configuration-snippet={text}");
 
         Assert.False(settings.FailsClosed);
-        Assert.Contains(text, Assert.Single(settings.Problems).Diagnostic.Message, StringComparison.Ordinal);
+        var problem = Assert.Single(settings.Problems).Diagnostic;
+        Assert.EndsWith($": {text.Split(' ')[0]} on line 1.", problem.Message, StringComparison.Ordinal);
+        Assert.Equal(degrades ? DiagnosticEffect.Degraded : DiagnosticEffect.Ignored, problem.Effect);
     }
 
     [Fact]
