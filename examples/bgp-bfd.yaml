@@ -31,7 +31,7 @@ spec:
   peerASN: 64501
   peerAddress: 192.168.1.1
   bfdProfile: example-bgp
-  # The router keeps the routes while a speaker restarts, if it also has graceful restart enabled.
+  # The router keeps the routes while a speaker restarts. With BFD, that is off by default.
   enableGracefulRestart: true
 ---
 apiVersion: metallb.io/v1beta1

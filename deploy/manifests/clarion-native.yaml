@@ -527,7 +527,7 @@ spec:
                 description: "Allows an eBGP peer that is more than one hop away."
               holdTime:
                 type: string
-                description: "The BGP hold time. Defaults to 90s. With 0s, the session never times out."
+                description: "The BGP hold time. Defaults to 90s. With 0s, the session never times out. A change restarts the session."
                 x-kubernetes-validations:
                 - rule: "self.matches('^(([0-9]+[.]?[0-9]*|[.][0-9]+)(ns|us|µs|ms|s|m|h))+$|^0$') && (duration(self).getSeconds() == 0 || duration(self).getSeconds() >= 3)"
                   message: "must be 0s or a duration of at least 3s, such as 90s"
@@ -703,7 +703,7 @@ spec:
                 description: "The name of the BFDProfile to use for this peer. If unset, BFD is disabled."
               connectTime:
                 type: string
-                description: "The timeout of a connection attempt, in whole seconds from 1s to 65535s. Defaults to 5s."
+                description: "The timeout of a connection attempt and the longest pause between attempts, in whole seconds from 1s to 65535s. By default, the timeout is 5s and the pause grows to 60s."
                 x-kubernetes-validations:
                 - rule: "self.matches('^(([0-9]+[.]?[0-9]*|[.][0-9]+)(ns|us|µs|ms|s|m|h))+$|^0$') && duration(self).getSeconds() >= 1 && duration(self).getSeconds() <= 65535 && duration(self).getMilliseconds() % 1000 == 0"
                   message: "must be whole seconds from 1s to 65535s"
@@ -726,13 +726,13 @@ spec:
                 description: "Allows an eBGP peer that is more than one hop away."
               enableGracefulRestart:
                 type: boolean
-                description: "Enables BGP graceful restart (RFC 4724), which asks the peer to keep the routes while the session restarts. This field is immutable."
+                description: "BGP graceful restart (RFC 4724) asks the peer to keep the routes while the session restarts: for 120s if true, and not at all if false. If unset, the time is 15s, or graceful restart is off if bfdProfile is set. This field is immutable."
                 x-kubernetes-validations:
                 - rule: "self == oldSelf"
                   message: "cannot be changed once set"
               holdTime:
                 type: string
-                description: "The BGP hold time. Defaults to 90s. With 0s, the session never times out."
+                description: "The BGP hold time. Defaults to 90s. With 0s, the session never times out. A change restarts the session."
                 x-kubernetes-validations:
                 - rule: "self.matches('^(([0-9]+[.]?[0-9]*|[.][0-9]+)(ns|us|µs|ms|s|m|h))+$|^0$') && (duration(self).getSeconds() == 0 || duration(self).getSeconds() >= 3)"
                   message: "must be 0s or a duration of at least 3s, such as 90s"

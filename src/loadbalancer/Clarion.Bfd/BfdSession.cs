@@ -11,9 +11,13 @@ public sealed class BfdSession
     /// <summary>The minimum transmit interval while the session is not Up (RFC 5880, section 6.8.3).</summary>
     private static readonly TimeSpan SlowInterval = TimeSpan.FromSeconds(1);
 
-    private readonly BfdSettings settings;
     private readonly uint discriminator;
     private readonly Prng prng;
+    private BfdSettings settings;
+
+    /// <summary>The intervals that the peer may still rely on, or null once it has confirmed a change.</summary>
+    private (TimeSpan Transmit, TimeSpan Receive)? previousIntervals;
+
     private BfdPacket lastReceived;
     private Instant? lastSent;
     private Instant? nextSend;
@@ -53,7 +57,7 @@ public sealed class BfdSession
 
     /// <summary>How long the peer may be silent before it is declared down (RFC 5880, section 6.8.4).</summary>
     public TimeSpan DetectionTime =>
-        lastReceived.DetectMultiplier * Max(settings.ReceiveInterval, lastReceived.DesiredMinTx);
+        lastReceived.DetectMultiplier * Max(ActiveReceiveInterval, lastReceived.DesiredMinTx);
 
     /// <summary>
     /// The time at which to call <see cref="OnDeadline"/>, or null if nothing is due until a packet arrives.
@@ -63,13 +67,41 @@ public sealed class BfdSession
     private TimeSpan DesiredMinTx =>
         State == BfdState.Up ? settings.TransmitInterval : Max(settings.TransmitInterval, SlowInterval);
 
+    /// <summary>A longer transmit interval applies only after the poll sequence (RFC 5880, section 6.8.3).</summary>
+    private TimeSpan ActiveTransmitInterval =>
+        previousIntervals is { Transmit: var previous } && previous < DesiredMinTx ? previous : DesiredMinTx;
+
+    /// <summary>A shorter receive interval applies only after the poll sequence (RFC 5880, section 6.8.3).</summary>
+    private TimeSpan ActiveReceiveInterval => Max(settings.ReceiveInterval, previousIntervals?.Receive ?? default);
+
+    /// <summary>Changes the settings without taking the session down (RFC 5880, section 6.8.3).</summary>
+    public void Reconfigure(BfdSettings next, Instant now)
+    {
+        var previousDetectionTime = DetectionTime;
+        if (State == BfdState.Up)
+        {
+            previousIntervals = (ActiveTransmitInterval, ActiveReceiveInterval);
+            isPolling = true;
+        }
+
+        settings = next;
+        if (detectionDeadline is { } deadline)
+            detectionDeadline = deadline + (DetectionTime - previousDetectionTime);
+        ScheduleNextSend(now);
+    }
+
     /// <summary>Processes a control packet received for this session (RFC 5880, section 6.8.6).</summary>
     public void OnPacket(in BfdPacket packet, Instant now)
     {
         if (State == BfdState.AdminDown || (packet.YourDiscriminator != 0 && packet.YourDiscriminator != discriminator))
             return;
         lastReceived = packet;
-        isPolling &= !packet.IsFinal;
+        if (packet.IsFinal)
+        {
+            isPolling = false;
+            previousIntervals = null;
+        }
+
         mustSendFinal |= packet.IsPoll;
         detectionDeadline = now + DetectionTime;
         var nextState = (State, packet.State) switch
@@ -133,6 +165,7 @@ public sealed class BfdSession
         // The transmit interval changes when the session comes up, which requires a poll sequence (RFC 5880,
         // section 6.8.3).
         isPolling = state == BfdState.Up;
+        previousIntervals = null;
         State = state;
         if (state != BfdState.Up)
             Diagnostic = diagnostic;
@@ -156,7 +189,7 @@ public sealed class BfdSession
             return;
         }
 
-        SendInterval = Max(DesiredMinTx, lastReceived.RequiredMinRx);
+        SendInterval = Max(ActiveTransmitInterval, lastReceived.RequiredMinRx);
         // Jitter: use 75% to 100% of the interval, or at most 90% if a single missed packet takes the session down.
         var minReduction = settings.DetectMultiplier == 1 ? 0.1 : 0;
         var sendTime = (lastSent ?? now)

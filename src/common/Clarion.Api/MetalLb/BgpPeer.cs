@@ -65,7 +65,10 @@ public sealed record BgpPeerSpec : BgpSessionSpec
     [Default(179)]
     public int? PeerPort { get; init; }
 
-    /// <summary>The timeout of a connection attempt, in whole seconds from 1s to 65535s. Defaults to 5s.</summary>
+    /// <summary>
+    /// The timeout of a connection attempt and the longest pause between attempts, in whole seconds from 1s to 65535s.
+    /// By default, the timeout is 5s and the pause grows to 60s.
+    /// </summary>
     [Rule(1, "self" + CelPatterns.IsDuration + " && duration(self).getSeconds() >= 1"
         + " && duration(self).getSeconds() <= 65535 && duration(self).getMilliseconds() % 1000 == 0",
         "must be whole seconds from 1s to 65535s")]
@@ -78,8 +81,9 @@ public sealed record BgpPeerSpec : BgpSessionSpec
     public SecretReference? PasswordSecret { get; init; }
 
     /// <summary>
-    /// Enables BGP graceful restart (RFC 4724), which asks the peer to keep the routes while the session restarts. This
-    /// field is immutable.
+    /// BGP graceful restart (RFC 4724) asks the peer to keep the routes while the session restarts: for 120s if true,
+    /// and not at all if false. If unset, the time is 15s, or graceful restart is off if bfdProfile is set. This field
+    /// is immutable.
     /// </summary>
     [Rule(1, CelPatterns.Immutable, CelPatterns.ImmutableMessage)]
     public bool? EnableGracefulRestart { get; init; }
@@ -112,7 +116,9 @@ public abstract record BgpSessionSpec
     [Rule(1, CelPatterns.AddressOrEmpty, CelPatterns.AddressMessage)]
     public string? SourceAddress { get; init; }
 
-    /// <summary>The BGP hold time. Defaults to 90s. With 0s, the session never times out.</summary>
+    /// <summary>
+    /// The BGP hold time. Defaults to 90s. With 0s, the session never times out. A change restarts the session.
+    /// </summary>
     [Rule(1, CelPatterns.HoldTime, CelPatterns.HoldTimeMessage)]
     public string? HoldTime { get; init; }
 

@@ -57,6 +57,13 @@ public static class BgpSocketOptions
         }
     }
 
+    /// <summary>Sets how long sent data may remain unacknowledged before the kernel closes the connection.</summary>
+    public static void SetUserTimeout(Socket socket, TimeSpan timeout)
+    {
+        ArgumentNullException.ThrowIfNull(socket);
+        SetOption(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, (int)timeout.TotalMilliseconds);
+    }
+
     /// <summary>
     /// Applies the peer-specific options of a <see cref="TcpTarget"/>: the user timeout, the minimum TTL and the TCP
     /// MD5 key.
@@ -66,7 +73,7 @@ public static class BgpSocketOptions
         ArgumentNullException.ThrowIfNull(socket);
         ArgumentNullException.ThrowIfNull(target);
         if (target.UserTimeout > TimeSpan.Zero)
-            SetOption(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, (int)target.UserTimeout.TotalMilliseconds);
+            SetUserTimeout(socket, target.UserTimeout);
         if (target.UsesTtlSecurity && socket.AddressFamily == AddressFamily.InterNetwork)
             SetOption(socket, LibC.IPPROTO_IP, IP_MINTTL, HopLimit);
         else if (target.UsesTtlSecurity)

@@ -122,6 +122,23 @@ internal sealed class BgpConnection(
         sendHoldDeadline ??= now + sendHoldTime;
     }
 
+    /// <summary>Applies a changed keepalive time, which is not negotiated, to an established session.</summary>
+    public void UpdateKeepaliveTime(PeerSettings current, Instant now)
+    {
+        var keepaliveTime = current.GetKeepaliveTime(Parameters!.HoldTime);
+        if (keepaliveTime == Parameters.KeepaliveTime)
+            return;
+        Parameters = Parameters with { KeepaliveTime = keepaliveTime };
+        AdvanceKeepalive(now);
+    }
+
+    /// <summary>Makes the next KEEPALIVE due as soon as the protocol allows, if the session uses keepalives.</summary>
+    public void AdvanceKeepalive(Instant now)
+    {
+        if (keepaliveDeadline > now + MinKeepaliveInterval)
+            keepaliveDeadline = now + MinKeepaliveInterval;
+    }
+
     public void OnDeadline(Instant now, Outbox<PeerOutput> outbox)
     {
         if (holdDeadline <= now)

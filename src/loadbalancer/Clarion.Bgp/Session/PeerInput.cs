@@ -45,6 +45,9 @@ public abstract record PeerInput
     /// <summary>Resets the ConnectRetry backoff, because the probable cause of the failures has ended.</summary>
     public sealed record RetryNow : PeerInput;
 
+    /// <summary>Sends a KEEPALIVE on the established connection within a second, to test the connection.</summary>
+    public sealed record Probe : PeerInput;
+
     /// <summary>Closes the session permanently (the ManualStop event of RFC 4271).</summary>
     /// <param name="Notification">
     /// The NOTIFICATION to send, or null to send none so that the peer retains the routes during a graceful restart.

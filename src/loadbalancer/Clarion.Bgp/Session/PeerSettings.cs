@@ -31,21 +31,27 @@ public sealed record PeerSettings(Asn LocalAsn, uint RouterId)
     /// </summary>
     public TimeSpan? KeepaliveTime { get; init; }
 
-    /// <summary>
-    /// The timeout of a connection attempt. The delay between attempts is set separately, by the ConnectRetry backoff.
-    /// </summary>
+    /// <summary>The timeout of a connection attempt.</summary>
     public TimeSpan ConnectTime { get; init; } = DefaultConnectTime;
+
+    /// <summary>The longest delay between connection attempts, or null to let the backoff grow to 60 s.</summary>
+    public TimeSpan? MaxRetryDelay { get; init; }
 
     /// <summary>The address families whose routes are advertised.</summary>
     public ValueArray<IpFamily> Families { get; init; } = [IpFamily.IPv4];
 
     /// <summary>
-    /// Whether to ask the peer to retain the routes while this speaker restarts (graceful restart, RFC 4724).
+    /// How long to ask the peer to retain the routes while this speaker restarts (RFC 4724), in whole seconds up to
+    /// 4095. Null turns graceful restart off.
     /// </summary>
-    public bool HasGracefulRestart { get; init; }
+    public TimeSpan? GracefulRestartTime { get; init; }
 
     /// <summary>Whether to store the routes received from the peer. If false, they are counted and discarded.</summary>
     public bool KeepsReceivedRoutes { get; init; }
+
+    /// <summary>Returns the interval between KEEPALIVE messages for a negotiated hold time.</summary>
+    internal TimeSpan GetKeepaliveTime(TimeSpan holdTime) =>
+        KeepaliveTime is { } configured && configured < holdTime / 3 ? configured : holdTime / 3;
 }
 
 /// <summary>A constraint on the AS number of a peer.</summary>

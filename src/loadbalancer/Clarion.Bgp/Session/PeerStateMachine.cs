@@ -46,9 +46,6 @@ public sealed class PeerStateMachine
     /// </summary>
     private static readonly TimeSpan CollisionWindow = TimeSpan.FromSeconds(10);
 
-    /// <summary>The graceful restart time: how long the peer retains this speaker's routes during a restart.</summary>
-    private const int RestartTimeSeconds = 120;
-
     private readonly Prng prng;
     private readonly List<BgpConnection> connections = [];
     private bool isRestarting;
@@ -71,8 +68,8 @@ public sealed class PeerStateMachine
         connectRetryDeadline = now;
     }
 
-    /// <summary>The configuration of the peer. Changed settings apply to the next session.</summary>
-    public PeerSettings Settings { get; set; }
+    /// <summary>The configuration of the peer.</summary>
+    public PeerSettings Settings { get; private set; }
 
     /// <summary>The session state. With several connections, this is the state of the most advanced one.</summary>
     public PeerState State { get; private set; } = PeerState.Idle;
@@ -116,6 +113,18 @@ public sealed class PeerStateMachine
     private BgpConnection? EstablishedConnection =>
         connections.Find(connection => connection.State == PeerState.Established);
 
+    /// <summary>
+    /// Replaces the settings. The keepalive time and the retry delay apply at once, and the others apply to the next
+    /// connection.
+    /// </summary>
+    public void Reconfigure(PeerSettings settings, Instant now)
+    {
+        if (settings.MaxRetryDelay != Settings.MaxRetryDelay && connectRetryDeadline is not null)
+            connectRetryDeadline = now;
+        Settings = settings;
+        EstablishedConnection?.UpdateKeepaliveTime(settings, now);
+    }
+
     /// <summary>Processes an event and adds the resulting actions to the outbox.</summary>
     public void Handle(PeerInput input, Instant now, Outbox<PeerOutput> outbox)
     {
@@ -147,6 +156,9 @@ public sealed class PeerStateMachine
                 consecutiveFailures = 0;
                 if (connectRetryDeadline is not null)
                     connectRetryDeadline = now;
+                break;
+            case PeerInput.Probe:
+                EstablishedConnection?.AdvanceKeepalive(now);
                 break;
             case PeerInput.Stop { Notification: var notification }:
                 isStopped = true;
@@ -259,8 +271,8 @@ public sealed class PeerStateMachine
         SupportsEnhancedRouteRefresh = true,
         SupportsExtendedMessages = true,
         SupportsExtendedNextHop = Settings.Families.Contains(IpFamily.IPv4),
-        GracefulRestart = Settings.HasGracefulRestart
-            ? new GracefulRestart(isRestarting, RestartTimeSeconds) { Families = Settings.Families }
+        GracefulRestart = Settings.GracefulRestartTime is { } restartTime
+            ? new GracefulRestart(isRestarting, (int)restartTime.TotalSeconds) { Families = Settings.Families }
             : null,
     };
 
@@ -307,6 +319,8 @@ public sealed class PeerStateMachine
             Notification.Code: NotificationCode.UnsupportedOptionalParameter,
         };
         var delay = ConnectRetryBackoff.GetDelay(consecutiveFailures++, prng.NextDouble());
+        if (Settings.MaxRetryDelay is { } limit && delay > limit)
+            delay = limit;
         // If the router's prefix limit was exceeded, an early retry would fail in the same way.
         if (reason.Notification?.Code == NotificationCode.MaximumPrefixesReached)
             delay = ConnectRetryBackoff.MaxDelay;

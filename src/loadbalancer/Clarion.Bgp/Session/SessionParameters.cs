@@ -42,13 +42,10 @@ public sealed record SessionParameters(Asn PeerAsn, uint PeerRouterId, bool IsIn
         var local = localOpen.Capabilities;
         var remote = peerOpen.Capabilities;
         var holdTime = TimeSpan.FromSeconds(Math.Min(localOpen.HoldTimeSeconds, peerOpen.HoldTimeSeconds));
-        var maxKeepaliveTime = holdTime / 3;
         return new SessionParameters(peerOpen.Asn, peerOpen.RouterId, peerOpen.Asn == settings.LocalAsn)
         {
             HoldTime = holdTime,
-            KeepaliveTime = settings.KeepaliveTime is { } configured && configured < maxKeepaliveTime
-                ? configured
-                : maxKeepaliveTime,
+            KeepaliveTime = settings.GetKeepaliveTime(holdTime),
             Families = [.. local.EffectiveFamilies.Intersect(remote.EffectiveFamilies).Intersect(settings.Families)],
             HasExtendedNextHop = local.SupportsExtendedNextHop && remote.SupportsExtendedNextHop,
             GracefulRestartTime = local.GracefulRestart is { } restart && remote.GracefulRestart is not null

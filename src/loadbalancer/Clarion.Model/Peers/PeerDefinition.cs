@@ -10,6 +10,15 @@ public sealed record PeerDefinition(string Name, Asn LocalAsn)
 {
     public const int DefaultPort = 179;
 
+    /// <summary>
+    /// The shortest restart time that covers the replacement of a speaker. Some routers add the restart time to the
+    /// hold time when a node loses power.
+    /// </summary>
+    private static readonly TimeSpan DefaultRestartTime = TimeSpan.FromSeconds(15);
+
+    /// <summary>The restart time for <c>enableGracefulRestart: true</c>, as in MetalLB.</summary>
+    private static readonly TimeSpan RequestedRestartTime = TimeSpan.FromSeconds(120);
+
     /// <summary>Gets the peer's AS number, or null to accept any number that <see cref="IsInternal"/> allows.</summary>
     public Asn? PeerAsn { get; init; }
 
@@ -79,10 +88,19 @@ public sealed record PeerDefinition(string Name, Asn LocalAsn)
     /// <summary>Gets the name of the BFDProfile that <see cref="Bfd"/> is resolved from.</summary>
     public string? BfdProfile { get; init; }
 
+    /// <summary>Gets <c>spec.enableGracefulRestart</c>, or null if the field is absent.</summary>
+    public bool? EnableGracefulRestart { get; init; }
+
     /// <summary>
-    /// Gets whether the peer is asked to keep the routes while a speaker restarts (graceful restart, RFC 4724).
+    /// Gets how long the peer is asked to keep the routes while a speaker restarts (RFC 4724), or null if graceful
+    /// restart is off. With BFD it is opt-in, because some routers would keep the routes of a dead node.
     /// </summary>
-    public bool HasGracefulRestart { get; init; }
+    public TimeSpan? GracefulRestartTime => EnableGracefulRestart switch
+    {
+        true => RequestedRestartTime,
+        null when BfdProfile is null => DefaultRestartTime,
+        _ => null,
+    };
 
     /// <summary>Gets whether the peer may be more than one hop away (<c>spec.ebgpMultiHop</c>).</summary>
     public bool IsMultihop { get; init; }
@@ -139,12 +157,12 @@ public sealed record PeerDefinition(string Name, Asn LocalAsn)
     public PeerConnectionKey ConnectionKey => new(Address, Port, Device, SourceAddress, SourceInterface);
 
     /// <summary>
-    /// Returns whether an existing session can stay up when its settings change from this peer to <c>other</c>. Changed
-    /// timers apply to the next session, and the password can change on a live session.
+    /// Returns whether this peer and <c>other</c> can use the same session. The caller compares the hold time and
+    /// graceful restart, which depend on defaults and on what the session has negotiated.
     /// </summary>
     public bool CanReuseSession(PeerDefinition other) => SessionIdentity == other.SessionIdentity;
 
-    /// <summary>Gets a copy without the settings that can change without a session reset.</summary>
+    /// <summary>Gets a copy with only the settings whose change always resets the session.</summary>
     private PeerDefinition SessionIdentity => this with
     {
         Name = "",
@@ -154,6 +172,7 @@ public sealed record PeerDefinition(string Name, Asn LocalAsn)
         ConnectTime = null,
         Bfd = null,
         BfdProfile = null,
+        EnableGracefulRestart = null,
         Password = null,
         PasswordSecret = null,
         NextHop = null,

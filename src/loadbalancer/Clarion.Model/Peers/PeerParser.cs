@@ -71,7 +71,7 @@ internal static class PeerParser
             Password = NullIfEmpty(spec.Password) is { } password ? new(password) : null,
             PasswordSecret = NullIfEmpty(spec.PasswordSecret?.Name),
             BfdProfile = NullIfEmpty(spec.BfdProfile),
-            HasGracefulRestart = spec.EnableGracefulRestart ?? false,
+            EnableGracefulRestart = spec.EnableGracefulRestart,
             IsMultihop = spec.EbgpMultiHop ?? false,
             HasTtlSecurity = hasTtlSecurity,
             Vrf = NullIfEmpty(spec.Vrf),
@@ -170,7 +170,8 @@ internal static class PeerParser
                 "Use a third of the hold time.");
         }
 
-        return (holdTime, keepalive);
+        // MetalLB also wrote a zero for an unset keepalive time. Without keepalives, the router's hold timer expires.
+        return (holdTime, keepalive == TimeSpan.Zero ? null : keepalive);
     }
 
     /// <summary>Reads a duration and truncates it to whole seconds, the resolution of BGP timers.</summary>

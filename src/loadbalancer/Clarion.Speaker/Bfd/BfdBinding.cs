@@ -31,7 +31,7 @@ internal sealed class BfdBinding(BfdThread thread)
     /// <summary>See <see cref="BfdSessionHandle.HasFailed"/>.</summary>
     public bool HasFailed => handle is { HasFailed: true };
 
-    /// <summary>Starts, replaces or stops the BFD session to match the current BGP session.</summary>
+    /// <summary>Starts, changes or stops the BFD session to match the profile and the BGP session.</summary>
     /// <param name="peer">The peer and its BFD configuration.</param>
     /// <param name="session">The parameters of the BGP session, or null if none is established.</param>
     /// <param name="sessionAddresses">The local and peer addresses of the BGP session.</param>
@@ -45,31 +45,24 @@ internal sealed class BfdBinding(BfdThread thread)
         (BfdParameters Parameters, SessionAddresses Addresses)? next = null;
         if (session is not null && peer.Bfd is { } configured && sessionAddresses is not null)
             next = (configured, sessionAddresses);
-        // Like BGP timers, changed BFD timers apply only to the next BGP session. Replacing the BFD session now would
-        // make most routers drop the BGP session.
-        if (next?.Addresses == current?.Addresses)
+        if (next == current)
             return;
-        Stop();
+        if (next?.Addresses != current?.Addresses)
+            Stop();
         current = next;
         if (next is not var (parameters, addresses))
             return;
+        lastUpOrStart = now;
+        // Change a running session in place. Replacing it would make most routers drop the BGP session.
+        if (handle is not null)
+        {
+            handle.Reconfigure(CreateTarget(peer, parameters, addresses, handle.Target.IsMultihop));
+            return;
+        }
+
         // Routers treat iBGP peers as potentially multihop, and eBGP peers as directly connected.
         var isMultihop = peer.IsMultihop || (session!.IsInternal && !KernelAddressTable.IsOnLink(addresses.Peer));
-        var maxHops = isMultihop ? byte.MaxValue - parameters.MinimumTtl : 0;
-        // Multihop BFD must not use echo (RFC 5883, section 3). Echo is also off for IPv6, because the kernel does not
-        // loop back packets with link-local addresses.
-        var supportsEcho = !isMultihop && addresses.Peer.Family != IpFamily.IPv6;
-        var settings = new BfdSettings
-        {
-            TransmitInterval = parameters.TransmitInterval,
-            ReceiveInterval = parameters.ReceiveInterval,
-            DetectMultiplier = parameters.DetectMultiplier,
-            IsPassive = parameters.IsPassive,
-            EchoInterval = supportsEcho ? parameters.EchoInterval : TimeSpan.Zero,
-        };
-        var target = new BfdTarget(addresses.Local, addresses.Peer, peer.Interface, peer.Vrf, (byte)maxHops, settings);
-        handle = thread.StartSession(target, Statistics, onStateChanged);
-        lastUpOrStart = now;
+        handle = thread.StartSession(CreateTarget(peer, parameters, addresses, isMultihop), Statistics, onStateChanged);
     }
 
     /// <summary>Returns the BFD settings that are not in effect on an established BGP session.</summary>
@@ -105,6 +98,24 @@ internal sealed class BfdBinding(BfdThread thread)
         handle?.Dispose();
         handle = null;
         current = null;
+    }
+
+    private static BfdTarget CreateTarget(
+        PeerDefinition peer, BfdParameters parameters, SessionAddresses addresses, bool isMultihop)
+    {
+        var maxHops = isMultihop ? byte.MaxValue - parameters.MinimumTtl : 0;
+        // Multihop BFD must not use echo (RFC 5883, section 3). Echo is also off for IPv6, because the kernel does not
+        // loop back packets with link-local addresses.
+        var supportsEcho = !isMultihop && addresses.Peer.Family != IpFamily.IPv6;
+        var settings = new BfdSettings
+        {
+            TransmitInterval = parameters.TransmitInterval,
+            ReceiveInterval = parameters.ReceiveInterval,
+            DetectMultiplier = parameters.DetectMultiplier,
+            IsPassive = parameters.IsPassive,
+            EchoInterval = supportsEcho ? parameters.EchoInterval : TimeSpan.Zero,
+        };
+        return new BfdTarget(addresses.Local, addresses.Peer, peer.Interface, peer.Vrf, (byte)maxHops, settings);
     }
 
     private static string GetFix(BfdSessionHandle session)

@@ -35,14 +35,16 @@ internal sealed record BfdTarget(
 /// state and disposes the handle to stop it.
 /// </summary>
 internal sealed class BfdSessionHandle(
-    BfdThread thread, BfdTarget target, uint discriminator, BfdStatistics statistics, Action onStateChanged)
+    BfdThread thread, BfdTarget initialTarget, uint discriminator, BfdStatistics statistics, Action onStateChanged)
         : IDisposable
 {
+    private BfdTarget target = initialTarget;
     private int state = (int)BfdState.Down;
     private bool hasFailed;
     private string? socketFailure;
 
-    public BfdTarget Target => target;
+    /// <summary>The addresses and the most recently requested settings. Any thread may read them.</summary>
+    public BfdTarget Target => Volatile.Read(ref target);
 
     public uint Discriminator => discriminator;
 
@@ -90,6 +92,14 @@ internal sealed class BfdSessionHandle(
             statistics.AddStateChange(session.State == BfdState.Up);
         Volatile.Write(ref state, (int)session.State);
         onStateChanged();
+    }
+
+    /// <summary>Changes the settings of the running session.</summary>
+    /// <param name="next">A target for the same session. See <see cref="BfdTarget.IsSameSession"/>.</param>
+    public void Reconfigure(BfdTarget next)
+    {
+        Volatile.Write(ref target, next);
+        thread.UpdateSession(this);
     }
 
     public void Dispose() => thread.StopSession(this);

@@ -23,6 +23,7 @@ internal sealed class BfdThread(TimeProvider time, ILogger logger)
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentQueue<BfdSessionHandle> pendingStarts = new();
+    private readonly ConcurrentQueue<BfdSessionHandle> pendingUpdates = new();
     private readonly ConcurrentQueue<BfdSessionHandle> pendingStops = new();
     private readonly List<BfdSessionHandle> handles = [];
     private readonly Dictionary<(IpAddress Local, ushort Port, string? Device), DatagramSocket> receivers = [];
@@ -47,6 +48,13 @@ internal sealed class BfdThread(TimeProvider time, ILogger logger)
         pendingStarts.Enqueue(handle);
         loop.Signal();
         return handle;
+    }
+
+    /// <summary>Applies the handle's current target to its session.</summary>
+    public void UpdateSession(BfdSessionHandle handle)
+    {
+        pendingUpdates.Enqueue(handle);
+        loop.Signal();
     }
 
     public void StopSession(BfdSessionHandle handle)
@@ -119,6 +127,14 @@ internal sealed class BfdThread(TimeProvider time, ILogger logger)
             hasNewSessions = true;
         }
 
+        while (pendingUpdates.TryDequeue(out var handle))
+        {
+            var target = handle.Target;
+            handle.Session?.Reconfigure(target.Settings, now);
+            if (receivers.TryGetValue(target.ReceiveEndpoint, out var receiver))
+                receiver.SetTtlSecurity(target.Local.Family, GetMaxHops(target));
+        }
+
         while (pendingStops.TryDequeue(out var handle))
         {
             // Send AdminDown for one detection time, so that the peer does not treat the shutdown as a path failure.
@@ -175,10 +191,7 @@ internal sealed class BfdThread(TimeProvider time, ILogger logger)
         {
             var target = handle.Target;
             var endpoint = target.ReceiveEndpoint;
-            // Several peers may share the receiving socket, so its TTL filter must allow the most distant one.
-            var maxHops =
-                handles.Where(other => other.ShutdownDeadline is null && other.Target.ReceiveEndpoint == endpoint)
-                .Max(other => other.Target.MaxHops);
+            var maxHops = GetMaxHops(target);
             if (receivers.TryGetValue(endpoint, out var receiver))
             {
                 receiver.SetTtlSecurity(target.Local.Family, maxHops);
@@ -210,6 +223,14 @@ internal sealed class BfdThread(TimeProvider time, ILogger logger)
 
         poller.Watch([.. receivers.Values]);
     }
+
+    /// <summary>
+    /// Returns the limit for the TTL filter of a receiving socket. Several peers may share the socket, so the filter
+    /// must allow the most distant one.
+    /// </summary>
+    private byte GetMaxHops(BfdTarget target) => handles
+        .Where(other => other.ShutdownDeadline is null && other.Target.ReceiveEndpoint == target.ReceiveEndpoint)
+        .Select(other => other.Target.MaxHops).Append(target.MaxHops).Max();
 
     private void Receive(
         DatagramSocket receiver, (IpAddress Local, ushort Port, string? Device) localEndpoint, Instant now)

@@ -23,8 +23,9 @@ internal sealed record DesiredSession(
         HoldTime = Peer.HoldTime ?? PeerSettings.DefaultHoldTime,
         KeepaliveTime = Peer.KeepaliveTime,
         ConnectTime = Peer.ConnectTime ?? PeerSettings.DefaultConnectTime,
+        MaxRetryDelay = Peer.ConnectTime,
         Families = [.. Enum.GetValues<IpFamily>().Where(Peer.CarriesFamily)],
-        HasGracefulRestart = Peer.HasGracefulRestart,
+        GracefulRestartTime = Peer.GracefulRestartTime,
     };
 
     /// <summary>Creates the TCP connection options for the peer, including the TCP MD5 key and TTL security.</summary>
@@ -40,7 +41,16 @@ internal sealed record DesiredSession(
     };
 
     /// <summary>
-    /// Returns whether a session that was started with the other configuration can continue without a reset.
+    /// Returns whether a session with the previous configuration can continue without a reset. The hold time and
+    /// graceful restart are negotiated in the OPEN message, so a change needs a new session.
     /// </summary>
-    public bool CanReuseSession(DesiredSession other) => RouterId == other.RouterId && Peer.CanReuseSession(other.Peer);
+    /// <param name="negotiated">The parameters of that session, or null if it is not established.</param>
+    public bool CanReuseSession(DesiredSession previous, SessionParameters? negotiated)
+    {
+        // A default that changes with spec.bfdProfile waits for the next session.
+        var changesGracefulRestart = Peer.EnableGracefulRestart != previous.Peer.EnableGracefulRestart
+            && Peer.GracefulRestartTime != negotiated?.GracefulRestartTime;
+        return !changesGracefulRestart && Settings.HoldTime == previous.Settings.HoldTime
+            && RouterId == previous.RouterId && Peer.CanReuseSession(previous.Peer);
+    }
 }

@@ -67,7 +67,8 @@ internal sealed class OtherDaemonMonitor : IDisposable
     /// <summary>Starts to watch for other connections between the addresses of a newly established session.</summary>
     public void OnEstablished(TcpTarget target, IpAddress local)
     {
-        OnClosed();
+        counter?.Dispose();
+        counter = null;
         otherSession = null;
         competitionDetail = $"another process on this node keeps connecting to {target.Address} from {local}, and the "
             + "router accepts no second session from that address";
@@ -82,11 +83,15 @@ internal sealed class OtherDaemonMonitor : IDisposable
         }
     }
 
-    public void OnClosed()
+    /// <summary>
+    /// Stops watching, but keeps the count for the next session. With graceful restart, each connection of the other
+    /// process replaces this speaker's session (RFC 4724, section 4.2).
+    /// </summary>
+    public void OnClosed(Instant now)
     {
+        CountConnections(now);
         counter?.Dispose();
         counter = null;
-        connectionCount = 0;
     }
 
     /// <summary>Updates the problems, and returns whether the other process's connection has just closed.</summary>
@@ -102,7 +107,7 @@ internal sealed class OtherDaemonMonitor : IDisposable
         return true;
     }
 
-    public void Dispose() => OnClosed();
+    public void Dispose() => counter?.Dispose();
 
     private void CountConnections(Instant now)
     {

@@ -31,6 +31,12 @@ internal sealed class PeerConnection(int id, Socket socket, TcpTarget target, Ac
     /// </summary>
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(1);
 
+    /// <summary>
+    /// How long the peer has to acknowledge data with a changed TCP MD5 key. Most routers close the connection when
+    /// their key changes, and sign those segments with the old key, so only the hold timer would notice.
+    /// </summary>
+    private static readonly TimeSpan KeyChangeTimeout = TimeSpan.FromSeconds(10);
+
     /// <summary>The receive buffer, which has room for the longest message and the start of the next one.</summary>
     private readonly byte[] receiveBuffer = new byte[2 * ushort.MaxValue];
 
@@ -41,6 +47,7 @@ internal sealed class PeerConnection(int id, Socket socket, TcpTarget target, Ac
     private Task? sendTask;
     private Instant? closeDeadline;
     private string? md5Key = target.Md5Key;
+    private bool isKeyUnconfirmed;
 
     public int Id => id;
 
@@ -65,7 +72,7 @@ internal sealed class PeerConnection(int id, Socket socket, TcpTarget target, Ac
 
     /// <summary>
     /// Updates the TCP MD5 key of the connection. No data is lost, because TCP retransmits the segments that are
-    /// dropped while the two sides have different keys.
+    /// dropped while the two sides have different keys, for up to <see cref="KeyChangeTimeout"/>.
     /// </summary>
     public void SetMd5Key(string? password)
     {
@@ -73,6 +80,8 @@ internal sealed class PeerConnection(int id, Socket socket, TcpTarget target, Ac
             return;
         md5Key = password;
         BgpSocketOptions.SetMd5Key(socket, target.Address, md5Key);
+        BgpSocketOptions.SetUserTimeout(socket, KeyChangeTimeout);
+        isKeyUnconfirmed = true;
     }
 
     /// <summary>Queues a message. Messages are sent in order, as fast as the peer reads them.</summary>
@@ -100,6 +109,9 @@ internal sealed class PeerConnection(int id, Socket socket, TcpTarget target, Ac
             {
                 if (length == 0)
                     return Abort(ClosedByPeer);
+                if (isKeyUnconfirmed)
+                    BgpSocketOptions.SetUserTimeout(socket, target.UserTimeout);
+                isKeyUnconfirmed = false;
                 receivedLength += length;
                 var consumed = machine.Receive(id, receiveBuffer.AsSpan(0, receivedLength), now, outbox);
                 receiveBuffer.AsSpan(consumed, receivedLength - consumed).CopyTo(receiveBuffer);

@@ -4,6 +4,7 @@ using Clarion.Bgp.Routes;
 using Clarion.Bgp.Session;
 using Clarion.Hosting.Loops;
 using Clarion.Linux.Streams;
+using Clarion.Model.Peers;
 using Clarion.Placement.Bgp;
 using Clarion.Speaker.Bfd;
 using Microsoft.Extensions.Logging;
@@ -33,6 +34,7 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
     private DesiredSession desired = initialDesired;
     private PeerStatus status = PeerStatus.Create(initialDesired.Peer, PeerState.Idle);
     private (IReadOnlyDictionary<Prefix, RoutePolicy> Routes, bool AreComplete)? appliedRoutes;
+    private Password? appliedPassword = initialDesired.Peer.Password;
     private bool mayPeerRetainRoutes;
     private SessionAddresses? addresses;
     private SessionProblem? returnPathWarning;
@@ -79,7 +81,8 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
-            machine.Handle(new PeerInput.Stop(getShutdownNotification()), Instant.Now(time), outbox);
+            var notification = getShutdownNotification() ?? CreateNotificationIfNoRoutes(machine);
+            machine.Handle(new PeerInput.Stop(notification), Instant.Now(time), outbox);
             while (connections.Count > 0)
             {
                 Iterate(machine);
@@ -101,6 +104,16 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
 
     public void Dispose() => signal.Dispose();
 
+    /// <summary>
+    /// Returns a NOTIFICATION that prevents a graceful restart if the peer has no routes to retain. FRR 8.4 crashes if
+    /// the restart time of a dynamic neighbor without routes expires.
+    /// </summary>
+    private Notification? CreateNotificationIfNoRoutes(PeerStateMachine machine) =>
+        machine is { Parameters.GracefulRestartTime: not null, AdvertisedRouteCount: 0 }
+            && appliedRoutes is { AreComplete: true }
+            ? new Notification(NotificationCode.AdministrativeReset)
+            : null;
+
     private Instant? GetNextDeadline(PeerStateMachine machine)
     {
         // The slower polls need no deadline, because the signal wakes the loop once per second.
@@ -113,7 +126,7 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
     private void Iterate(PeerStateMachine machine)
     {
         var now = Instant.Now(time);
-        machine.Settings = Desired.Settings;
+        ApplySettings(machine, now);
         connector!.Poll(Desired, now);
         connector.CollectConnections(connections, machine, now, outbox);
         if (bfdBinding.HasFailed)
@@ -141,9 +154,21 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
         if (machine.Parameters is not null || connections.Count == 0)
             bfdBinding.Update(Desired.Peer, machine.Parameters, addresses, signal.Set, now);
         if (machine.Parameters is null)
-            connector.OtherDaemons.OnClosed();
+            connector.OtherDaemons.OnClosed(now);
         CheckReturnPath(machine.Parameters, now);
         PublishStatus(machine, now);
+    }
+
+    private void ApplySettings(PeerStateMachine machine, Instant now)
+    {
+        var current = Desired;
+        machine.Reconfigure(current.Settings, now);
+        if (current.Peer.Password == appliedPassword)
+            return;
+        // Try the new password soon, both on an established session and after failed attempts.
+        appliedPassword = current.Peer.Password;
+        machine.Handle(new PeerInput.Probe(), now, outbox);
+        machine.Handle(new PeerInput.RetryNow(), now, outbox);
     }
 
     private void CheckReturnPath(SessionParameters? session, Instant now)
@@ -273,7 +298,7 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
         ];
         if (returnPathWarning is not null)
             problems.Add(returnPathWarning);
-        if (Desired.Peer.HasGracefulRestart && session.GracefulRestartTime is null)
+        if (Desired.Peer.EnableGracefulRestart == true && session.GracefulRestartTime is null)
         {
             problems.Add(new SessionProblem(BgpProblemKind.GracefulRestartNotNegotiated,
                 "enableGracefulRestart has no effect, because the peer did not negotiate graceful restart",

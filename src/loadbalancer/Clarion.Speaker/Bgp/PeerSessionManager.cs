@@ -68,9 +68,10 @@ internal sealed class PeerSessionManager(
             {
                 IsFromSnapshot = isFromSnapshot,
             });
-        ReportMissingPasswords([.. routes.Peers.Where(peer => !desired.ContainsKey(peer.ConnectionKey))]);
+        ReportMissingPasswords(routes.Peers, desired);
         var obsoleteSessions = sessions.Where(session => !desired.TryGetValue(session.Key, out var desiredSession)
-            || !desiredSession.CanReuseSession(session.Value.Loop.Desired)).ToList();
+            || !desiredSession.CanReuseSession(session.Value.Loop.Desired, session.Value.Loop.Status.Parameters))
+            .ToList();
         // Send no NOTIFICATION to a peer that is still configured, so that it can retain the routes while its session
         // is replaced.
         await Task.WhenAll(obsoleteSessions.Select(session => session.Value.StopAsync(
@@ -137,29 +138,42 @@ internal sealed class PeerSessionManager(
     {
         if (peer.PasswordSecret is not { } name)
             return peer;
-        informers.PeerPasswords.Store.TryGet(new Api.Meta.ObjectKey(options.Namespace, name), out var secret);
-        var text = secret?.Type == Secret.BasicAuth && secret.Data?.GetValueOrDefault("password") is { } encoded
-            ? Encoding.UTF8.GetString(Convert.FromBase64String(encoded)) : "";
-        var password = Password.IsValid(text)
-            ? new Password(text) : sessions.GetValueOrDefault(peer.ConnectionKey)?.Loop.Desired.Peer.Password;
+        var password = ReadPassword(name) ?? sessions.GetValueOrDefault(peer.ConnectionKey)?.Loop.Desired.Peer.Password;
         return password is null ? null : peer with { Password = password };
     }
 
-    private void ReportMissingPasswords(ImmutableArray<PeerDefinition> peers)
+    /// <summary>Returns the password in a Secret, or null if the Secret is missing or invalid.</summary>
+    private Password? ReadPassword(string secretName)
+    {
+        informers.PeerPasswords.Store.TryGet(new Api.Meta.ObjectKey(options.Namespace, secretName), out var secret);
+        var text = secret?.Type == Secret.BasicAuth && secret.Data?.GetValueOrDefault("password") is { } encoded
+            ? Encoding.UTF8.GetString(Convert.FromBase64String(encoded)) : "";
+        return Password.IsValid(text) ? new Password(text) : null;
+    }
+
+    /// <summary>
+    /// Reports the Secrets that yield no password. That includes those of sessions that keep their last password,
+    /// because the next speaker cannot establish these sessions.
+    /// </summary>
+    private void ReportMissingPasswords(
+        IEnumerable<PeerDefinition> peers, Dictionary<PeerConnectionKey, DesiredSession> desired)
     {
         var previous = missingPasswordStatuses;
         var missing = (
             from peer in peers
+            where peer.PasswordSecret is not null && ReadPassword(peer.PasswordSecret) is null
             let error = DescribeMissingPassword(peer)
             where error is not null
             select (Peer: peer, Error: error)).ToList();
         passwordErrors = [.. missing.Select(entry => entry.Error)];
         missingPasswordStatuses =
         [
-            .. missing.Select(entry => PeerStatus.Create(entry.Peer, PeerState.Idle) with
-            {
-                LastError = DiagnosticText.FormatContinuation(entry.Error),
-            }),
+            .. from entry in missing
+               where !desired.ContainsKey(entry.Peer.ConnectionKey)
+               select PeerStatus.Create(entry.Peer, PeerState.Idle) with
+               {
+                   LastError = DiagnosticText.FormatContinuation(entry.Error),
+               },
         ];
         foreach (var status in missingPasswordStatuses.Where(
             status => !previous.Any(entry => entry.Peer == status.Peer)))

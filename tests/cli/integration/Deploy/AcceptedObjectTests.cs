@@ -56,6 +56,25 @@ public sealed class AcceptedObjectTests(InstalledCrdsFixture fixture)
         Assert.Equal(64510, spec["localASN"]!.GetValue<int>());
     }
 
+    [Theory]
+    [InlineData("restart-absent", "", null)]
+    [InlineData("restart-off", """, "enableGracefulRestart": false""", false)]
+    public async Task Absent_and_false_graceful_restart_stay_apart_in_both_API_versions(
+        string name, string field, bool? expected)
+    {
+        await fixture.Server.SendAsync(HttpMethod.Post, $"{V1Beta2Path}/bgppeers", $$$"""
+            {"apiVersion": "metallb.io/v1beta2", "kind": "BGPPeer", "metadata": {"name": "{{{name}}}"},
+             "spec": {"myASN": 1, "peerASN": 2, "peerAddress": "10.0.0.1"{{{field}}}}}
+            """);
+        var peer = await fixture.Server.GetAsync($"{V1Beta1Path}/bgppeers/{name}");
+        peer["spec"]!["peerPort"] = 181;
+        await fixture.Server.SendAsync(HttpMethod.Put, $"{V1Beta1Path}/bgppeers/{name}", peer.ToJsonString());
+
+        var stored = (await fixture.Server.GetAsync($"{V1Beta2Path}/bgppeers/{name}"))
+            .Deserialize(ApiJson.Default.BgpPeer)!;
+        Assert.Equal((181, expected), (stored.Spec.PeerPort, stored.Spec.EnableGracefulRestart));
+    }
+
     [Fact]
     public async Task Pool_accepts_at_most_10000_address_ranges()
     {

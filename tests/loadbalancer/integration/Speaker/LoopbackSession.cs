@@ -51,11 +51,15 @@ internal sealed class LoopbackSession : IAsyncDisposable
     /// <returns>
     /// The router's state machine, which identifies the socket as connection 1 and stores received routes.
     /// </returns>
-    public static PeerStateMachine Establish(Socket socket)
+    public static PeerStateMachine Establish(Socket socket, bool supportsGracefulRestart = false)
     {
-        var router = new PeerStateMachine(
-            new PeerSettings(new Asn(64501), 2) { PeerAs = PeerAs.FromAsn(new Asn(64500)), KeepsReceivedRoutes = true },
-            false, 1, Instant.Zero);
+        var settings = new PeerSettings(new Asn(64501), 2)
+        {
+            PeerAs = PeerAs.FromAsn(new Asn(64500)),
+            GracefulRestartTime = supportsGracefulRestart ? TimeSpan.FromSeconds(120) : null,
+            KeepsReceivedRoutes = true,
+        };
+        var router = new PeerStateMachine(settings, false, 1, Instant.Zero);
         var outbox = new Outbox<PeerOutput>();
         router.Handle(new PeerInput.Connected(1, IsIncoming: true), Instant.Zero, outbox);
         Send();

@@ -14,10 +14,13 @@ public abstract class PeerPasswordTests(ServerFixture api)
     [NeedsApiServer]
     public sealed class OnApiServer(ApiServerFixture api) : PeerPasswordTests(api);
 
+    private const string InvalidSecret = "BGPPeer/tor spec.passwordSecret: no valid password in Secret \"key\". "
+        + "Create a kubernetes.io/basic-auth Secret with a \"password\" key of 1 to 80 bytes.";
+
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Speaker_reports_the_required_Secret_type_until_the_Secret_is_corrected()
+    public async Task Speaker_reports_an_invalid_Secret_before_and_after_it_had_a_password()
     {
         await using var cluster = await Cluster.StartAsync(await api.GetServerAsync(), Cancellation, "a");
         await cluster.SendAsync(
@@ -30,15 +33,19 @@ public abstract class PeerPasswordTests(ServerFixture api)
         await cluster.SendAsync(
             HttpMethod.Post, secretsPath, """{"metadata": {"name": "key"}, "stringData": {"password": "x"}}""");
         cluster.StartSpeaker("a");
-        await WaitForErrorSummaryAsync(
-            cluster, "BGPPeer/tor spec.passwordSecret: no valid password in Secret \"key\". Create a "
-            + "kubernetes.io/basic-auth Secret with a \"password\" key of 1 to 80 bytes.");
+        await WaitForErrorSummaryAsync(cluster, InvalidSecret);
 
         await cluster.SendAsync(HttpMethod.Delete, $"{secretsPath}/key", null);
         await cluster.SendAsync(HttpMethod.Post, secretsPath, """
             {"metadata": {"name": "key"}, "type": "kubernetes.io/basic-auth", "stringData": {"password": "x"}}
             """);
         await WaitForErrorSummaryAsync(cluster, "");
+
+        // The session keeps its last password, so the edit is not in effect.
+        await cluster.SendAsync(HttpMethod.Put, $"{secretsPath}/key", """
+            {"metadata": {"name": "key"}, "type": "kubernetes.io/basic-auth", "stringData": {"password": ""}}
+            """);
+        await WaitForErrorSummaryAsync(cluster, InvalidSecret);
     }
 
     private static Task<string?> WaitForErrorSummaryAsync(Cluster cluster, string summary) => Eventually.WaitUntilAsync(

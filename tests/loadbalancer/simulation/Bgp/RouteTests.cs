@@ -7,6 +7,8 @@ namespace Clarion.Tests.Simulation.Bgp;
 /// <summary>Simulates several speakers and routers in virtual time, with random route changes and failures.</summary>
 public sealed class RouteTests
 {
+    private static readonly TimeSpan RestartTime = TimeSpan.FromSeconds(120);
+
     private const int SpeakerCount = 3;
     private const int RouterCount = 2;
     private const int EventCount = 12;
@@ -78,11 +80,11 @@ public sealed class RouteTests
         {
             PeerAs = PeerAs.FromAsn(new Asn(64501)),
             HoldTime = TimeSpan.FromSeconds(9),
-            HasGracefulRestart = hasGracefulRestart,
+            GracefulRestartTime = hasGracefulRestart ? RestartTime : null,
         },
         new PeerSettings(new Asn(64501), 1)
         {
-            PeerAs = PeerAs.FromAsn(new Asn(64500)), HasGracefulRestart = true, KeepsReceivedRoutes = true,
+            PeerAs = PeerAs.FromAsn(new Asn(64500)), GracefulRestartTime = RestartTime, KeepsReceivedRoutes = true,
         });
 
     private static Dictionary<Prefix, RouteAttributes> CreateRoutes(int count) =>

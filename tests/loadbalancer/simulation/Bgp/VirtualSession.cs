@@ -11,9 +11,6 @@ namespace Clarion.Tests.Simulation.Bgp;
 /// </summary>
 internal sealed class VirtualSession(PeerSettings speaker, PeerSettings router)
 {
-    /// <summary>The graceful restart time (RFC 4724) that the speaker sends in its OPEN message.</summary>
-    private static readonly TimeSpan RestartTime = TimeSpan.FromSeconds(120);
-
     private readonly SimulatedBgpLink link = new(speaker, router);
     private IReadOnlyDictionary<Prefix, RouteAttributes>? submittedRoutes;
     private HashSet<Prefix> staleRoutes = [];
@@ -81,9 +78,9 @@ internal sealed class VirtualSession(PeerSettings speaker, PeerSettings router)
         var state = link.Right.State;
         if (previousState == PeerState.Established && state != PeerState.Established)
         {
-            var isGracefulRestart = link.Right.LastCloseReason is { Notification: null } && speaker.HasGracefulRestart;
-            staleRoutes = isGracefulRestart ? RouterTable : [];
-            staleUntil = isGracefulRestart ? link.Now + RestartTime : null;
+            var restartTime = link.Right.LastCloseReason is { Notification: null } ? speaker.GracefulRestartTime : null;
+            staleRoutes = restartTime is null ? [] : RouterTable;
+            staleUntil = link.Now + restartTime;
         }
 
         previousState = state;

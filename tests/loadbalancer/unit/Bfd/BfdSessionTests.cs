@@ -61,6 +61,62 @@ public sealed class BfdSessionTests
         Assert.Equal((BfdState.Up, BfdState.Up), (left.State, right.State));
     }
 
+    [Theory]
+    [InlineData(50, 2_000)]
+    [InlineData(2_000, 50)]
+    public void Changed_intervals_apply_without_taking_the_session_down(int millisecondsBefore, int millisecondsAfter)
+    {
+        static BfdSettings CreateSettings(int milliseconds) => new()
+        {
+            TransmitInterval = TimeSpan.FromMilliseconds(milliseconds),
+            ReceiveInterval = TimeSpan.FromMilliseconds(milliseconds),
+        };
+
+        left = new BfdSession(CreateSettings(millisecondsBefore), 1, 1, now);
+        right = new BfdSession(FastSettings, 2, 2, now);
+        Run(10);
+        sentPackets.Clear();
+
+        left.Reconfigure(CreateSettings(millisecondsAfter) with { DetectMultiplier = 5 }, now);
+        Run(30);
+
+        Assert.All(sentPackets, entry => Assert.Equal(BfdState.Up, entry.Packet.State));
+        Assert.Equal(
+            (3 * millisecondsAfter, 5 * millisecondsAfter),
+            ((int)left.DetectionTime.TotalMilliseconds, (int)right.DetectionTime.TotalMilliseconds));
+        Assert.False(sentPackets.Last(entry => entry.IsLeft).Packet.IsPoll);
+    }
+
+    [Fact]
+    public void Previous_intervals_stay_in_effect_until_the_peer_confirms_the_change()
+    {
+        right = new BfdSession(FastSettings, 2, 2, now);
+        Run(10);
+        lossRate = 1;
+
+        left.Reconfigure(FastSettings with { TransmitInterval = TimeSpan.FromSeconds(2) }, now);
+        Run(0.3);
+
+        Assert.Equal((300, 900), (left.SendInterval.TotalMilliseconds, left.DetectionTime.TotalMilliseconds));
+        lossRate = 0;
+        Run(10);
+        Assert.Equal((2_000, 150), (left.SendInterval.TotalMilliseconds, left.DetectionTime.TotalMilliseconds));
+        Assert.Equal(BfdDiagnostic.None, left.Diagnostic);
+    }
+
+    [Fact]
+    public void Session_comes_up_when_one_of_two_passive_sides_becomes_active()
+    {
+        left = new BfdSession(FastSettings with { IsPassive = true }, 1, 1, now);
+        right = new BfdSession(FastSettings with { IsPassive = true }, 2, 2, now);
+        Run(10);
+
+        left.Reconfigure(FastSettings, now);
+        Run(3);
+
+        Assert.Equal((BfdState.Up, BfdState.Up), (left.State, right.State));
+    }
+
     [Fact]
     public void Session_stays_up_with_one_percent_packet_loss()
     {

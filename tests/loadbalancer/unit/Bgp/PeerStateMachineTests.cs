@@ -46,6 +46,35 @@ public sealed class PeerStateMachineTests
     }
 
     [Fact]
+    public void Changed_keepalive_time_applies_to_the_established_session()
+    {
+        var settings = NodeSettings with { HoldTime = TimeSpan.FromSeconds(180) };
+        var link = new SimulatedBgpLink(settings, RouterSettings);
+        link.Run(1);
+        var countBefore = link.Right.Counts.GetReceived(MessageType.Keepalive);
+
+        link.Left.Reconfigure(settings with { KeepaliveTime = TimeSpan.FromSeconds(2) }, link.Now);
+        link.Run(30);
+
+        Assert.InRange(link.Right.Counts.GetReceived(MessageType.Keepalive) - countBefore, 15, 20);
+        Assert.Equal(2, link.NegotiatedSessions.Count);
+    }
+
+    [Fact]
+    public void Retry_delay_stays_within_its_limit_from_the_moment_that_the_limit_is_set()
+    {
+        var link = new SimulatedBgpLink(NodeSettings, RouterSettings) { IsLinkDown = true };
+        link.Run(600);
+        var countBefore = link.AttemptCount;
+
+        link.Left.Reconfigure(NodeSettings with { MaxRetryDelay = TimeSpan.FromSeconds(5) }, link.Now);
+        link.Run(99);
+
+        // Each attempt times out after 5 s. The router makes at most four attempts too.
+        Assert.InRange(link.AttemptCount - countBefore, 10, 14);
+    }
+
+    [Fact]
     public void Retry_request_ends_the_backoff()
     {
         var machine = new PeerStateMachine(NodeSettings, isRestarting: false, 1, Instant.Zero);
@@ -166,13 +195,13 @@ public sealed class PeerStateMachineTests
     public void Notification_is_sent_on_shutdown_but_not_on_graceful_restart()
     {
         var link = new SimulatedBgpLink(
-            NodeSettings with { HasGracefulRestart = true }, RouterSettings with { HasGracefulRestart = true });
+            WithGracefulRestart(NodeSettings), WithGracefulRestart(RouterSettings));
         link.Run(1);
         Assert.Equal(TimeSpan.FromSeconds(120), link.Left.Parameters?.GracefulRestartTime);
         link.SendInput(link.Left, new PeerInput.Stop(null));
         Assert.Equal("the peer closed the connection", link.Right.LastCloseReason?.Detail);
 
-        link.Left = new PeerStateMachine(NodeSettings with { HasGracefulRestart = true }, true, 3, link.Now);
+        link.Left = new PeerStateMachine(WithGracefulRestart(NodeSettings), true, 3, link.Now);
         link.Run(1);
         Assert.Equal(PeerState.Established, link.Right.State);
         link.SendInput(link.Left, new PeerInput.Stop(
@@ -200,9 +229,9 @@ public sealed class PeerStateMachineTests
     public void Restarted_router_can_reconnect_before_the_hold_timer_expires()
     {
         var link = new SimulatedBgpLink(
-            NodeSettings with { HasGracefulRestart = true }, RouterSettings with { HasGracefulRestart = true });
+            WithGracefulRestart(NodeSettings), WithGracefulRestart(RouterSettings));
         link.Run(15);
-        link.Right = new PeerStateMachine(RouterSettings with { HasGracefulRestart = true }, true, 3, link.Now);
+        link.Right = new PeerStateMachine(WithGracefulRestart(RouterSettings), true, 3, link.Now);
         link.IsRightPassive = false;
         link.Run(1);
         Assert.Equal((PeerState.Established, PeerState.Established), (link.Left.State, link.Right.State));
@@ -257,4 +286,7 @@ public sealed class PeerStateMachineTests
         link.Inject(link.Left, Messages.Create((MessageType)type, new byte[10]));
         Assert.Equal(expected, link.Left.LastCloseReason?.Notification?.Code);
     }
+
+    private static PeerSettings WithGracefulRestart(PeerSettings settings) =>
+        settings with { GracefulRestartTime = TimeSpan.FromSeconds(120) };
 }

@@ -90,6 +90,7 @@ public sealed class BgpConfigurationTests
     [InlineData(null, "10s", 30, 10)]
     [InlineData("0s", null, 0, null)]
     [InlineData("0s", "0s", null, null)]
+    [InlineData("30s", "0s", 30, null)]
     [InlineData("1m30s", "30s", 90, 30)]
     public void Timers_are_parsed_as_in_MetalLB(
         string? hold, string? keepalive, int? holdSeconds, int? keepaliveSeconds)

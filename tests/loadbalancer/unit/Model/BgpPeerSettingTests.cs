@@ -84,6 +84,19 @@ public sealed class BgpPeerSettingTests
         Assert.True(Update(CreatePeer(BasePeer, "next-hop=eth1")).Peers[0].CanReuseSession(before));
     }
 
+    [Theory]
+    [InlineData(null, null, 15)]
+    [InlineData(null, "", 15)]
+    [InlineData(null, "standard", null)]
+    [InlineData(true, null, 120)]
+    [InlineData(true, "standard", 120)]
+    [InlineData(false, null, null)]
+    public void Graceful_restart_is_the_default_only_without_BFD(bool? isEnabled, string? profile, int? seconds)
+    {
+        var peer = Update(CreatePeer(BasePeer with { EnableGracefulRestart = isEnabled, BfdProfile = profile }));
+        Assert.Equal(seconds, (int?)peer.Peers[0].GracefulRestartTime?.TotalSeconds);
+    }
+
     [Fact]
     public void Peers_with_the_same_placeholder_address_are_not_duplicates()
     {

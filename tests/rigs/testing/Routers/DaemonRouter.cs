@@ -110,7 +110,7 @@ public sealed record BgpDaemon(
         ResetCommand = (folder, neighbor) =>
             ["bgpctl", "-s", $"{folder}/socket", "neighbor", neighbor, "clear", "maintenance"],
         // OpenBGPD's log has no severity levels.
-        ErrorLogPattern = @"neighbor \S+: (?!state change|received IPv. unicast EOR)",
+        ErrorLogPattern = @"neighbor \S+: (?!state change|(received|sending) IPv. unicast EOR)",
     };
 
     /// <summary>

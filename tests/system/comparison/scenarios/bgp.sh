@@ -181,6 +181,32 @@ bgp_with_asymmetric_return_path() {
     expect_working
 }
 
+# The BGPPeer has only the required fields. MetalLB breaks most connections.
+# Scenario: three-nodes
+bgp_speakers_are_updated() {
+    use_bgp
+    create_bgp_service
+    expect_next_hops 3
+    expect_connection
+    start_client
+    system rollout restart daemonset/speaker
+    wait_for_speakers 3
+    measure_outage
+    on_clarion expect_failures_at_most 0
+    on_clarion expect_no_broken_connections
+    expect_no_problems
+}
+
+# Scenario: concurrent
+bgp_hold_time_is_lowered() {
+    use_bgp
+    create_bgp_service "$(only n1)"
+    expect_connection
+    system patch bgppeer "$NAME" --type merge -p '{"spec": {"holdTime": "9s"}}'
+    retry prints 'Hold timer: +[0-9.]+/9[^0-9]' control_bird "$HOST" show protocols all
+    expect_working
+}
+
 # Clarion delays the withdrawal of a drained node's routes.
 # Scenario: three-nodes
 bgp_node_is_excluded() {

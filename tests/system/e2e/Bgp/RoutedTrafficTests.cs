@@ -26,6 +26,24 @@ public sealed class RoutedTrafficTests(ClusterFixture fixture) : RoutedTest(fixt
         });
     }
 
+    [Trait("level", "full")]
+    [Fact]
+    public async Task Replacing_all_speakers_and_changing_the_hold_time_do_not_disrupt_traffic_with_a_default_peer()
+    {
+        await ExposeWebServer("Cluster");
+        await ApplyPeer("");
+        await WaitForNextHops(ServiceAddress, AllNodes);
+        foreach (var node in Cluster.Nodes)
+            await WaitForResponse(node, ServiceAddress);
+
+        await AssertNoDisruptionDuring(async () =>
+        {
+            await ReplaceSpeakers();
+            await ApplyPeer("holdTime: 9s");
+            await WaitForOutput("3", "clarion bgp neighbors -o yaml | grep -c 'holdTimeSeconds: 9$'", 30);
+        });
+    }
+
     [Fact]
     [NeedsLabCluster]
     public async Task Speaker_crash_during_an_API_server_outage_does_not_disrupt_traffic()

@@ -46,6 +46,44 @@ public sealed partial class BfdTests
     }
 
     [Fact]
+    public async Task Lowered_minimum_TTL_applies_to_a_running_BFD_session()
+    {
+        await using var node = await RoutedNode.StartAsync("frr", ["bfd", RoutedNode.Multihop], MultihopSpec("slow"));
+        await node.WaitForStatusAsync("Established 0 Up");
+        await node.EditPeerAsync(MultihopSpec("far"));
+        await node.WaitForViewAsync("\"bfdDetectionMillis\":900");
+        await node.RouterNode.RunShellAsync(
+            "nft add table ip far; nft add chain ip far hop '{ type filter hook postrouting priority 0; }'; "
+            + "nft add rule ip far hop ip daddr 10.9.0.2 udp dport 4784 ip ttl set 250");
+
+        // Wait longer than the detection time.
+        await Task.Delay(TimeSpan.FromSeconds(3), TimeProvider.System, TestContext.Current.CancellationToken);
+        Assert.Equal(0, node.Speaker.CountLines("lost"));
+
+        static string MultihopSpec(string profile) => $$""", "ebgpMultiHop": true, "bfdProfile": "{{profile}}" """;
+    }
+
+    [Theory]
+    [InlineData("frr", 3)]
+    [InlineData("bird", 5)]
+    public async Task Adding_and_changing_the_BFDProfile_keeps_the_BGP_session(string router, int multiplier)
+    {
+        await using var node = await RoutedNode.StartAsync(router, ["bfd"]);
+        await node.WaitForStatusAsync("Established");
+
+        foreach (var (profile, receiveMillis) in new[] { ("standard", 300), ("slow", 2_000), ("standard", 300) })
+        {
+            await node.EditPeerAsync($$""", "bfdProfile": "{{profile}}" """);
+            await node.WaitForStatusAsync("Established 0 Up");
+            await node.WaitForViewAsync($"\"bfdDetectionMillis\":{multiplier * receiveMillis}");
+        }
+
+        // Wait longer than the detection time.
+        await Task.Delay(TimeSpan.FromSeconds(3), TimeProvider.System, TestContext.Current.CancellationToken);
+        Assert.Equal(0, node.Speaker.CountLines("lost"));
+    }
+
+    [Fact]
     public async Task Session_view_reports_the_negotiated_parameters()
     {
         await using var node = await RoutedNode.StartAsync("frr", ["bfd", "secret"], """

@@ -162,7 +162,26 @@ internal sealed class RoutedNode : IAsyncDisposable
         await Speaker.WriteLineAsync(CreatePeerCommand(spec));
     }
 
-    private string CreatePeerCommand(string spec) => $$"""peer {"myASN": {{asns.Nodes}}, "peerASN": {{asns.Router}}, """
+    /// <summary>Edits the BGPPeer. The session restarts only if the edit needs that.</summary>
+    public Task EditPeerAsync(string spec) => Speaker.WriteLineAsync($"follow {CreatePeerSpec(spec)}");
+
+    /// <summary>Waits until the speaker's view of the session, in JSON, contains the given text.</summary>
+    public async Task WaitForViewAsync(string text)
+    {
+        var view = "";
+        await Wait.UntilAsync(
+            async () =>
+            {
+                await Speaker.WriteLineAsync("view");
+                view = await Speaker.WaitForLineAsync("view ");
+                return view.Contains(text, StringComparison.Ordinal);
+            },
+            () => Task.FromResult($"expected {text} in {view}"));
+    }
+
+    private string CreatePeerCommand(string spec) => $"peer {CreatePeerSpec(spec)}";
+
+    private string CreatePeerSpec(string spec) => $$"""{"myASN": {{asns.Nodes}}, "peerASN": {{asns.Router}}, """
         + (spec.Contains("interface", StringComparison.Ordinal) ? "" : $""" "peerAddress": "{routerAddress}", """)
         + $$""" "connectTime": "1s"{{spec}}}""";
 

@@ -1,4 +1,5 @@
 using Clarion.Api.Vocabulary;
+using Clarion.Testing.Routers;
 using Clarion.Tests.Network.Topology;
 
 namespace Clarion.Tests.Network.Bgp;
@@ -14,6 +15,8 @@ public sealed class SessionOptionTests
     {
         await using var node = await RoutedNode.StartAsync("frr", []);
         await node.WaitForStatusAsync("Established");
+        // Without a graceful restart, FRR uses TTL 255 for a dynamic neighbor even if TTL security is off.
+        await node.Speaker.StopAsync();
         // Lower the TTL so that the packets appear to have crossed many hops.
         await node.RouterNode.RunShellAsync("nft 'add table inet far; add chain inet far out { type filter hook output "
             + "priority 0; }; add rule inet far out tcp sport 179 ip ttl set 64'");
@@ -103,6 +106,24 @@ public sealed class SessionOptionTests
         Assert.Equal(0, secondSpeaker.CountLines("lost"));
         await firstSpeaker.WriteLineAsync($"follow {CreatePeerSpec(2, FormatPasswordField("newer"))}");
         await firstSpeaker.WaitForLineAsync(line => line.Contains("lost", StringComparison.Ordinal));
+    }
+
+    /// <summary>FRR closes the connection with the old key, so the speaker does not receive those segments.</summary>
+    [Fact]
+    public async Task Session_returns_before_the_hold_timer_expires_when_the_router_changes_its_password_last()
+    {
+        await using var node = await RoutedNode.StartAsync("frr", ["secret"], FormatPasswordField("secret"));
+        await node.Speaker.WriteLineAsync($"routes {Route}/32");
+        await node.WaitForRoutesAsync(true, Route);
+
+        await node.EditPeerAsync(FormatPasswordField("new"));
+        await node.WaitForStatusAsync("Established");
+        await ((FrrRouter)node.Router).RunVtyshAsync(
+            TestContext.Current.CancellationToken, "configure terminal", "router bgp", "neighbor NODES password new");
+
+        await node.Speaker.WaitForLineAsync(line => line.Contains("lost", StringComparison.Ordinal));
+        await node.WaitForStatusAsync("Established 1");
+        await node.WaitForRoutesAsync(true, Route);
     }
 
     [Fact]

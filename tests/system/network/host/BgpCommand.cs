@@ -27,11 +27,11 @@ namespace Clarion.LabHost;
 /// internal IP ...            Sets the Node's InternalIPs. Send it before "peer".
 /// snapshot true|false        Marks routes as coming from a saved snapshot. Send it before "routes".
 /// peer SPEC                  Starts or restarts the session from a BGPPeer spec in JSON.
-/// follow SPEC                Applies the settings that can change while the session is up.
+/// follow SPEC                Applies an edit of the BGPPeer, and restarts the session only if the edit needs that.
 /// communities COMMUNITY ...  Adds communities. Send it before "routes".
 /// worse MED PREPEND-COUNT    Sets the MED and AS path prepending. Send it before "routes".
 /// weight WEIGHT              Sets the ECMP weight. Send it before "routes".
-/// routes PREFIX ...          Replaces the advertised routes.
+/// routes PREFIX ...          Replaces the advertised routes. It may precede "peer".
 /// many COUNT                 Advertises COUNT generated routes.
 /// restart                    Exits without a NOTIFICATION, as in a graceful restart.
 /// status                     status STATE ROUTES BFD PROBLEM
@@ -44,6 +44,7 @@ namespace Clarion.LabHost;
 internal static class BgpCommand
 {
     private static RoutePolicy policy = new();
+    private static Dictionary<Prefix, RoutePolicy> routes = [];
     private static DesiredSession? desired;
     private static PeerSession? session;
     private static PeerListener? listener;
@@ -64,6 +65,8 @@ internal static class BgpCommand
         {
             var tokens = line.Split(' ', 2);
             isRestarting = line == "restart";
+            if (tokens[0] == "follow" && !CanReuseSession(ParsePeer(tokens[1])))
+                tokens[0] = "peer";
             if (tokens[0] == "peer" && session is not null)
                 await session.StopAsync(null);
             HandleCommand(tokens[0], tokens.Length > 1 ? tokens[1] : "", bfd, logger);
@@ -144,10 +147,12 @@ internal static class BgpCommand
         }
     }
 
+    private static bool CanReuseSession(PeerDefinition peer) =>
+        (desired! with { Peer = peer }).CanReuseSession(desired, session!.Loop.Status.Parameters);
+
     private static void StartSession(PeerDefinition peer, BfdThread bfd, ILogger logger)
     {
-        desired = new DesiredSession(
-            peer, (uint?)peer.RouterId?.Value ?? 0x0a090002, ImmutableDictionary<Prefix, RoutePolicy>.Empty)
+        desired = new DesiredSession(peer, (uint?)peer.RouterId?.Value ?? 0x0a090002, routes)
         {
             IsFromSnapshot = isFromSnapshot,
         };
@@ -171,10 +176,10 @@ internal static class BgpCommand
 
     private static void Advertise(IEnumerable<Prefix> prefixes)
     {
-        desired = desired! with
-        {
-            Routes = prefixes.ToDictionary(prefix => prefix, _ => policy), IsFromSnapshot = isFromSnapshot,
-        };
+        routes = prefixes.ToDictionary(prefix => prefix, _ => policy);
+        if (desired is null)
+            return;
+        desired = desired with { Routes = routes, IsFromSnapshot = isFromSnapshot };
         session!.Loop.SetDesired(desired);
     }
 

@@ -89,13 +89,16 @@ internal static class BgpCommand
     }
 
     /// <summary>
-    /// Creates a hint that recommends graceful restart for peers whose established sessions do not use it.
+    /// Creates a hint that recommends graceful restart for established sessions that lack it only because it is opt-in
+    /// with BFD.
     /// </summary>
     public static TextSection CreateGracefulRestartHint(ClusterView cluster, IEnumerable<BgpSessionView> sessions)
     {
+        var optInPeers = cluster.Configuration.Peers
+            .Where(peer => peer is { EnableGracefulRestart: null, GracefulRestartTime: null });
         var peerNames = sessions.Where(session => session is { IsUp: true, RestartTimeSeconds: null })
             .Select(session => session.Peer)
-            .Intersect(cluster.Configuration.Peers.Where(peer => !peer.HasGracefulRestart).Select(peer => peer.Name))
+            .Intersect(optInPeers.Select(peer => peer.Name))
             .ToList();
         return new TextSection("gracefulRestart", peerNames.Count == 0 ? [] :
         [

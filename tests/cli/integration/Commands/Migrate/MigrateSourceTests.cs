@@ -206,6 +206,17 @@ public sealed class MigrateSourceTests
         Assert.Equal("", GetLost(report));
     }
 
+    [Theory]
+    [InlineData("", null)]
+    [InlineData(", enableGracefulRestart: false", false)]
+    [InlineData(", enableGracefulRestart: true", true)]
+    public async Task FRR_neighbor_keeps_absent_and_false_graceful_restart_apart(string field, bool? expected)
+    {
+        var (_, report) = await MigrateAsync(Create("frrk8s.metallb.io/v1beta1", "FRRConfiguration",
+            "bgp: {routers: [{asn: 1, neighbors: [{asn: 2, address: 10.0.0.1" + field + "}]}]}"));
+        Assert.Equal(expected, (bool?)JsonNode.Parse(Assert.Single(GetSpecs(report)))!["enableGracefulRestart"]);
+    }
+
     [Fact]
     public async Task Flux_HelmRelease_with_configInline_as_text_is_converted()
     {

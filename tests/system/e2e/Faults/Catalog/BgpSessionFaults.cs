@@ -13,7 +13,12 @@ internal static class BgpSessionFaults
     [
         new Fault("wrong peer ASN", Outage.Both, "Down SessionDown.*unexpected AS 64500")
         {
-            Inject = "change_peer 'peerASN: 64999, dualStackAddressFamily: true'",
+            // The router keeps the routes of the previous sessions for the restart time.
+            Inject =
+                """
+                change_peer 'peerASN: 64999, dualStackAddressFamily: true'
+                retry prints '^$' on router ip route show proto bgp
+                """,
         },
         new Fault("peer carries only IPv4", Outage.IPv6, "Down NoPeer") { Inject = "change_peer 'peerASN: 64500'" },
         new Fault("router does not activate IPv6", Outage.IPv6, "FamilyNotAdvertised")
