@@ -18,6 +18,8 @@ public sealed class ForeignPolicyTests
     private const string Login = "'oidc': {'clientID': 'hunter2'}";
     private const string OnRoute = "'targetRefs': [{'kind': 'HTTPRoute', 'name': 'admin'}]";
     private const string OnLabel = "'targetSelectors': [{'kind': 'HTTPRoute', 'matchLabels': {'login': 'yes'}}]";
+    private const string OnOldGateway = "'targetRef': {'kind': 'Gateway', 'name': 'old'}";
+    private const string AllRules = "80/0 80/1 81/0 81/1";
     private const string Blocks = "ForeignPolicyBlocksTraffic";
     private const string Ignored = "ForeignPolicyIgnored";
 
@@ -80,6 +82,7 @@ public sealed class ForeignPolicyTests
     [InlineData("'targetRef': {'kind': 'GRPCRoute', 'name': 'admin'}", "")]
     public void Policy_blocks_exactly_its_target_and_only_in_its_namespace(string target, string denied)
     {
+        SetParents(new ParentReference("front"));
         var result = cluster.AddForeignPolicy(Security, "login", $"{target}, {Login}", ns: "b").Translate();
         Assert.Equal("", GetDeniedRules(result));
         Assert.Empty(result.ForeignPolicies);
@@ -110,14 +113,78 @@ public sealed class ForeignPolicyTests
     }
 
     [Fact]
-    public void Access_control_on_the_other_Gateway_of_a_route_is_reported_without_blocking()
+    public void Access_control_on_the_other_Gateway_blocks_a_route_until_the_route_acknowledges_it()
     {
-        cluster.AddForeignPolicy(Security, "login", $"'targetRef': {{'kind': 'Gateway', 'name': 'old'}}, {Login}");
+        var translator = new Translator();
+        cluster.AddForeignPolicy(Security, "login", $"{OnOldGateway}, {Login}");
+        var old = cluster.Gateways[0];
+        cluster.Gateways[0] = old with { Metadata = Acknowledge(old.Metadata, "SecurityPolicy/login") };
 
-        var result = cluster.Translate();
+        var result = cluster.Translate(translator);
+
+        Assert.Equal(AllRules, GetDeniedRules(result));
+        Assert.Equal(Blocks, FindCondition(result)!.Reason);
+        Assert.Contains("which protects it on Gateway a/old", FindCondition(result)!.Message, StringComparison.Ordinal);
+
+        ModifyRoute(metadata => Acknowledge(metadata, "SecurityPolicy/login"));
+        result = cluster.Translate(translator, new TranslationChanges { Objects = { [Admin] = cluster.Routes[0] } });
 
         Assert.Equal("", GetDeniedRules(result));
-        Assert.Contains("on Gateway a/old, but not on", FindCondition(result)!.Message, StringComparison.Ordinal);
+        Assert.Equal("SettingAcknowledged", FindCondition(result)!.Reason);
+    }
+
+    [Fact]
+    public void Other_Gateway_blocks_neither_with_a_harmless_policy_nor_a_route_that_is_not_attached_to_it()
+    {
+        cluster.AddForeignPolicy(Security, "cors", $"{OnOldGateway}, 'cors': {{}}");
+        Assert.Empty(cluster.Translate().ForeignPolicies);
+
+        cluster.AddForeignPolicy(Security, "login", $"{OnOldGateway}, {Login}");
+        SetParents(new ParentReference("front"));
+
+        Assert.Empty(cluster.Translate().ForeignPolicies);
+    }
+
+    [Theory]
+    [InlineData("'name': 'staff', 'port': 443, 'protocol': 'HTTPS'", null, null, true)]
+    [InlineData("'name': 'staff', 'port': 443, 'protocol': 'HTTPS'", "staff", 443, true)]
+    [InlineData("'name': 'staff', 'port': 443, 'protocol': 'HTTPS'", "l0", null, false)]
+    [InlineData("'name': 'staff', 'port': 443, 'protocol': 'HTTPS'", null, 80, false)]
+    [InlineData("'name': 'staff', 'port': 80, 'protocol': 'HTTP', 'hostname': '*.example'", null, null, true)]
+    [InlineData("'name': 'staff', 'port': 80, 'protocol': 'HTTP', 'hostname': 'wiki.example'", null, null, false)]
+    [InlineData("'name': 'staff', 'port': 22, 'protocol': 'TCP'", null, null, false)]
+    [InlineData("'name': 'staff', 'port': 443, 'protocol': 'example.com/quic'", null, null, true)]
+    [InlineData("'name': 'renamed', 'port': 80, 'protocol': 'HTTP'", null, null, true)]
+    public void Access_control_on_a_listener_of_the_other_Gateway_blocks_only_the_routes_of_that_listener(
+        string listener, string? section, int? port, bool isBlocked)
+    {
+        var json = $"{{'spec': {{'gatewayClassName': 'other', 'listeners': [{{{listener}}}]}}}}".Replace('\'', '"');
+        var old = cluster.Gateways[0];
+        var added = JsonSerializer.Deserialize(json, Kinds.Gateway.Json)!.Spec.Listeners;
+        cluster.Gateways[0] = old with { Spec = old.Spec with { Listeners = [.. old.Spec.Listeners, .. added] } };
+        cluster.Routes[0] = cluster.Routes[0] with { Spec = cluster.Routes[0].Spec with { Hostnames = ["a.example"] } };
+        SetParents(new ParentReference("front"), new ParentReference("old") { SectionName = section, Port = port });
+        const string Target = "'targetRef': {'kind': 'Gateway', 'name': 'old', 'sectionName': 'staff'}";
+
+        var result = cluster.AddForeignPolicy(Security, "login", $"{Target}, {Login}").Translate();
+
+        Assert.Equal(isBlocked ? AllRules : "", GetDeniedRules(result));
+        Assert.Equal(isBlocked ? Blocks : null, FindCondition(result)?.Reason);
+    }
+
+    [Theory]
+    [InlineData(256, "")]
+    [InlineData(257, AllRules)]
+    public void Too_many_selectors_for_the_other_Gateway_block_a_route(int count, string denied)
+    {
+        var old = cluster.Gateways[0];
+        cluster.Gateways[0] = old with { Metadata = old.Metadata with { Namespace = "b" } };
+        SetParents(new ParentReference("front"), new ParentReference("old") { Namespace = "b" });
+        var target = OnLabel.Replace("HTTPRoute", "Gateway", StringComparison.Ordinal);
+        for (var i = 0; i < count; i++)
+            cluster.AddForeignPolicy(Security, $"p{i}", $"{target}, {Login}", ns: "b");
+
+        Assert.Equal(denied, GetDeniedRules(cluster.Translate()));
     }
 
     [Theory]
@@ -127,7 +194,7 @@ public sealed class ForeignPolicyTests
     [InlineData("old", "'kind': 'Gateway', 'name': 'old'", "Gateway a/old")]
     [InlineData("old", "'kind': 'Gateway', 'name': 'old', 'sectionName': 'l0'", null)]
     [InlineData("front", "'kind': 'ListenerSet', 'name': 'set'", null)]
-    public void Access_control_on_the_other_ListenerSet_of_a_route_is_reported_without_blocking(
+    public void Access_control_on_the_other_ListenerSet_of_a_route_blocks_it(
         string gateway, string target, string? reportedParent)
     {
         cluster.ListenerSets.Add(new ListenerSet
@@ -136,16 +203,15 @@ public sealed class ForeignPolicyTests
             Spec = new ListenerSetSpec { ParentRef = new ParentReference(gateway), Listeners = [] },
         });
         var set = new ParentReference("set") { Kind = "ListenerSet", SectionName = "l0" };
-        var route = cluster.Routes[0];
-        cluster.Routes[0] = route with { Spec = route.Spec with { ParentRefs = [new ParentReference("front"), set] } };
+        SetParents(new ParentReference("front"), set);
 
         var result = cluster.AddForeignPolicy(Security, "login", $"'targetRef': {{{target}}}, {Login}").Translate();
 
-        Assert.Equal("", GetDeniedRules(result));
-        var condition = result.Routes[Admin][0].Conditions.SingleOrDefault(entry => entry.Reason == Ignored);
+        Assert.Equal(reportedParent is null ? "" : AllRules, GetDeniedRules(result));
+        var condition = result.Routes[Admin][0].Conditions.SingleOrDefault(entry => entry.Reason == Blocks);
         Assert.Equal(reportedParent is null, condition is null);
         if (condition is not null)
-            Assert.Contains($"on {reportedParent}, but not on", condition.Message, StringComparison.Ordinal);
+            Assert.Contains($"which protects it on {reportedParent}", condition.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -234,6 +300,9 @@ public sealed class ForeignPolicyTests
 
     private void ModifyRoute(Func<ObjectMeta, ObjectMeta> change) =>
         cluster.Routes[0] = cluster.Routes[0] with { Metadata = change(cluster.Routes[0].Metadata) };
+
+    private void SetParents(params ParentReference[] parents) =>
+        cluster.Routes[0] = cluster.Routes[0] with { Spec = cluster.Routes[0].Spec with { ParentRefs = parents } };
 
     private TranslationChanges SetLabel(string value)
     {

@@ -16,6 +16,16 @@ internal sealed class GatewaySource : IMigrationSource
 {
     private const string DefaultClass = "clarion";
 
+    /// <summary>The namespace and name of <see cref="NewGateway"/>. It is invalid, so it cannot conflict.</summary>
+    private const string NewGatewayName = "(new)";
+
+    /// <summary>Stands in for the Gateway that the user adds to the parents of each route.</summary>
+    private const string NewGateway = $$"""
+        {"apiVersion": "gateway.networking.k8s.io/v1", "kind": "Gateway",
+         "metadata": {"name": "{{NewGatewayName}}", "namespace": "{{NewGatewayName}}"},
+         "spec": {"gatewayClassName": "{{DefaultClass}}", "listeners": []} }
+        """;
+
     private static readonly SourceResource Classes = Create(Kinds.GatewayClass);
 
     /// <summary>The resources that get a report. Parents come before their children.</summary>
@@ -57,11 +67,45 @@ internal sealed class GatewaySource : IMigrationSource
     private static void Translate(MigrationContext context, List<ObjectReport> reports)
     {
         var references = context.Input.Objects.Where(item => item.Kind is "Service" or "Namespace" or "ReferenceGrant"
-            || ForeignPolicyKind.All.Any(kind => kind.Resource.Group == item.Group));
-        List<JsonObject> objects =
-            [.. reports.Select(report => MoveToClarion(report.Input)), .. references.Select(item => item.Json)];
-        foreach (var (index, problem) in context.Input.Translate(objects).Where(entry => entry.Index < reports.Count))
+            || IsForeignPolicy(item)).Select(item => item.Json).ToList();
+        List<JsonObject> objects = [.. reports.Select(report => MoveToClarion(report.Input)), .. references];
+        var problems = context.Input.Translate(objects).Where(entry => entry.Index < reports.Count).ToList();
+        if (context.Input.Objects.Any(IsForeignPolicy))
+        {
+            var known = problems.Select(entry => (entry.Index, entry.Diagnostic.Detail)).ToHashSet();
+            problems.AddRange(FindBlockedRoutes(context, reports, references)
+                .Where(entry => !known.Contains((entry.Index, entry.Diagnostic.Detail))));
+        }
+
+        foreach (var (index, problem) in problems)
             reports[index].Lose(problem, GetImpact(problem));
+    }
+
+    private static bool IsForeignPolicy(InputObject item) =>
+        ForeignPolicyKind.All.Any(kind => kind.Resource.Group == item.Group);
+
+    private static bool IsRoute(InputObject item) => item.Kind.EndsWith("Route", StringComparison.Ordinal);
+
+    /// <summary>Finds the routes that fail closed while they have both their Gateway and a new one.</summary>
+    private static IEnumerable<(int Index, Diagnostic Diagnostic)> FindBlockedRoutes(
+        MigrationContext context, List<ObjectReport> reports, List<JsonObject> references)
+    {
+        List<JsonObject> objects =
+        [
+            .. reports.Select(report => AttachToNewGateway(report.Input)), .. references,
+            .. context.Find(Classes).Select(item => item.Json), JsonNode.Parse(NewGateway)!.AsObject(),
+        ];
+        return context.Input.Translate(objects).Where(entry => entry.Index < reports.Count
+            && IsRoute(reports[entry.Index].Input)
+            && entry.Diagnostic.Code == nameof(RoutingReason.ForeignPolicyBlocksTraffic));
+    }
+
+    private static JsonObject AttachToNewGateway(InputObject item)
+    {
+        var copy = item.Json.DeepClone().AsObject();
+        JsonNode parent = new JsonObject { ["name"] = NewGatewayName, ["namespace"] = NewGatewayName };
+        copy.GetObject("spec").GetArray("parentRefs")?.Add(parent);
+        return copy;
     }
 
     private static JsonObject MoveToClarion(InputObject item)
@@ -157,7 +201,7 @@ internal sealed class GatewaySource : IMigrationSource
         var item = report.Input;
         var references = item.Spec.GetArray("parentRefs").EnumerateObjects().Append(item.Spec.GetObject("parentRef"))
             .OfType<JsonObject>().ToList();
-        if (references.Count == 0 && item.Kind.EndsWith("Route", StringComparison.Ordinal))
+        if (references.Count == 0 && IsRoute(item))
             report.MarkUnchecked("The route has no parentRefs.", "Name a Gateway, or render the patch.");
         foreach (var reference in references)
         {

@@ -1,4 +1,3 @@
-using Clarion.Api;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
@@ -9,7 +8,8 @@ namespace Clarion.Translation.Policies.Foreign;
 
 /// <summary>
 /// Reports the policies of other products on the objects that Clarion serves. A target with an access control rejects
-/// all traffic until its annotation <see cref="Annotations.AcknowledgeUnsupported"/> lists the policy.
+/// all traffic until its annotation <see cref="Annotations.AcknowledgeUnsupported"/> lists the policy. So does a
+/// route that an access control protects on another controller's Gateway.
 /// </summary>
 /// <param name="getIndex">Returns the policies of a namespace.</param>
 internal sealed class ForeignPolicyBinder(Func<string, ForeignPolicyIndex> getIndex, TrackedObjects objects)
@@ -22,7 +22,7 @@ internal sealed class ForeignPolicyBinder(Func<string, ForeignPolicyIndex> getIn
 
     /// <summary>Adds the effects on a Gateway or ListenerSet to its TrafficPolicies.</summary>
     public TargetPolicies Bind(string kind, ObjectMeta metadata, IEnumerable<Listener> listeners, TargetPolicies own) =>
-        Bind(kind, metadata, listeners.Select(listener => listener.Name), [], own);
+        Bind(kind, metadata, listeners.Select(listener => listener.Name), null, own);
 
     /// <summary>Adds the effects on a route to its TrafficPolicies.</summary>
     /// <param name="otherParents">The route's parentRefs that are not Clarion's.</param>
@@ -30,9 +30,8 @@ internal sealed class ForeignPolicyBinder(Func<string, ForeignPolicyIndex> getIn
         string kind, IRoute route, IEnumerable<string?> ruleNames, IEnumerable<ParentReference> otherParents,
         TargetPolicies own)
     {
-        var bypassed = otherParents.Where(parent => parent.Group is null or Kinds.GatewayGroup)
-            .SelectMany(parent => FindOtherControls(parent, route.Metadata.Key.Namespace)).Distinct();
-        return Bind(kind, route.Metadata, ruleNames, [.. bypassed], own);
+        var inherited = new OtherParentControls(kind, route, otherParents, getIndex, objects);
+        return Bind(kind, route.Metadata, ruleNames, inherited, own);
     }
 
     private static string Describe(ForeignAttachment attachment) =>
@@ -41,10 +40,14 @@ internal sealed class ForeignPolicyBinder(Func<string, ForeignPolicyIndex> getIn
     private static string GetHint(ForeignAttachment attachment, PolicyTarget target) =>
         $"add {attachment.Acknowledgment} to annotation {Annotations.AcknowledgeUnsupported} of the {target.Kind}.";
 
-    private static Diagnostic ReportBlocked(ForeignAttachment attachment, PolicyTarget scope)
+    /// <param name="parent">The other controller's parent that the policy targets, or null.</param>
+    private static Diagnostic ReportBlocked(
+        ForeignAttachment attachment, PolicyTarget scope, PolicyTarget? parent = null)
     {
         var fields = attachment.AccessControls.Take(MaxReportedFields).Select(path => $"spec.{path}").ToList();
         var suffix = fields.Count > 0 ? $" ({string.Join(", ", fields)})" : "";
+        if (parent is not null)
+            suffix += $", which protects it on {parent}";
         return RoutingReason.ForeignPolicyBlocksTraffic.ToDiagnostic(
             $"All traffic of {scope} is rejected because Clarion cannot enforce {Describe(attachment)}{suffix}.",
             $"Configure the same protection in Clarion, and then {GetHint(attachment, scope)}");
@@ -55,79 +58,51 @@ internal sealed class ForeignPolicyBinder(Func<string, ForeignPolicyIndex> getIn
             $"{Describe(attachment)} has no effect on the traffic that Clarion serves for {scope}.",
             $"Configure the settings that you need in Clarion, and then {GetHint(attachment, scope)}");
 
-    private static Diagnostic ReportBypassed(ForeignAttachment attachment, PolicyTarget parent, PolicyTarget route) =>
-        RoutingReason.ForeignPolicyIgnored.ToDiagnostic(
-            $"{Describe(attachment)} protects {route} on {parent}, but not on Clarion's Gateways.",
-            $"Configure the same protection in Clarion, and then {GetHint(attachment, route)}");
-
     private static Diagnostic ReportAcknowledged(ForeignAttachment attachment) =>
         RoutingReason.SettingAcknowledged.ToDiagnostic(
             $"{Describe(attachment)} is acknowledged and is not enforced.");
 
-    private static Diagnostic ReportTooManySelectors(PolicyTarget target) =>
+    /// <param name="selected">The target or its parent, for which there are too many selectors.</param>
+    private static Diagnostic ReportTooManySelectors(PolicyTarget target, PolicyTarget selected) =>
         RoutingReason.ForeignPolicyBlocksTraffic.ToDiagnostic(
-            $"All traffic of {target} is rejected because other products' policies in its namespace have more than "
-                + $"{ForeignPolicyIndex.MaxSelectors} targetSelectors for {target.Kind}s.",
+            $"All traffic of {target} is rejected because other products' policies in namespace "
+                + $"{selected.Key.Namespace} have more than {ForeignPolicyIndex.MaxSelectors} targetSelectors for "
+                + $"{selected.Kind}s.",
             "Delete some of the policies, or use targetRefs.");
 
-    /// <summary>Returns the access controls that protect a route on a parent of another controller.</summary>
-    private IEnumerable<(PolicyTarget Parent, ForeignAttachment Attachment)> FindOtherControls(
-        ParentReference reference, string routeNamespace)
-    {
-        var key = new ObjectKey(reference.Namespace ?? routeNamespace, reference.Name);
-        var set = reference.Kind == "ListenerSet" ? objects.ListenerSets.Find(key) : null;
-        var gatewayKey = reference.Kind is null or "Gateway" ? key : set?.GetParentKey();
-        var onGateway = FindControls("Gateway", gatewayKey is null ? null : objects.Gateways.Find(gatewayKey.Value));
-        var onParent = (set is null ? onGateway : FindControls("ListenerSet", set)).Where(entry =>
-            reference.SectionName is null
-            || (entry.Attachment.Target.SectionName ?? reference.SectionName) == reference.SectionName);
-
-        // A policy for a whole Gateway also covers the listeners of its ListenerSets.
-        return set is null
-            ? onParent
-            : onParent.Concat(onGateway.Where(entry => entry.Attachment.Target.SectionName is null));
-    }
-
-    private IEnumerable<(PolicyTarget Parent, ForeignAttachment Attachment)> FindControls(string kind, IObject? parent)
-    {
-        if (parent?.Metadata is not { } metadata)
-            return [];
-        return getIndex(metadata.Key.Namespace).Find(kind, metadata).Where(attachment => attachment.ControlsAccess)
-            .Take(ForeignPolicyIndex.MaxSelectors)
-            .Select(attachment => (new PolicyTarget(kind, metadata.Key), attachment));
-    }
-
     /// <param name="sections">The names of the object's listeners or rules.</param>
-    /// <param name="bypassed">The access controls on a route's other parents. They never block traffic.</param>
+    /// <param name="otherParents">The access controls on a route's other parents, or null for another kind.</param>
     private TargetPolicies Bind(
-        string kind, ObjectMeta metadata, IEnumerable<string?> sections,
-        List<(PolicyTarget Parent, ForeignAttachment Attachment)> bypassed, TargetPolicies own)
+        string kind, ObjectMeta metadata, IEnumerable<string?> sections, OtherParentControls? otherParents,
+        TargetPolicies own)
     {
         var index = getIndex(metadata.Key.Namespace);
         var attachments = index.Find(kind, metadata);
-        var isOverLimit = index.HasTooManySelectors(kind, metadata.Key.Namespace);
-        if (attachments.Count + bypassed.Count == 0 && !isOverLimit)
+        var inherited = otherParents?.Controls ?? [];
+        var target = new PolicyTarget(kind, metadata.Key);
+        var overLimit =
+            index.HasTooManySelectors(kind, metadata.Key.Namespace) ? target : otherParents?.UncheckedParent;
+        if (attachments.Count + inherited.Count == 0 && overLimit is null)
             return own;
 
-        var target = new PolicyTarget(kind, metadata.Key);
         var sectionNames = sections.ToList();
         var acknowledged = (metadata.Annotations?.GetValueOrDefault(Annotations.AcknowledgeUnsupported) ?? "")
             .Split(',', StringSplitOptions.TrimEntries).ToHashSet(StringComparer.OrdinalIgnoreCase);
         var open = attachments.FindAll(entry => !acknowledged.Contains(entry.Acknowledgment));
         var blocking = open.FindAll(entry => entry.ControlsAccess);
+        var blockingParents = inherited.FindAll(entry => !acknowledged.Contains(entry.Attachment.Acknowledgment));
         var warnings = blocking.Select(entry => ReportBlocked(entry, GetScope(entry)).AtField(GetField(entry)))
-            .Concat(bypassed.Where(entry => !acknowledged.Contains(entry.Attachment.Acknowledgment))
-                .Select(entry => ReportBypassed(entry.Attachment, entry.Parent, target)))
+            .Concat(blockingParents.Distinct().Select(entry => ReportBlocked(entry.Attachment, target, entry.Parent)))
             .Concat(open.Where(entry => !entry.ControlsAccess)
                 .Select(entry => ReportIgnored(entry, GetScope(entry)).AtField(GetField(entry))));
-        var deniedScopes = blocking.Select(GetScope);
-        if (isOverLimit)
+        var deniedScopes = blockingParents.Count > 0 ? [target] : blocking.Select(GetScope);
+        if (overLimit is { } selected)
         {
-            warnings = warnings.Prepend(ReportTooManySelectors(target));
+            warnings = warnings.Prepend(ReportTooManySelectors(target, selected));
             deniedScopes = [target];
         }
 
-        var all = attachments.Concat(bypassed.Select(entry => entry.Attachment));
+        var all = attachments.Concat(inherited.Select(entry => entry.Attachment));
         var reported = warnings.Any() ? warnings : all.Select(ReportAcknowledged);
         var diagnostics = RoutingDiagnostics.ForObject(kind, metadata.Key, reported.Take(MaxReportedPolicies));
         var denials = deniedScopes.Distinct().Select(PolicyBinding.CreateForeignDenial);

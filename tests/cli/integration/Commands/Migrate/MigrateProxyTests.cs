@@ -245,6 +245,21 @@ public sealed class MigrateProxyTests
         AssertLoss(await MigrateFilesAsync(Create("cilium.io/v2", kind, spec)), kind, impact, "BGP");
 
     [Fact]
+    public async Task Route_stops_working_until_it_acknowledges_the_access_control_of_its_old_Gateway()
+    {
+        var policy = Create("gateway.envoyproxy.io/v1alpha1", "SecurityPolicy",
+            "targetRefs: [{group: gateway.networking.k8s.io, kind: Gateway, name: a}], oidc: {clientID: b}");
+        const string Metadata = "metadata: {annotations: {clarion-lb.dev/acknowledge-unsupported: SecurityPolicy/a}, ";
+        var acknowledged = CreateRoute().Replace("metadata: {", Metadata, StringComparison.Ordinal);
+
+        var before = await MigrateFilesAsync(CreateGateway("envoy"), CreateRoute(), policy);
+        var after = await MigrateFilesAsync(CreateGateway("envoy"), acknowledged, policy);
+
+        AssertLoss(before, "HTTPRoute", "stopsWorking", "which protects it on Gateway shop/a");
+        Assert.DoesNotContain("All traffic of HTTPRoute", after.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Routes_with_different_policies_share_one_entry()
     {
         var policy = Create("gateway.envoyproxy.io/v1alpha1", "SecurityPolicy",

@@ -143,6 +143,25 @@ public sealed class ValidateGatewayTests
         Assert.Equal(exitCode, run.ExitCode);
     }
 
+    [Theory]
+    [InlineData("", ExitCode.ProblemFound)]
+    [InlineData("SecurityPolicy/staff", ExitCode.Success)]
+    public async Task Access_control_on_the_other_Gateway_of_a_route_is_an_error_until_it_is_acknowledged(
+        string acknowledged, int exitCode)
+    {
+        var annotations = $"annotations: {{clarion-lb.dev/acknowledge-unsupported: '{acknowledged}'}}";
+        var run = await ValidateAsync(
+            Gateway,
+            Create("Gateway", $"gatewayClassName: envoy, {Listener}")
+                .Replace("name: a", "name: old", StringComparison.Ordinal),
+            Create("HTTPRoute", "parentRefs: [{name: old}, {name: a}], rules: [{backendRefs: [{name: web, port: 80}]}]")
+                .Replace("metadata: {", $"metadata: {{{annotations}, ", StringComparison.Ordinal),
+            "{apiVersion: gateway.envoyproxy.io/v1alpha1, kind: SecurityPolicy, metadata: {name: staff}, "
+                + "spec: {targetRefs: [{kind: Gateway, name: old}], basicAuth: {}}}");
+        Assert.Equal(exitCode, run.ExitCode);
+        Assert.Equal(acknowledged.Length == 0, run.Output.Contains("All traffic of", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task File_larger_than_a_ConfigMap_is_validated()
     {
