@@ -101,6 +101,8 @@ internal static class ResponseComparer
                 "The backend did not respond. Check its protocol, and that its NetworkPolicies admit Clarion.",
             "AuthFailed" =>
                 "The authorization request failed. Check the server's URL, and that its NetworkPolicies admit Clarion.",
+            "Unauthenticated" or "Denied" =>
+                "The path requires a login. That is intended if \"clarion migrate\" lists an open path that hides it.",
             "SourceNotAllowed" =>
                 "The client IP is not allowed. Check the source ranges and the Service's externalTrafficPolicy.",
             _ => "See https://clarion-lb.dev/reference/gateway-api/#local-reply-reasons.",

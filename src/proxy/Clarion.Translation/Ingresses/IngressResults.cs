@@ -40,6 +40,9 @@ public sealed record IngressResult(
     /// <summary>A Service that <c>auth-url</c> would select if the operator listed it, or null.</summary>
     public ObjectKey? UnlistedAuthService { get; init; }
 
+    /// <summary>The protected paths of the Ingress that get requests which nginx sends to an open path.</summary>
+    public IReadOnlyList<PathOverride> PathOverrides { get; init; } = [];
+
     /// <param name="hosts">The hosts and aliases of the Ingress, without repetitions.</param>
     /// <param name="hasTooManyChecks">Whether the Ingress's namespace exceeds the limit for health checks.</param>
     internal static IngressResult Create(IngressState state, List<AliasedHost> hosts, bool hasTooManyChecks)
@@ -58,6 +61,7 @@ public sealed record IngressResult(
             Protection = state.OwnProtection,
             UnlistedAuthService = built.Select(host => host.FindAuth(state)?.UnlistedService)
                 .FirstOrDefault(service => service is not null),
+            PathOverrides = [.. built.SelectMany(host => host.GetOverrides(state)).Distinct()],
         };
     }
 }

@@ -41,6 +41,9 @@ internal sealed record TrafficPolicyState(TrafficPolicy Policy)
     /// <inheritdoc cref="PolicyContext.Warnings"/>
     public IReadOnlyList<Diagnostic> Warnings { get; private init; } = [];
 
+    /// <inheritdoc cref="PolicyContext.IsLoading"/>
+    public bool IsLoading { get; private init; }
+
     /// <summary>The settings for the proxies, or null if there is an error.</summary>
     public PolicyPart? Part { get; private init; }
 
@@ -69,6 +72,7 @@ internal sealed record TrafficPolicyState(TrafficPolicy Policy)
             Errors = context.Errors,
             ReferenceErrors = context.ReferenceErrors,
             IgnoredReferences = context.IgnoredReferences,
+            IsLoading = context.IsLoading,
         };
         if (state.Errors.Count > 0)
             return state;

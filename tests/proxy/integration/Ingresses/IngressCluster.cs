@@ -166,6 +166,9 @@ internal sealed class IngressCluster : IAsyncDisposable
         namedSecrets[metadata.Key] = ObjectContent.FromSecret(new Secret { Metadata = metadata, Data = data });
     }
 
+    /// <summary>Keeps a Secret in the state that it has until the controller has loaded it.</summary>
+    public void PutPendingSecret(string name) => namedSecrets[CreateMetadata(name).Key] = ObjectContent.Pending;
+
     /// <param name="ingress">The name of the target, or null for a policy without targets.</param>
     /// <param name="spec">The other fields of the spec, in YAML flow style.</param>
     public void PutPolicy(string name, string? ingress, string spec)

@@ -45,6 +45,7 @@ public sealed class SiteMistakeTests(ClusterFixture fixture) : ClusterTest(fixtu
         ("cdn", "CDN or tunnel", true), ("private-ca", "^CertificateRejected .*private CA", true),
         ("cdn-cookie", "^EndpointRedirectLoop .*Secure", true), ("regex-only", "^$", true),
         ("regex-login", "^OpenLogin regex-login-2 ", false),
+        ("second-login", "^PathNotServed second-login .*protects the same Service", true),
         ("bypassed-login", "^ProtectedPathHidden bypassed-login-2 ", false),
         ("open-login", "^OpenLogin open-login ", false), ("half-login", "^OpenLogin half-login .*port 443", false),
         ("misspelled", "^TargetNotFound misspelled ", false),

@@ -134,11 +134,12 @@ internal sealed class IngressSource : IMigrationSource
         var review = new NginxAnnotationReview(candidates.Select(entry => (entry.Ingress, entry.Settings)));
         foreach (var candidate in candidates)
         {
-            ReportProblems(candidate, result.Ingresses.Served[candidate.Key], plan);
+            var served = result.Ingresses.Served[candidate.Key];
+            ReportProblems(candidate, served, plan);
             OutageReporter.Report(candidate, plan, probe, simulation);
             if (plan.IsNginx)
             {
-                NginxPathDifferences.Report(candidate.Ingress, candidate.Settings, candidate.Report);
+                NginxPathDifferences.Report(served, candidate.Settings, candidate.Report);
                 review.Report(candidate);
             }
 

@@ -1,14 +1,24 @@
-using Clarion.Api.Networking;
+using Clarion.Translation.Ingresses;
 using Clarion.Translation.Ingresses.Nginx;
 
 namespace Clarion.Migration.Sources.Ingresses;
 
-/// <summary>Reports where Clarion deliberately redirects or rewrites paths differently from ingress-nginx.</summary>
+/// <summary>Reports where Clarion deliberately selects or changes paths differently from ingress-nginx.</summary>
 internal static class NginxPathDifferences
 {
     /// <summary>Adds the differences to the report of an Ingress.</summary>
-    public static void Report(Ingress ingress, NginxSettings settings, ObjectReport report)
+    public static void Report(IngressResult served, NginxSettings settings, ObjectReport report)
     {
+        foreach (var (host, path, openIngress, openPath) in served.PathOverrides)
+        {
+            report.Lose("spec.rules",
+                $"Requests for the {path} on {host} would have to pass the access control of this Ingress. "
+                    + $"ingress-nginx sends them to the open {openPath} of Ingress {openIngress}.",
+                "Check that their clients have access, and that they need no annotation of that Ingress, such as "
+                    + "rewrite-target.",
+                LossImpact.StopsWorking);
+        }
+
         if (settings.Rewrite?.Target.Contains('$', StringComparison.Ordinal) == true)
         {
             report.Lose("metadata.annotations",
@@ -24,7 +34,7 @@ internal static class NginxPathDifferences
                 "If clients use a port other than 80 or 443, redirect in the application instead.");
         }
 
-        if (ingress.Spec.Rules.Count == 0 && settings.Policy.RegexRedirect is not null)
+        if (served.Ingress.Spec.Rules.Count == 0 && settings.Policy.RegexRedirect is not null)
         {
             report.Lose("metadata.annotations",
                 "Clarion applies the redirect of an Ingress without rules. ingress-nginx ignores it.",

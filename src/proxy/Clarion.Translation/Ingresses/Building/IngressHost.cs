@@ -75,7 +75,18 @@ internal sealed class IngressHost
     /// <summary>Whether a copy of the listeners takes at most <see cref="MaxAliasBytes"/>.</summary>
     public bool FitsIntoAlias => fitsIntoAlias ??= MeasureCopy() <= MaxAliasBytes;
 
+    private ILookup<IngressState, LocationConflict> OverridesByWinner =>
+        field ??= Host.Overrides.ToLookup(conflict => conflict.Winner.Ingress);
+
     public AuthResolution? FindAuth(IngressState ingress) => links.AuthServers.GetValueOrDefault(ingress);
+
+    public IEnumerable<PathOverride> GetOverrides(IngressState ingress) =>
+        from conflict in OverridesByWinner[ingress]
+        let open = conflict.Loser
+        select new PathOverride(Host.Description, conflict.Winner.Description, open.Ingress.Key, open.Description);
+
+    /// <summary>Returns whether an Ingress rejects all requests because of the other Ingresses.</summary>
+    public bool Closes(IngressState ingress) => FindHostError(ingress) is not null;
 
     private static bool IsAcmeRule(HttpRule rule) => PathSpec.IsAcmePath(rule.Matches[0].Path!.Value!);
 
@@ -111,8 +122,7 @@ internal sealed class IngressHost
         foreach (var ingress in Host.Locations.Select(location => location.Ingress).Distinct())
         {
             var auth = FindAuth(ingress);
-            var hostError = CheckClientValidation(ingress) ?? CheckServerSnippet(ingress);
-            if ((hostError ?? auth?.Error?.AtAnnotation(IngressAuthUrl.Annotation)) is { } error)
+            if (FindHostError(ingress) is { } error)
             {
                 Problems.Add(new IngressProblem(ingress, IngressErrors.AddDenial(error)));
                 names.Add(ingress, IngressNames.DenyAllPolicy);
@@ -129,6 +139,9 @@ internal sealed class IngressHost
 
         return names;
     }
+
+    private Diagnostic? FindHostError(IngressState ingress) => CheckClientValidation(ingress)
+        ?? CheckServerSnippet(ingress) ?? FindAuth(ingress)?.Error?.AtAnnotation(IngressAuthUrl.Annotation);
 
     private Diagnostic? CheckClientValidation(IngressState ingress)
     {

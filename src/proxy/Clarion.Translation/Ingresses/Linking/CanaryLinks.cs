@@ -15,7 +15,9 @@ namespace Clarion.Translation.Ingresses.Linking;
 internal sealed class CanaryLinks
 {
     private readonly MergedHost host;
-    private readonly Dictionary<Location, CanaryPath> byMain = [];
+
+    /// <summary>The canary of each main path. A protected path can have several locations.</summary>
+    private readonly Dictionary<(IngressState Ingress, PathSpec Path), CanaryPath> byMain = [];
 
     public CanaryLinks(MergedHost host)
     {
@@ -23,7 +25,7 @@ internal sealed class CanaryLinks
         var mains = host.Locations.Where(location => location.Kind == LocationKind.Backend)
             .ToLookup(location => GetIdentity(location.Ingress, location.Path));
         var protectedRivals = host.Conflicts.Where(host.LosesProtection)
-            .ToLookup(conflict => conflict.Winner, conflict => conflict.Loser.Ingress);
+            .ToLookup(conflict => conflict.Winner.Path, conflict => conflict.Loser.Ingress);
         var guarded = host.Locations.Where(location => location.Ingress.IsCanary)
             .Select(location => new CanaryPath(location.Ingress, location.Path)).ToHashSet();
         var paths = host.Canaries.SelectMany(
@@ -33,7 +35,7 @@ internal sealed class CanaryLinks
             if (mains[GetIdentity(canary.Ingress, canary.Path)].FirstOrDefault() is not { } main)
                 ReportMissingMain(canary, guarded.Contains(canary));
             else if (canary.Ingress is { IsUsable: true, Settings.Canary: not null })
-                Link(canary, main, protectedRivals[main].FirstOrDefault());
+                Link(canary, main, protectedRivals[main.Path].FirstOrDefault());
         }
     }
 
@@ -48,7 +50,7 @@ internal sealed class CanaryLinks
     /// <summary>Returns the rules that replace the rule of a location, or only that rule without a canary.</summary>
     public IEnumerable<HttpRule> Split(HttpRule rule, Location location)
     {
-        if (rule.Backends.Count == 0 || !byMain.TryGetValue(location, out var canary))
+        if (rule.Backends.Count == 0 || !byMain.TryGetValue((location.Ingress, location.Path), out var canary))
             return [rule];
 
         var (_, main, path, _) = location;
@@ -106,7 +108,7 @@ internal sealed class CanaryLinks
     /// <param name="rival">An Ingress that has lost the path to the main Ingress and is stricter, or null.</param>
     private void Link(CanaryPath canary, Location main, IngressState? rival)
     {
-        if (byMain.TryGetValue(main, out var older))
+        if (byMain.TryGetValue((main.Ingress, main.Path), out var older))
         {
             ReportConflict(canary, $"the older canary {older.Ingress.Key} uses it", "Use one canary for each path.");
             return;
@@ -124,7 +126,7 @@ internal sealed class CanaryLinks
 
         // Only a solver may receive the requests that are exempt from a login.
         if (CheckOwnSettings(canary.Ingress, main.Ingress) && main.Ingress.IsUsable && !main.Path.LeadsToSolver)
-            byMain.Add(main, canary);
+            byMain.Add((main.Ingress, main.Path), canary);
     }
 
     /// <summary>Reports the settings of a canary that its main Ingress does not have.</summary>

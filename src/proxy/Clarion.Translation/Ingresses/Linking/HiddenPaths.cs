@@ -26,10 +26,12 @@ internal static class HiddenPaths
         var candidates = GetCandidates(host).ToList();
         var atRisk = candidates.Select(location => location.Ingress).Distinct()
             .Where(host.HasWeakerIngress).ToHashSet();
+        var overtaken = host.Overrides.Select(conflict => conflict.Loser.Path).ToHashSet();
         foreach (var location in candidates.OrderByDescending(location => atRisk.Contains(location.Ingress)))
         {
             var isAtRisk = atRisk.Contains(location.Ingress);
-            var conflict = steps.IsExhausted ? null : FindConflict(host, location, isAtRisk, steps);
+            var isOvertaken = overtaken.Contains(location.Path);
+            var conflict = steps.IsExhausted ? null : FindConflict(host, location, isAtRisk, isOvertaken, steps);
             if (conflict is not null)
                 problems.Add(LocationProblems.Describe(host, conflict));
             else if (steps.IsExhausted && isAtRisk)
@@ -63,12 +65,16 @@ internal static class HiddenPaths
     }
 
     /// <param name="isAtRisk">Whether the loss of only some requests matters, because it removes a protection.</param>
-    private static LocationConflict? FindConflict(MergedHost host, Location location, bool isAtRisk, MatchMeter steps)
+    /// <param name="isOvertaken">Whether a protected path was moved in front of the location.</param>
+    private static LocationConflict? FindConflict(
+        MergedHost host, Location location, bool isAtRisk, bool isOvertaken, MatchMeter steps)
     {
         var samples = GetSamples(location, steps).SelectMany(path => new[] { path, $"{path.TrimEnd('/')}/z" })
             .Concat(isAtRisk ? GetOverlapSamples(host, location, steps) : []);
         LocationConflict? conflict = null;
-        var receivesRequests = false;
+
+        // A catch-all keeps the requests that the protected paths leave, even if those take all of its samples.
+        var receivesRequests = isOvertaken;
         foreach (var sample in samples.Distinct().Where(sample => location.Matches(sample, steps)))
         {
             if (host.FindLocation(sample, steps) is not { Snippet: null } winner || winner.Ingress == location.Ingress)

@@ -55,6 +55,10 @@ internal sealed class HostSnippets
             ? null
             : Owner!.SnippetPolicies.GetValueOrDefault(Server);
 
+    /// <summary>Returns whether a snippet that applies only to one Ingress keeps clients from some paths.</summary>
+    public bool DeniesOwnPaths(IngressState ingress) =>
+        ingress.Settings.Snippets.Any(snippet => snippet.DeniesPaths && !IsCopy(snippet));
+
     /// <summary>Returns the clients that an Ingress admits with the ranges that it inherits.</summary>
     public Protection GetProtection(IngressState ingress) => ingress.Protection.And(Protection.Create(
         [new ProxyPolicy { SourceRanges = ingress.Settings.Inherit(Server?.Ranges), DeniesAll = ClosesHost }]));

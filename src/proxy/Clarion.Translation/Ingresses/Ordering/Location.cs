@@ -18,8 +18,11 @@ internal sealed record Location(LocationKind Kind, IngressState Ingress, PathSpe
     /// <summary>The source of a location of the kind <see cref="LocationKind.Snippet"/>, or null.</summary>
     public HostSnippetRule? Snippet { get; init; }
 
-    /// <summary>The precedence of a snippet's location, or null if its length decides.</summary>
+    /// <summary>The precedence of a snippet's or a moved location, or null if its length decides.</summary>
     public int? Precedence { get; init; }
+
+    /// <summary>The expression of a moved location if it replaces that of the path, or null.</summary>
+    public PathExpression? Expression { get; init; }
 
     /// <summary>Whether the location is a snippet's prefix on a host whose root is an expression.</summary>
     public bool IsUnreachable => Precedence < 0;
@@ -39,7 +42,7 @@ internal sealed record Location(LocationKind Kind, IngressState Ingress, PathSpe
     public string Description => IsDefaultBackend ? "default backend" : $"path {UserText.Quote(Path.Pattern)}";
 
     /// <summary>Compares the location with a canonical path. The result is false if the meter is exhausted.</summary>
-    public bool Matches(string path, MatchMeter meter) => Path.Expression.Matches(Match, path, meter);
+    public bool Matches(string path, MatchMeter meter) => (Expression ?? Path.Expression).Matches(Match, path, meter);
 }
 
 /// <summary>The ways in which a <see cref="Location"/> handles its requests.</summary>
@@ -65,4 +68,8 @@ internal enum LocationKind
 }
 
 /// <summary>A location, and the earlier location that receives its requests.</summary>
-internal sealed record LocationConflict(Location Loser, Location Winner);
+internal sealed record LocationConflict(Location Loser, Location Winner)
+{
+    /// <summary>Whether the winner comes first only because it is protected.</summary>
+    public bool IsForProtection { get; init; }
+}

@@ -7,12 +7,14 @@ namespace Clarion.Translation.Ingresses.Ordering;
 
 /// <summary>
 /// Computes the ordered locations of a host. For the class nginx, the first location that matches a request is the one
-/// that ingress-nginx selects. The proxies find the same location with an index.
+/// that ingress-nginx selects, except for <see cref="ProtectedPathOrder"/>. The proxies find the same location with an
+/// index.
 /// </summary>
 internal static class LocationOrder
 {
     /// <returns>The values of <see cref="MergedHost.Locations"/> and <see cref="MergedHost.Conflicts"/>.</returns>
-    public static (List<Location> Locations, List<LocationConflict> Conflicts) Create(MergedHost host)
+    public static (List<Location> Locations, List<LocationConflict> Conflicts) Create(
+        MergedHost host, ProtectedPathOrder protectedPaths)
     {
         // 1. List what the Ingresses declare, in the order in which it wins a conflict.
         List<Location> declared =
@@ -22,11 +24,15 @@ internal static class LocationOrder
             .. GetDefaultBackends(host).Where(location => !RootLocation.IsCatchAll(location.Ingress)),
         ];
 
-        // 2. Among the locations with the same match, keep the first.
-        var groups = declared.GroupBy(location => GetIdentity(host, location)).ToList();
-        var winners = groups.ConvertAll(group => group.First());
-        var conflicts = groups.SelectMany(
-            group => group.Skip(1), (group, loser) => new LocationConflict(loser, group.First()));
+        // 2. Among the locations with the same match, keep the first, or the one that protects its Service.
+        var groups = declared.GroupBy(location => GetIdentity(host, location), (_, group) => group.ToList()).ToList();
+        var selected = protectedPaths.SelectWinners(groups);
+        var winners = selected.Distinct().ToList();
+        var conflicts =
+            from entry in groups.Zip(selected)
+            from loser in entry.First.Skip(1)
+            where loser != entry.Second
+            select new LocationConflict(loser, entry.Second);
 
         // 3. Add the locations that respond without a backend.
         List<Location> served =
@@ -41,7 +47,9 @@ internal static class LocationOrder
             .ThenByDescending(location => location.Length)
             .ThenByDescending(location => location.Match.Type == "PathPrefix")
             .ThenByDescending(location => location.IsExpression ? location.Path.Pattern : "", StringComparer.Ordinal);
-        return ([.. ordered], [.. conflicts]);
+
+        // 5. Keep open catch-alls from hiding protected paths.
+        return (protectedPaths.Reorder([.. ordered]), [.. conflicts, .. protectedPaths.Replacements]);
     }
 
     /// <summary>Returns whether the default backend of an Ingress competes for the root location.</summary>

@@ -29,6 +29,16 @@ internal static class LocationProblems
     {
         var (loser, winner) = conflict;
         var rival = $"the {winner.Description} of Ingress {winner.Ingress.Key}";
+        if (conflict.IsForProtection)
+        {
+            return new IngressProblem(
+                loser.Ingress,
+                RoutingReason.PathNotServed,
+                $"The open {loser.Description} is not served for {host.Description}, because {rival} protects the "
+                    + "same Service.",
+                "Remove this path, or narrow the protected path.");
+        }
+
         var fix = winner.Path.Pattern != loser.Path.Pattern && winner.IsExpression
             ? "Make this path the longer expression, or change the other path."
             : "Remove one of the two, or use another host.";

@@ -8,7 +8,9 @@ namespace Clarion.Translation.Ingresses.Ordering;
 internal sealed class MergedHost
 {
     /// <param name="ingresses">The Ingresses that have a spec for the host, oldest first.</param>
-    public MergedHost(string name, IEnumerable<IngressState> ingresses)
+    /// <param name="closed">The Ingresses that reject all requests because of other Ingresses, if known.</param>
+    public MergedHost(
+        string name, IEnumerable<IngressState> ingresses, IReadOnlyCollection<IngressState>? closed = null)
     {
         Name = name;
         All = [.. ingresses];
@@ -18,7 +20,9 @@ internal sealed class MergedHost
         ClientValidator = WithRules.Find(ingress => ingress.ValidatesClients);
         UsesRegex = RegexHosts.UsesRegex(name, WithRules);
         Snippets = new HostSnippets(WithRules);
-        (Locations, Conflicts) = LocationOrder.Create(this);
+        var protectedPaths = new ProtectedPathOrder(this, closed ?? []);
+        (Locations, Conflicts) = LocationOrder.Create(this, protectedPaths);
+        Overrides = protectedPaths.Overrides;
     }
 
     /// <summary>The host, in the format of <see cref="GatewayListener.Hostname"/>.</summary>
@@ -60,8 +64,11 @@ internal sealed class MergedHost
     /// <summary>The locations. A request goes to the first one that matches.</summary>
     public List<Location> Locations { get; }
 
-    /// <summary>The locations that are omitted, because an earlier one has the same match.</summary>
+    /// <summary>The locations that are omitted, because an earlier one gets all their requests.</summary>
     public List<LocationConflict> Conflicts { get; }
+
+    /// <inheritdoc cref="ProtectedPathOrder.Overrides"/>
+    public List<LocationConflict> Overrides { get; }
 
     private Protection ClientProtection => field ??= Protection.Create(ClientValidator?.ClientValidation);
 
@@ -85,6 +92,7 @@ internal sealed class MergedHost
     public bool LosesProtection(LocationConflict conflict) =>
         conflict.Winner.Kind == LocationKind.Backend && !Covers(conflict.Winner.Ingress, conflict.Loser.Ingress);
 
-    private bool Covers(IngressState ingress, IngressState other) =>
+    /// <summary>Returns whether an Ingress rejects every client on this host that another one rejects.</summary>
+    public bool Covers(IngressState ingress, IngressState other) =>
         Snippets.GetProtection(ingress).And(ClientProtection).Covers(other.Protection);
 }

@@ -29,6 +29,22 @@ public sealed class MigratePathTests
     }
 
     [Theory]
+    [InlineData("/(.*)", Private, "nginx", true)]
+    [InlineData("/api", $"{Nginx}auth-type: basic, {Nginx}auth-secret: users", "nginx", true)]
+    [InlineData("/", Private, "nginx", false)]
+    [InlineData("/(.*)", Private, "clarion", false)]
+    public async Task Protected_path_that_takes_requests_from_an_open_path_is_listed(
+        string openPath, string control, string className, bool isListed)
+    {
+        var output = await MigrateAsync(
+            Create("a", openPath, $"{Nginx}use-regex: 'true'", className, name: "open"),
+            Create("a", "/api", control, className));
+
+        Assert.Equal(isListed ? ["stopsWorking"] : [], GetImpacts(output, "would have to pass"));
+        Assert.Empty(GetImpacts(output, "lacks that protection"));
+    }
+
+    [Theory]
     [InlineData("pomerium", "ingress.pomerium.io/allow_any_authenticated_user")]
     [InlineData("kong", "konghq.com/plugins")]
     [InlineData("apisix", "k8s.apisix.apache.org/allowlist-source-range")]
@@ -47,10 +63,11 @@ public sealed class MigratePathTests
     private static async Task<string> MigrateAsync(params string[] documents) =>
         (await CliRun.RunAsync(["migrate", "-", "-o", "json"], string.Join("\n---\n", documents))).Output;
 
-    private static string Create(string ns, string path, string annotations, string className = "nginx") => $$"""
+    private static string Create(
+        string ns, string path, string annotations, string className = "nginx", string name = "site") => $$"""
         apiVersion: networking.k8s.io/v1
         kind: Ingress
-        metadata: {namespace: {{ns}}, name: site, annotations: { {{annotations}} } }
+        metadata: {namespace: {{ns}}, name: {{name}}, annotations: { {{annotations}} } }
         spec:
           ingressClassName: {{className}}
           rules:

@@ -165,24 +165,35 @@ public sealed class SiteCheckTests
     {
         await using var api = await RecordedApiServer.StartAsync("ingresses");
         var annotations = isProtected ? "nginx.ingress.kubernetes.io/allowlist-source-range: 10.0.0.0/8" : "";
-        AddIngress("name: first, namespace: shop, creationTimestamp: 2025-01-01T00:00:00Z", "app.example");
+        AddIngress(api, "name: first, namespace: shop, creationTimestamp: 2025-01-01T00:00:00Z", "app.example");
         AddIngress(
+            api,
             $"name: second, namespace: {ns}, creationTimestamp: 2025-02-01T00:00:00Z, annotations: {{{annotations}}}",
-            $"app.example {otherHost}");
+            $"app.example {otherHost}", service: "api");
 
         var run = await RecordedCli.RunAsync(api, $"check {argument} --no-connect");
 
         Assert.True(Regex.IsMatch(run.Output, $"{level} +Ingress/{ns}/second .*Ingress shop/first"), run.ToString());
+    }
 
-        void AddIngress(string metadata, string hosts)
-        {
-            const string Paths = "[{path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]";
-            var rules = hosts.Trim().Split(' ').Select(host => $"{{host: {host}, http: {{paths: {Paths}}}}}");
-            api.Add($$"""
-                {kind: Ingress, metadata: { {{metadata}} },
-                 spec: {ingressClassName: clarion, rules: [{{string.Join(", ", rules)}}]} }
-                """);
-        }
+    [Theory]
+    [InlineData("/", "/", true)]
+    [InlineData("/(.*)", "/api", false)]
+    public async Task Protected_path_that_precedes_an_open_path_is_no_problem(string open, string path, bool isUnused)
+    {
+        await using var api = await RecordedApiServer.StartAsync("ingresses");
+        AddIngress(api, CreateMetadata("first", "use-regex: 'true'"), "app.example", open);
+        AddIngress(api, CreateMetadata("second", "allowlist-source-range: 10.0.0.0/8"), "app.example", path);
+
+        var check = await RecordedCli.RunAsync(api, "check app.example --no-connect");
+        var explanation = await RecordedCli.RunAsync(api, $"explain http://app.example{path}");
+
+        Assert.DoesNotMatch("problem +Ingress/shop/(first|second) ", check.Output);
+        Assert.Equal(isUnused, Regex.IsMatch(check.Output, "notice +Ingress/shop/first .*protects the same Service"));
+        Assert.Matches(@"(?s)\(Ingress/shop/second\).*source ranges", explanation.Output);
+
+        static string CreateMetadata(string name, string annotation) =>
+            $"name: {name}, namespace: shop, annotations: {{nginx.ingress.kubernetes.io/{annotation}}}";
     }
 
     [Fact]
@@ -262,6 +273,19 @@ public sealed class SiteCheckTests
 
         Assert.Matches("SITE +STATE +CERTIFICATE.*\n +app.example", run.Output);
         Assert.Empty(requests);
+    }
+
+    /// <param name="hosts">The hosts, separated by spaces.</param>
+    private static void AddIngress(
+        RecordedApiServer api, string metadata, string hosts, string path = "/", string service = "web")
+    {
+        var backend = $"{{service: {{name: {service}, port: {{number: 80}}}}}}";
+        var paths = $"[{{path: '{path}', pathType: Prefix, backend: {backend}}}]";
+        var rules = hosts.Trim().Split(' ').Select(host => $"{{host: {host}, http: {{paths: {paths}}}}}");
+        api.Add($$"""
+            {kind: Ingress, metadata: { {{metadata}} },
+             spec: {ingressClassName: clarion, rules: [{{string.Join(", ", rules)}}]} }
+            """);
     }
 
     private static async Task<(CliRun Run, string[] Requests)> CheckAsync(
