@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -12,6 +13,7 @@ public static unsafe class OpenSslKeyPairs
 
     /// <summary>Imports a private key in PEM format. Unlike .NET, OpenSSL also supports Ed25519.</summary>
     /// <exception cref="CryptographicException">The key is invalid.</exception>
+    [SuppressMessage("Interoperability", "CA1416", Justification = "The components run only on Linux.")]
     public static SafeEvpPKeyHandle ImportKey(string pem)
     {
         ArgumentNullException.ThrowIfNull(pem);

@@ -167,7 +167,7 @@ public sealed class LingeringCloseTests : ManualTimeProxyTest
 
     /// <summary>Waits until the proxy has queued its FIN, which a client sees only after the response.</summary>
     /// <param name="sender">A connection that keeps sending in the meantime, or null.</param>
-    private Task WaitForHalfCloseAsync(Stream? sender = null) => Eventually.WaitUntilAsync(
+    private Task<bool> WaitForHalfCloseAsync(Stream? sender = null) => Eventually.WaitUntilAsync(
         "the proxy has finished sending", TimeSpan.FromMinutes(1),
         async token =>
         {
@@ -177,7 +177,7 @@ public sealed class LingeringCloseTests : ManualTimeProxyTest
         },
         Cancellation);
 
-    private Task WaitForReleaseAsync() => Eventually.WaitUntilAsync(
+    private Task<bool> WaitForReleaseAsync() => Eventually.WaitUntilAsync(
         "the proxy has released the connection", TimeSpan.FromMinutes(1),
         _ => Task.FromResult(Proxy.Capacity.Connections.Count == 0), Cancellation);
 }
