@@ -44,8 +44,8 @@ internal sealed partial class PemFile
         """
         (?<comment> ^[ \t\uFEFF]* \# [^\r\n]* )
         | (?<= ^ | [\s\uFEFF] | ----- )
-          -----BEGIN[ ] (?<label> [A-Z0-9 ]{1,40} ) ----- (?<data> [^-]* ) -----END[ ] \k<label> -----
-        | -----(BEGIN|END) | (BEGIN|END)[ ] [A-Z0-9 ]{0,20} (CERTIFICATE|KEY)
+          -----BEGIN[ ] (?<label> [A-Z0-9. ]{1,40} ) ----- (?<data> [^-]* ) -----END[ ] \k<label> -----
+        | -----(BEGIN|END) | \b (BEGIN|END)[ ] [A-Z0-9 ]{0,20} (CERTIFICATE|KEY)
         """,
         RegexOptions.Multiline | RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]
     private static partial Regex Parts { get; }

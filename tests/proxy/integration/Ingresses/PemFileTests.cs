@@ -27,6 +27,8 @@ public sealed class PemFileTests : AnnotationTest
     [InlineData("CRLF")]
     [InlineData("no line break between blocks")]
     [InlineData("text and comments")]
+    [InlineData("name that resembles a boundary")]
+    [InlineData("DH parameters")]
     [InlineData("one file for both")]
     [InlineData("wrong key label")]
     public async Task Chain_is_served_completely(string form)
@@ -40,6 +42,8 @@ public sealed class PemFileTests : AnnotationTest
             "CRLF" => new(chain.ReplaceLineEndings("\r\n"), key.ReplaceLineEndings(" \r\n")),
             "no line break between blocks" => new(Replace(chain, $"{End}\n", End), key),
             "text and comments" => new($"Bag Attributes\n  name: B\u00fcro\n{chain}\n{disabled}", $"Key\n{key}"),
+            "name that resembles a boundary" => new($"CN=BACKEND CERTIFICATE CA\n{chain}", $"FRONTEND KEY\n{key}"),
+            "DH parameters" => new($"{chain}\n{PemEncoding.WriteString("X9.42 DH PARAMETERS", [0x30, 0])}", key),
             "one file for both" => new($"{key}\n{chain}", $"{chain}\n{key}"),
             _ => new TlsCertificate(chain, Replace(key, "PRIVATE KEY", "RSA PRIVATE KEY")),
         });
