@@ -77,10 +77,12 @@ internal sealed record ListenerCertificate(CertificateSource Source, ValueArray<
         var (certificate, unusable) = objects.FindCertificate(new CertificateSource(secretKey, acceptsAnyType));
         if (unusable?.Problem is { } problem)
         {
-            var note = certificate is null
-                ? ""
-                : " Until then, the last valid certificate stays in use, unless the gateway controller restarts.";
-            return (certificate, CreateError(invalidReason, secretKey, problem with { Fix = problem.Fix + note }));
+            const string Note =
+                "Until then, the last valid certificate stays in use, unless the gateway controller restarts.";
+            var invalid = CreateError(invalidReason, secretKey, problem);
+            return certificate is null
+                ? (null, invalid)
+                : (certificate, invalid with { Fix = $"{problem.Fix} {Note}", Effect = DiagnosticEffect.None });
         }
 
         if (certificate is not null)

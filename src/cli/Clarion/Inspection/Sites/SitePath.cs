@@ -133,8 +133,8 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
         if (certificate?.Covers(site.Host) != true)
             return site.Routes.Any(route => route.Object is not Ingress ingress || RequestsTls(ingress));
 
-        // The site's certificate covers it, so only the validity period can be at fault.
-        return finding.Code != nameof(RoutingReason.InvalidCertificateRef)
+        // The site's certificate covers it, so only the validity period or an invalid edit can be at fault.
+        return finding is not { Code: nameof(RoutingReason.InvalidCertificateRef), Effect: not DiagnosticEffect.None }
             && certificate.Secret == $"{finding.Related.Namespace}/{finding.Related.Name}";
     }
 

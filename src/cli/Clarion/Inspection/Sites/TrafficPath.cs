@@ -73,7 +73,7 @@ internal sealed record TrafficStep(
         { Effect: DiagnosticEffect.Unverified or DiagnosticEffect.Unknown } => StepState.Unverified,
         { IsError: false } or { Effect: DiagnosticEffect.Ignored or DiagnosticEffect.NotChecked } => StepState.Notice,
 
-        // A certificate that expires soon still works.
+        // A certificate still works if it expires soon, or if it was kept after an invalid edit.
         { Effect: DiagnosticEffect.None } when stage == PathStage.Certificate => StepState.Notice,
         _ => StepState.Degraded,
     };

@@ -21,7 +21,11 @@ internal sealed class RecordedGatewayController(IReadOnlyList<JsonObject> object
     {
         var arguments = pod["spec"]?["containers"]?[0]?["args"]?.AsArray().Select(item => (string)item!).ToList() ?? [];
         var servesIngress = arguments.Contains("--ingress");
-        var loaded = new InputLoader(this, CertificateReader.Parser, (string)pod["metadata"]!["namespace"]!).Load();
+        var loader = new InputLoader(this, CertificateReader.Parser, (string)pod["metadata"]!["namespace"]!)
+        {
+            LastValid = ReadPreviousSecrets(),
+        };
+        var loaded = loader.Load();
         var input = TrustOptions.Read(arguments)!.ApplyTo(loaded) with
         {
             Ingress = servesIngress ? loaded.Ingress : IngressObjects.Empty,
@@ -63,4 +67,14 @@ internal sealed class RecordedGatewayController(IReadOnlyList<JsonObject> object
     public IEnumerable<EndpointSlice> GetEndpointSlices(ObjectKey service) => List(Kinds.EndpointSlice).Where(slice =>
         slice.Metadata.Namespace == service.Namespace
         && slice.Metadata.Labels?.GetValueOrDefault(EndpointSlice.ServiceNameLabel) == service.Name);
+
+    /// <summary>Reads the optional field "previous" of each TLS Secret, which is the Secret before an edit.</summary>
+    private LastValidCertificates ReadPreviousSecrets()
+    {
+        var source = new RecordedGatewayController([.. objects.Select(item => item["previous"]).OfType<JsonObject>()]);
+        var loader = new InputLoader(source, CertificateReader.Parser, "");
+        foreach (var secret in source.List(Kinds.Secret))
+            loader.Load().FindTlsSecret(secret.Metadata.Key);
+        return loader.LastValid;
+    }
 }

@@ -1,8 +1,12 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using System.Text.Json.Nodes;
 using Clarion.CommandLine;
 using Clarion.Inspection;
 using Clarion.Inspection.Sites;
 using Clarion.Primitives;
+using Clarion.Testing.Clocks;
 using Clarion.Tests.Integration.Proxy.Ingresses;
 
 namespace Clarion.Tests.Integration.Commands.Reading;
@@ -230,6 +234,27 @@ public sealed class SiteTests
         Assert.Equal("Up", (await ListSitesAsync(api))["narrow.example"]);
         var run = await RecordedCli.RunAsync(api, "explain narrow.example -o json");
         Assert.Contains("Service shop/pages not found", run.Output);
+    }
+
+    [Fact]
+    public async Task Invalid_edit_of_a_TLS_Secret_is_reported_for_a_site_that_keeps_its_certificate()
+    {
+        await using var api = await StartAsync();
+        var now = new ManualTime().GetUtcNow();
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var certificate = new CertificateRequest("CN=narrow.example", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(now.AddDays(-1), now.AddDays(90));
+        var chain = Convert.ToBase64String(Encoding.ASCII.GetBytes(certificate.ExportCertificatePem()));
+        var encodedKey = Convert.ToBase64String(Encoding.ASCII.GetBytes(key.ExportPkcs8PrivateKeyPem()));
+        const string Secret = "kind: Secret, type: kubernetes.io/tls, metadata: {name: edited, namespace: shop}";
+        api.Set("Ingress/narrow/spec/tls", "[{hosts: [narrow.example], secretName: edited}]").Add($$"""
+            { {{Secret}}, data: {tls.crt: '{{chain}}', tls.key: ''},
+              previous: { {{Secret}}, data: {tls.crt: '{{chain}}', tls.key: '{{encodedKey}}'} } }
+            """);
+
+        Assert.Equal("Up", (await ListSitesAsync(api))["narrow.example"]);
+        var run = await RecordedCli.RunAsync(api, "explain narrow.example -o json");
+        Assert.Contains("In Secret shop/edited, tls.key is empty", run.Output);
     }
 
     private static async Task<RecordedApiServer> StartWithLoginByDnsAsync()
