@@ -201,9 +201,10 @@ internal static class ExplainCommand
         var isLoadBalancer = service.Spec.Type == "LoadBalancer";
         var hasOtherClass = isLoadBalancer && !cluster.IsLeftToCilium(service);
         var reason = isLoadBalancer ? AllocationReason.AssignedByCilium : AllocationReason.NotLoadBalancer;
-        var cause = hasOtherClass
+        var finding = hasOtherClass
             ? UnmanagedServiceFindings.DescribeOtherClass(cluster, service)
-            : new Diagnostic(AllocationReasons.Catalog[reason]);
+            : UnmanagedServiceFindings.CheckLeftToCilium(cluster, service);
+        var cause = finding ?? new Diagnostic(AllocationReasons.Catalog[reason]);
         return CommandOutcome.FromDocument(
             new Document(
                 new FactsSection("service",
@@ -217,6 +218,6 @@ internal static class ExplainCommand
                 },
                 new TextSection("whatToDo", [cause.Fix]) { Title = "What to do" },
                 cluster.CreateNotCheckedSection()),
-            hasProblem: hasOtherClass && cause.IsError);
+            hasProblem: finding is { IsError: true });
     }
 }

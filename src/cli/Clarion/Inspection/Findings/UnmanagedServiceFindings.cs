@@ -1,12 +1,14 @@
 using Clarion.Api.Core;
 using Clarion.Api.Vocabulary;
+using Clarion.Ipam.Reasons;
+using Clarion.Model.Services;
 
 namespace Clarion.Inspection.Findings;
 
 /// <summary>
 /// Finds the Services of another <c>loadBalancerClass</c> that no load balancer handles. This includes the Service of a
 /// Gateway or IngressClass after Clarion's class has changed. Such a Service keeps its immutable class and the IP in
-/// its status, so its owner looks healthy.
+/// its status, so its owner looks healthy. A Service that is left to Cilium can also have an IP that does not work.
 /// </summary>
 internal static class UnmanagedServiceFindings
 {
@@ -17,6 +19,7 @@ internal static class UnmanagedServiceFindings
     [
         .. cluster.UnmanagedServices.Where(service => IsWaiting(cluster, service))
             .Select(service => DescribeOtherClass(cluster, service)),
+        .. cluster.UnmanagedServices.Select(service => CheckLeftToCilium(cluster, service)).OfType<Diagnostic>(),
         .. view.Owners.SelectMany(owner => FindForOwner(cluster, view, owner)),
     ];
 
@@ -51,6 +54,33 @@ internal static class UnmanagedServiceFindings
             Fix = "The loadBalancerClass field is immutable. Recreate the Service "
                 + (clarionClass.Length == 0 ? "without it" : $"with \"{clarionClass}\"")
                 + ", or start the controller and speakers with a different --lb-class.",
+        };
+    }
+
+    /// <summary>
+    /// Reports an IP that Clarion adopted from Cilium and that is in no pool of either product any more. Adopting an IP
+    /// does not change its field manager, so the Service is left to Cilium even long after a migration.
+    /// </summary>
+    public static Diagnostic? CheckLeftToCilium(ClusterView cluster, Service service)
+    {
+        if (cluster.Snapshot is not { HasServicesAndPools: true, CiliumPools: { IsLoaded: true, Items: [] } }
+            || !cluster.IsLeftToCilium(service))
+            return null;
+        var request = ServiceParser.Parse(service);
+        if (CiliumAddresses.HasUnadopted(request))
+            return null;
+
+        var key = service.Metadata.Key;
+        var addresses = request.AssignedAddresses.Except(
+            CiliumAddresses.GetAddressesInPools(request, cluster.Configuration));
+        var finding = Finding.Create(
+            DiagnosticSeverity.Error, key.ToObjectId("Service"), LossReasons.Catalog[LossReason.AddressNotInPool],
+            $"No pool contains {string.Join(" or ", addresses)} any more. Clarion does not replace an IP that Cilium "
+                + "once assigned, although Cilium has no pool either");
+        return finding with
+        {
+            Effect = DiagnosticEffect.Down,
+            Fix = "Add the IP to a pool, or request one of the pools with the annotation metallb.io/address-pool.",
         };
     }
 

@@ -29,6 +29,31 @@ public sealed class CiliumServiceTests
         Assert.Equal(ExitCode.Success, run.ExitCode);
     }
 
+    [Theory]
+    [InlineData("warnings", false, "198.51.100.1", true)]
+    [InlineData("status", false, "198.51.100.1", true)]
+    [InlineData("explain web", false, "198.51.100.1", true)]
+    [InlineData("warnings", true, "198.51.100.1", false)]
+    [InlineData("warnings", false, "192.0.2.1", false)]
+    public async Task Adopted_IP_is_a_problem_if_neither_product_has_a_pool_for_it(
+        string command, bool hasCiliumPool, string recordedIp, bool isProblem)
+    {
+        await using var api = await RecordedApiServer.StartAsync("healthy");
+        if (hasCiliumPool)
+            api.Add(Pool);
+        api.SetReport("n1", "layer2", "{addresses: []}")
+            .Set("Service/web/metadata/managedFields", ManagedFields)
+            .Set(
+                "Service/web/metadata/annotations",
+                $"{{{Api.Vocabulary.Annotations.AddressRecord}: service=shop/web ips={recordedIp} pool=old}}")
+            .Set("Service/web/status/loadBalancer/ingress", "[{ip: 198.51.100.1}]");
+
+        var run = await RecordedCli.RunAsync(api, command);
+
+        Assert.Equal(isProblem, run.Output.Contains("No pool contains 198.51.100.1", StringComparison.Ordinal));
+        Assert.Equal(isProblem ? ExitCode.ProblemFound : ExitCode.Success, run.ExitCode);
+    }
+
     [Fact]
     public async Task Service_with_an_IP_from_Cilium_is_managed_if_a_pool_contains_the_IP()
     {
