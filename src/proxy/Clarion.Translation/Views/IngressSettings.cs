@@ -102,8 +102,10 @@ internal static class IngressSettings
         foreach (var (name, value) in (ingress.Metadata.Annotations?.AsEnumerable() ?? []).OrderBy(
             entry => entry.Key, StringComparer.Ordinal))
         {
-            if (prefixes.Any(prefix => name.StartsWith(NginxAnnotations.Prefix + prefix, StringComparison.Ordinal)))
-                values[name[NginxAnnotations.Prefix.Length..]] = UrlCredentials.Remove(value);
+            if (!prefixes.Any(prefix => name.StartsWith(NginxAnnotations.Prefix + prefix, StringComparison.Ordinal)))
+                continue;
+            var shortName = name[NginxAnnotations.Prefix.Length..];
+            values[shortName] = AnnotationRedactor.Redact(shortName, value);
         }
 
         if (values.Count == 0)

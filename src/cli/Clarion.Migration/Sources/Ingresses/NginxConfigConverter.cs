@@ -296,7 +296,8 @@ internal sealed class NginxConfigConverter(
                 .GetObject("data");
             if (entries is null)
             {
-                reader.Lose(key, $"The input has no ConfigMap {reference} with headers.",
+                reader.Lose(key,
+                    $"The input has no ConfigMap {AnnotationRedactor.Redact(key, reference)} with headers.",
                     "Save both ConfigMaps in files, and check those files.", LossImpact.NotChecked);
             }
         }

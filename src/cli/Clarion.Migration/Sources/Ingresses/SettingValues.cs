@@ -27,6 +27,7 @@ internal static class SettingValues
 
         // Traefik's references have the form NAME@PROVIDER.
         var line = value.Trim().ReplaceLineEndings(" ");
-        return $"{detail} The value is {(isKnown ? UserText.QuoteUrl(line) : UserText.Quote(line))}.";
+        var shown = isKnown ? AnnotationRedactor.Redact(name.Split('/')[^1], line) : line;
+        return $"{detail} The value is {UserText.Quote(shown)}.";
     }
 }

@@ -172,13 +172,8 @@ internal sealed class AnnotationReader(ObjectKey ingress, IReadOnlyDictionary<st
     private static string GetDigest(string text) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, DigestBytes);
 
-    /// <summary>Quotes a value without its credentials. The header value that selects a canary is often one.</summary>
-    private string Quote(string name, string? entry = null) => name switch
-    {
-        "canary-by-header-value" or "canary-by-header-pattern" => UrlCredentials.Placeholder,
-        "auth-tls-match-cn" or "server-alias" => UserText.Quote(entry ?? GetValue(name) ?? ""),
-        _ => UserText.QuoteUrl(entry ?? GetValue(name) ?? ""),
-    };
+    private string Quote(string name, string? entry = null) =>
+        UserText.Quote(AnnotationRedactor.Redact(name, entry ?? GetValue(name) ?? ""));
 
     private void Report(AnnotationProblemKind kind, string name, string detail, string fix) =>
         Add(new AnnotationProblem(kind, NginxAnnotations.Prefix + name, GetValue(name) ?? "", detail, fix)

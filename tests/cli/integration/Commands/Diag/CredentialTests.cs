@@ -58,6 +58,7 @@ public sealed class CredentialTests : IngressProxyTest
 
         // The search means something only if each kind of output reports the planted settings.
         AssertMentions("Events", "if on line 1, set on line 2, proxy_set_header on line 3");
+        AssertMentions("Events", "Invalid value \"ann: (removed)\"");
         AssertMentions("conditions", "https://(removed)@keys.example/?(removed)");
         AssertMentions("logs", "Authorization server");
         AssertMentions("metrics", "shop/working");
@@ -67,6 +68,7 @@ public sealed class CredentialTests : IngressProxyTest
         AssertMentions("bundle/objects/events-of-ingresses.yaml", "(removed). To keep a restriction");
         AssertMentions("bundle/objects/trafficpolicies.yaml", "X-Key");
         AssertMentions("validate", "the value is not a list");
+        AssertMentions("migrate --list-open", "The value is \"X-Key: (removed)\".");
         AssertMentions("migrate --list-open", "It has map on line 1.");
         AssertMentions("migrate --list-open", "https://(removed)@login.example/verify?(removed)");
     }

@@ -237,6 +237,25 @@ spec:
   - host: password.example
     http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}
 ---
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata:
+  name: values-for-names
+  namespace: shop
+  uid: values-for-names
+  annotations:
+    nginx.ingress.kubernetes.io/auth-type: basic
+    nginx.ingress.kubernetes.io/auth-secret: ann:pw42-inline-user
+    nginx.ingress.kubernetes.io/auth-url: http://web.shop.svc/
+    nginx.ingress.kubernetes.io/auth-response-headers: 'Authorization: Bearer pw42-response-line'
+    nginx.ingress.kubernetes.io/auth-proxy-set-headers: 'X-Key: pw42-login-line'
+    nginx.ingress.kubernetes.io/custom-headers: 'X-Key: pw42-custom-line'
+spec:
+  ingressClassName: clarion
+  rules:
+  - host: values-for-names.example
+    http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}
+---
 apiVersion: v1
 kind: Secret
 metadata: {name: passwords, namespace: shop}
