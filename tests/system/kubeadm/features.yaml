@@ -33,7 +33,7 @@ metadata:
     nginx.ingress.kubernetes.io/denylist-source-range: 203.0.113.0/24
     nginx.ingress.kubernetes.io/proxy-request-buffering: "off"
     nginx.ingress.kubernetes.io/configuration-snippet: "proxy_set_header X-Site snippets; proxy_read_timeout 90s;"
-    nginx.ingress.kubernetes.io/server-snippet: "location /app/private { deny all; }"
+    nginx.ingress.kubernetes.io/server-snippet: "location ~ ^/app/private { deny all; }"
 spec:
   ingressClassName: clarion
   rules:
