@@ -143,7 +143,8 @@ internal sealed partial class Redactor
     /// <summary>Remembers a secret in its plain, Base64 and JSON-escaped forms, and returns the placeholder.</summary>
     private string RememberAndRedact(JsonNode value)
     {
-        if (value is JsonValue && value.ToString() is { Length: >= MinSearchLength } secret)
+        // A label such as "passwordless: true" must not remove every Boolean from the bundle.
+        if (value is JsonValue && value.ToString() is { Length: >= MinSearchLength } secret and not ("true" or "false"))
         {
             knownSecrets.Add(secret);
             knownSecrets.Add(Convert.ToBase64String(Encoding.UTF8.GetBytes(secret)));

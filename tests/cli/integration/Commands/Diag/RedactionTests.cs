@@ -17,6 +17,13 @@ public sealed class RedactionTests
     }
 
     [Fact]
+    public void Redaction_of_a_label_that_resembles_a_password_keeps_other_Booleans()
+    {
+        RedactJson("""{"labels": {"passwordless": "true"}}""");
+        Assert.Equal("ready: true", redactor.Redact("ready: true"));
+    }
+
+    [Fact]
     public void Redaction_removes_JSON_escaped_and_base64_forms_of_a_password()
     {
         RedactJson("""{"password": "hu\"sh"}""");
