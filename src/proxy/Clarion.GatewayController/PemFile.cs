@@ -39,13 +39,16 @@ internal sealed partial class PemFile
     /// <summary>The problem of the first damaged block, or null.</summary>
     public PemProblem? Damage { get; }
 
-    /// <summary>Matches a comment line, a complete block, or else a boundary that belongs to no such block.</summary>
+    /// <summary>
+    /// Matches a comment line, a complete block, or else what remains of a block: a boundary, or the first line of a
+    /// certificate's data.
+    /// </summary>
     [GeneratedRegex(
         """
         (?<comment> ^[ \t\uFEFF]* \# [^\r\n]* )
         | (?<= ^ | [\s\uFEFF] | ----- )
           -----BEGIN[ ] (?<label> [A-Z0-9. ]{1,40} ) ----- (?<data> [^-]* ) -----END[ ] \k<label> -----
-        | -----(BEGIN|END) | \b (BEGIN|END)[ ] [A-Z0-9 ]{0,20} (CERTIFICATE|KEY)
+        | -----(BEGIN|END) | \b (BEGIN|END)[ ] [A-Z0-9 ]{0,20} (CERTIFICATE|KEY) | ^ MII [A-Za-z0-9+/]{61}
         """,
         RegexOptions.Multiline | RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]
     private static partial Regex Parts { get; }

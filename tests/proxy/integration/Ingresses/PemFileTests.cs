@@ -93,6 +93,7 @@ public sealed class PemFileTests : AnnotationTest
     [InlineData("character", "a damaged PEM block in line")]
     [InlineData("no begin", "a damaged PEM block in line")]
     [InlineData("no end", "a damaged PEM block in line")]
+    [InlineData("no boundaries", "a damaged PEM block in line")]
     [InlineData("dashes", "a damaged PEM block in line")]
     [InlineData("commented begin", "a damaged PEM block in line")]
     [InlineData("missing line", "a damaged certificate in line")]
@@ -106,6 +107,7 @@ public sealed class PemFileTests : AnnotationTest
             "character" => block.Insert(40, "?"),
             "no begin" => Replace(block, Begin, ""),
             "no end" => Replace(block, End, ""),
+            "no boundaries" => Replace(Replace(block, Begin, ""), End, ""),
             "dashes" => Replace(block, "-----", "\u2014\u2013"),
             "commented begin" => $"#{block}",
             "missing line" => block.Remove(Begin.Length + 66, 65),
