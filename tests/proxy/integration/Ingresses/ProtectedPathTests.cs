@@ -79,7 +79,6 @@ public sealed class ProtectedPathTests : AnnotationTest
     [InlineData("/*", "/", "")]
     [InlineData("/app(/|$)(.*)", "/app", "app")]
     [InlineData("/app/(.*)", "/app/", "app/cart")]
-    [InlineData("/app/(.*)", "/app", "app/cart")]
     public async Task Open_path_that_loses_all_requests_is_reported(string open, string guarded, string target)
     {
         foreach (var isNginx in (string[])["true", "false"])
@@ -172,6 +171,7 @@ public sealed class ProtectedPathTests : AnnotationTest
     [InlineData("a/open", "Prefix /api api", "a/api")]
     [InlineData("a/open", "Prefix /(.*) api", "a/api")]
     [InlineData("a/open", "Prefix /api/ web", "a/web")]
+    [InlineData("a/open", "Prefix /api/(.*) web", "a/web")]
     [InlineData("a/open", @"Prefix /.*\.json web", "a/web")]
     [InlineData("a/open", "Prefix /(api|v1)/(.*) web", "a/web")]
     public async Task Other_overlap_keeps_its_order_and_is_reported(string name, string open, string outcome)

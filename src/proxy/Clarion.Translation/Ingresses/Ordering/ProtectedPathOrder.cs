@@ -75,9 +75,9 @@ internal sealed class ProtectedPathOrder(MergedHost host, IReadOnlyCollection<In
         if (range.Contains(entry.Bounds))
             return true;
 
-        // "/app(/|$)(.*)" and "/app/(.*)" match only a part of "/app", and add nothing but a catch-all to it.
+        // "/app(/|$)(.*)" matches only a part of "/app", and adds nothing but a catch-all to it.
         return !catchAll.Location.Path.Expression.IsSimple && entry.Range is { } outer && outer.Contains(range)
-            && range.Start.AsSpan().TrimEnd('/').Length <= outer.Start.Length;
+            && range.Start.Length <= outer.Start.Length;
     }
 
     /// <summary>Returns the part of an entry that is within a catch-all, with the catch-all's precedence.</summary>
