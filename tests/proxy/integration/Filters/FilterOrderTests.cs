@@ -11,11 +11,12 @@ namespace Clarion.Tests.Integration.Proxy.Filters;
 public sealed class FilterOrderTests : ProxyTest
 {
     [Fact]
-    public async Task Rule_without_filters_only_selects_a_backend_and_forwards()
+    public async Task Rule_without_filters_only_selects_a_backend_buffers_chunks_and_forwards()
     {
         await ServeAsync(CreateRule());
 
-        Assert.Equal([nameof(BackendSelectionFilter), nameof(ForwardFilter)], await GetChainAsync());
+        Assert.Equal(
+            [nameof(BackendSelectionFilter), nameof(BodyBufferFilter), nameof(ForwardFilter)], await GetChainAsync());
     }
 
     [Fact]
@@ -49,7 +50,8 @@ public sealed class FilterOrderTests : ProxyTest
             nameof(SourceRangeFilter), nameof(CorsFilter), nameof(ExternalAuthFilter), nameof(BodyLimitFilter),
             nameof(RegexRedirectFilter), nameof(RedirectFilter), nameof(DirectResponseFilter),
             nameof(BackendSelectionFilter), nameof(RequestHeaderFilter), nameof(RouteRequestFilter),
-            nameof(RegexRewriteFilter), nameof(RouteResponseHeaderFilter), nameof(ForwardFilter),
+            nameof(RegexRewriteFilter), nameof(RouteResponseHeaderFilter), nameof(BodyBufferFilter),
+            nameof(ForwardFilter),
         ];
         Assert.Equal(expected, await GetChainAsync());
     }

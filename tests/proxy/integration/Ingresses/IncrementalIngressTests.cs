@@ -75,7 +75,7 @@ public sealed class IncrementalIngressTests : IAsyncDisposable
         if (seed > 7)
             cluster.AssignDomains("*=a+b", "a.example=a", "c.example=b");
         cluster.PutNamedSecret(
-            "a/ca", ("ca.crt", authority.CertificatePem), ("auth", $"u:{{SHA}}{new string('a', 27)}="));
+            "a/ca", ("ca.crt", authority.CertificatePem), ("auth", $"u:{{SHA}}{new string('A', 27)}="));
         cluster.PutPolicy("a/ranges", "n0", "sourceRanges: {allow: [10.0.0.0/8]}");
         cluster.PutPolicy("a/users", "n1", "basicAuth: {secretRef: {name: ca}}");
         cluster.PutPolicy("b/auth", "n0", "externalAuth: {backendRef: {name: n0, port: 80}}");

@@ -58,7 +58,7 @@ public sealed class TranslationWorkTests : IAsyncDisposable
     [Fact]
     public void Many_Ingresses_can_use_one_password_Secret_without_multi_tenancy()
     {
-        cluster.PutNamedSecret("a/users", ("auth", $"u:{{SHA}}{new string('a', 27)}="));
+        cluster.PutNamedSecret("a/users", ("auth", $"u:{{SHA}}{new string('A', 27)}="));
         foreach (var name in Names("preview", 600))
             Put($"a/{name}", [name], ["/"], "auth-type=basic", "auth-secret=users");
 
