@@ -2,7 +2,6 @@ using Clarion.Testing.Clusters;
 using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
-using Clarion.Tests.Integration.Commands.Reading;
 
 namespace Clarion.Tests.Integration.Deploy;
 

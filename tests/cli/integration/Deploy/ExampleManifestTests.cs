@@ -2,7 +2,6 @@ using System.Text.RegularExpressions;
 using Clarion.CommandLine;
 using Clarion.Output;
 using Clarion.Testing.Sources;
-using Clarion.Tests.Integration.Commands;
 using Clarion.Tests.Integration.Kubernetes;
 
 namespace Clarion.Tests.Integration.Deploy;

@@ -4,7 +4,6 @@ using Clarion.Testing.Clocks;
 using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Waiting;
-using Clarion.Tests.Integration.Commands;
 using Clarion.Tests.Integration.Kubernetes;
 
 namespace Clarion.Tests.Integration.Deploy;

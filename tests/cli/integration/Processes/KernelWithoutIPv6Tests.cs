@@ -7,9 +7,8 @@ using Clarion.Testing.Network;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
-using Clarion.Tests.Integration.Commands.Reading;
 using Clarion.Tests.Integration.Kubernetes;
-using Clarion.Tests.Integration.Proxy;
+using Clarion.Tests.Integration.Proxy.Support;
 
 namespace Clarion.Tests.Integration.Processes;
 

@@ -8,7 +8,7 @@ using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Network;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Kubernetes;
-using Clarion.Tests.Integration.Proxy;
+using Clarion.Tests.Integration.Proxy.Support;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Clarion.Tests.Integration.Processes;

@@ -6,7 +6,7 @@ using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;
 using Clarion.Testing.Waiting;
-using Clarion.Tests.Integration.Proxy;
+using Clarion.Tests.Integration.Proxy.Support;
 
 namespace Clarion.Tests.Integration.Processes;
 

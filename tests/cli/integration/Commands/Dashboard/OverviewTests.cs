@@ -11,7 +11,8 @@ using Clarion.Testing.Clocks;
 using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Network;
 using Clarion.Testing.Waiting;
-using Clarion.Tests.Integration.Commands.Reading;
+using Clarion.Tests.Integration.Commands.Summaries;
+using Clarion.Tests.Integration.Inspection;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Clarion.Tests.Integration.Commands.Dashboard;

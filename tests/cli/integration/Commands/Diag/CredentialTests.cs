@@ -16,8 +16,7 @@ using Clarion.Output;
 using Clarion.Primitives;
 using Clarion.Testing.Sources;
 using Clarion.Tests.Integration.Commands.Dashboard;
-using Clarion.Tests.Integration.Commands.Reading;
-using Clarion.Tests.Integration.Proxy.Ingresses;
+using Clarion.Tests.Integration.Proxy.Support;
 
 namespace Clarion.Tests.Integration.Commands.Diag;
 

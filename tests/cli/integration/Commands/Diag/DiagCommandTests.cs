@@ -1,7 +1,6 @@
 using Clarion.CommandLine;
 using Clarion.Output;
 using Clarion.Testing.Kubernetes;
-using Clarion.Tests.Integration.Commands.Reading;
 using Clarion.Tests.Integration.Kubernetes;
 
 namespace Clarion.Tests.Integration.Commands.Diag;

@@ -6,7 +6,6 @@ using System.Text.Json.Nodes;
 using Clarion.Api;
 using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
-using Clarion.Tests.Integration.Commands.Reading;
 
 namespace Clarion.Tests.Integration.Commands.Migrate;
 

@@ -3,11 +3,9 @@ using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.CommandLine;
 using Clarion.Output;
-using Clarion.Tests.Integration.Commands.Reading;
 using Clarion.Translation;
 using Clarion.Translation.Ingresses.Classes;
 using Clarion.Translation.Inputs;
-
 using static Clarion.Tests.Integration.Commands.Migrate.ClassScenarios;
 
 namespace Clarion.Tests.Integration.Commands.Migrate;

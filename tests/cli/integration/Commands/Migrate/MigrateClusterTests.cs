@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Clarion.CommandLine;
 using Clarion.Kubernetes.Yaml;
 using Clarion.Output;
-using Clarion.Tests.Integration.Commands.Reading;
 using Clarion.Tests.Integration.Kubernetes;
 
 namespace Clarion.Tests.Integration.Commands.Migrate;

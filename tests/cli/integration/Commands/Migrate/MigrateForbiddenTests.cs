@@ -1,5 +1,4 @@
 using Clarion.CommandLine;
-using Clarion.Tests.Integration.Commands.Reading;
 
 namespace Clarion.Tests.Integration.Commands.Migrate;
 

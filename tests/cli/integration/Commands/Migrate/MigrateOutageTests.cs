@@ -1,5 +1,4 @@
 using Clarion.CommandLine;
-using Clarion.Tests.Integration.Commands.Reading;
 using static Clarion.Tests.Integration.Commands.Migrate.ClassScenarios;
 
 namespace Clarion.Tests.Integration.Commands.Migrate;

@@ -1,6 +1,5 @@
 using Clarion.CommandLine;
 using Clarion.Output;
-using Clarion.Tests.Integration.Commands.Reading;
 using Clarion.Tests.Integration.Kubernetes;
 
 namespace Clarion.Tests.Integration.Commands.Migrate;

@@ -5,7 +5,6 @@ using Clarion.Migration;
 using Clarion.Model.Validation;
 using Clarion.Primitives;
 using Clarion.Testing.Sources;
-using Clarion.Tests.Integration.Commands.Reading;
 using Command = Clarion.Testing.Processes.Command;
 
 namespace Clarion.Tests.Integration.Commands.Migrate;

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Clarion.CommandLine;
 using Clarion.Output;
-using Clarion.Tests.Integration.Commands.Reading;
 
 namespace Clarion.Tests.Integration.Commands.Migrate;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Clarion.CommandLine;
-using Clarion.Tests.Integration.Commands.Reading;
+using Clarion.Tests.Integration.Inspection.Findings;
 
 namespace Clarion.Tests.Integration.Commands.Migrate;
 

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Clarion.CommandLine;
-using Clarion.Tests.Integration.Commands.Reading;
 using static Clarion.Tests.Integration.Commands.Migrate.ClassScenarios;
 
 namespace Clarion.Tests.Integration.Commands.Migrate;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Clarion.CommandLine;
-using Clarion.Tests.Integration.Proxy.Ingresses;
+using Clarion.Tests.Integration.Proxy.Support;
 using static Clarion.Tests.Integration.Commands.Migrate.ClassScenarios;
 
 namespace Clarion.Tests.Integration.Commands.Migrate;

@@ -1,7 +1,7 @@
 using Clarion.CommandLine;
 using Clarion.Output;
 using Clarion.Tests.Integration.Commands.Migrate;
-using Clarion.Tests.Integration.Proxy;
+using Clarion.Tests.Integration.Proxy.Support;
 
 namespace Clarion.Tests.Integration.Commands.Validate;
 

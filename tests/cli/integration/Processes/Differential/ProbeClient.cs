@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
-using Clarion.Tests.Integration.Proxy;
+using Clarion.Tests.Integration.Proxy.Support;
 
 namespace Clarion.Tests.Integration.Processes.Differential;
 

@@ -1,8 +1,6 @@
 using System.Text.Json.Nodes;
 using Clarion.Testing.Waiting;
-using Clarion.Tests.Integration.Commands;
 using Clarion.Tests.Integration.Commands.Migrate.Verify;
-using Clarion.Tests.Integration.Commands.Reading;
 using Clarion.Tests.Integration.Kubernetes;
 
 namespace Clarion.Tests.Integration.Processes.Differential;

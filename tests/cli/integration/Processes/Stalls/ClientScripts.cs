@@ -1,9 +1,8 @@
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Text;
-using Clarion.Tests.Integration.Proxy;
-using Clarion.Tests.Integration.Proxy.Filters;
-using static Clarion.Tests.Integration.Proxy.Http2Frames;
+using Clarion.Tests.Integration.Proxy.Support;
+using static Clarion.Tests.Integration.Proxy.Support.Http2Frames;
 
 namespace Clarion.Tests.Integration.Processes.Stalls;
 

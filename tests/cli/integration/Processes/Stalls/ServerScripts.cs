@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
-using static Clarion.Tests.Integration.Proxy.Http2Frames;
+using static Clarion.Tests.Integration.Proxy.Support.Http2Frames;
 
 namespace Clarion.Tests.Integration.Processes.Stalls;
 

@@ -1,5 +1,5 @@
 using Clarion.Routing.Distribution;
-using Clarion.Tests.Integration.Proxy;
+using Clarion.Tests.Integration.Proxy.Support;
 using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Tests.Integration.Processes.Stalls;

@@ -5,8 +5,7 @@ using Clarion.Api.Gateways;
 using Clarion.Primitives;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;
-using Clarion.Tests.Integration.Proxy;
-using Clarion.Tests.Integration.Proxy.Filters;
+using Clarion.Tests.Integration.Proxy.Support;
 
 namespace Clarion.Tests.Integration.Processes.Stalls;
 

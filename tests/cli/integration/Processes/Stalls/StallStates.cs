@@ -1,4 +1,4 @@
-using Clarion.Tests.Integration.Proxy;
+using Clarion.Tests.Integration.Proxy.Support;
 using static Clarion.Tests.Integration.Processes.Stalls.ClientScripts;
 using static Clarion.Tests.Integration.Processes.Stalls.ServerScripts;
 using static Clarion.Tests.Integration.Processes.Stalls.StallRoute;

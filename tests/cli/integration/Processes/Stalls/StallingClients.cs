@@ -2,7 +2,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Text;
-using Clarion.Tests.Integration.Proxy;
+using Clarion.Tests.Integration.Proxy.Support;
 
 namespace Clarion.Tests.Integration.Processes.Stalls;
 

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
-using Clarion.Tests.Integration.Proxy;
-using static Clarion.Tests.Integration.Proxy.Http2Frames;
+using Clarion.Tests.Integration.Proxy.Support;
+using static Clarion.Tests.Integration.Proxy.Support.Http2Frames;
 
 namespace Clarion.Tests.Integration.Processes.Stalls;
 

@@ -1,6 +1,5 @@
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Kubernetes;
-using Clarion.Tests.Integration.Speaker;
 
 namespace Clarion.Tests.Integration.Controller.DeadEndpoints;
 

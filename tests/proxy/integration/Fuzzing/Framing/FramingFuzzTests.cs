@@ -2,7 +2,6 @@ using Clarion.Api.Gateways;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Fuzzing;
 using Clarion.Testing.Network;
-using Clarion.Tests.Integration.Proxy.Applications;
 
 namespace Clarion.Tests.Integration.Proxy.Fuzzing.Framing;
 

@@ -6,8 +6,7 @@ using Clarion.Testing.Fuzzing;
 using Clarion.Testing.Network;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Waiting;
-using Clarion.Tests.Integration.Proxy.Ingresses;
-using static Clarion.Tests.Integration.Proxy.Ingresses.IngressCluster;
+using static Clarion.Tests.Integration.Proxy.Support.IngressCluster;
 
 namespace Clarion.Tests.Integration.Proxy.Fuzzing.Locations;
 

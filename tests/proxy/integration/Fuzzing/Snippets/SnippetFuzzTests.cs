@@ -6,7 +6,6 @@ using Clarion.Testing.Fuzzing;
 using Clarion.Testing.Network;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Waiting;
-using Clarion.Tests.Integration.Proxy.Ingresses;
 using Clarion.Translation.Ingresses.Nginx;
 using Microsoft.AspNetCore.Http;
 

@@ -8,7 +8,6 @@ using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
 using Clarion.Primitives.Selectors;
 using Clarion.Routing.Snapshots;
-using Clarion.Tests.Integration.Proxy.Fields;
 using Clarion.Translation.Inputs;
 
 namespace Clarion.Tests.Integration.Proxy.Fuzzing.Tenants;

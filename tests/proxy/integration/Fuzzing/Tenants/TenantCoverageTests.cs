@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Clarion.Api.Meta;
 using Clarion.Schemas;
-using Clarion.Tests.Integration.Proxy.Fields;
 using Clarion.Translation;
 using Clarion.Translation.Ingresses.Nginx;
 using Clarion.Translation.Inputs;
