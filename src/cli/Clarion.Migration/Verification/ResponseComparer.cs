@@ -1,3 +1,5 @@
+using Clarion.Api.Vocabulary;
+
 namespace Clarion.Migration.Verification;
 
 /// <summary>The consequence of a difference, from the most to the least serious.</summary>
@@ -72,7 +74,7 @@ internal static class ResponseComparer
 
     private static string? FindIntendedDifference(SampleRequest request, Observation old, Observation clarion)
     {
-        if (request.IsInventedPath && clarion.Reason == "AmbiguousRequest")
+        if (request.IsInventedPath && clarion.Reason == LocalReplyReason.AmbiguousRequest)
         {
             return "Clarion deliberately refuses these variants of a path, because an application could read them as "
                 + "a protected path. No rule names them.";
@@ -84,7 +86,7 @@ internal static class ResponseComparer
             return "Neither proxy serves the unknown host, but the status differs.";
 
         // The same request over HTTPS shows whether the access controls match.
-        var hasOtherOrder = (old.IsHttpsUpgrade && clarion.Reason == "SourceNotAllowed")
+        var hasOtherOrder = (old.IsHttpsUpgrade && clarion.Reason == LocalReplyReason.SourceNotAllowed)
             || (old.IsDenied && clarion.IsHttpsUpgrade);
         return hasOtherOrder ? "One proxy checks access before it redirects to HTTPS." : null;
     }
@@ -93,17 +95,18 @@ internal static class ResponseComparer
     {
         var advice = clarion.Reason switch
         {
-            "NoRoute" => "No rule matches the request. Check the path, and that Clarion serves the object's class.",
-            "InvalidPolicy" or "NoBackend" =>
+            LocalReplyReason.NoRoute =>
+                "No rule matches the request. Check the path, and that Clarion serves the object's class.",
+            LocalReplyReason.InvalidPolicy or LocalReplyReason.NoBackend =>
                 "Clarion rejects a setting or the backend of the rule. Run \"clarion warnings\" for the fix.",
-            "NoReadyPod" => "The Service has no ready endpoint. Check its pods.",
-            "PodFailed" or "TimedOut" =>
+            LocalReplyReason.NoReadyPod => "The Service has no ready endpoint. Check its pods.",
+            LocalReplyReason.PodFailed or LocalReplyReason.TimedOut =>
                 "The backend did not respond. Check its protocol, and that its NetworkPolicies admit Clarion.",
-            "AuthFailed" =>
+            LocalReplyReason.AuthFailed =>
                 "The authorization request failed. Check the server's URL, and that its NetworkPolicies admit Clarion.",
-            "Unauthenticated" or "Denied" =>
+            LocalReplyReason.Unauthenticated or LocalReplyReason.Denied =>
                 "The path requires a login. That is intended if \"clarion migrate\" lists an open path that hides it.",
-            "SourceNotAllowed" =>
+            LocalReplyReason.SourceNotAllowed =>
                 "The client IP is not allowed. Check the source ranges and the Service's externalTrafficPolicy.",
             _ => "See https://clarion-lb.dev/reference/gateway-api/#local-reply-reasons.",
         };

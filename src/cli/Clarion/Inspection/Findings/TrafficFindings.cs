@@ -1,5 +1,6 @@
 using Clarion.Api.Meta;
 using Clarion.Api.Views;
+using Clarion.Api.Vocabulary;
 using Clarion.Translation.Results;
 
 namespace Clarion.Inspection.Findings;
@@ -28,10 +29,11 @@ internal static class TrafficFindings
     /// <summary>Returns the reason for a failed request from the proxy's reason and cause, which can be null.</summary>
     public static FindingReason Classify(string? reason, string? cause) => (reason, cause) switch
     {
-        ("Denied", "RedirectLoop") => FindingReason.SignInLoop,
-        (_, "RedirectLoop") => FindingReason.RedirectLoop,
-        (_, "EndpointRedirectLoop") => FindingReason.EndpointRedirectLoop,
-        ("AuthFailed" or "Denied" or "JwksUnavailable" or "InvalidPolicy", _) => FindingReason.AuthFailing,
+        (LocalReplyReason.Denied, FailureCause.RedirectLoop) => FindingReason.SignInLoop,
+        (_, FailureCause.RedirectLoop) => FindingReason.RedirectLoop,
+        (_, FailureCause.EndpointRedirectLoop) => FindingReason.EndpointRedirectLoop,
+        (LocalReplyReason.AuthFailed or LocalReplyReason.Denied or LocalReplyReason.JwksUnavailable
+            or LocalReplyReason.InvalidPolicy, _) => FindingReason.AuthFailing,
         _ => FindingReason.RequestsFailing,
     };
 
@@ -49,7 +51,8 @@ internal static class TrafficFindings
 
         // The requests for an application that was scaled to zero are expected to fail.
         var emptyBackends = GatewayFindings.FindBackendsWithoutEndpoints(view, subject).ToList();
-        var lacksEndpoints = emptyBackends.Count > 0 && reports.TrueForAll(item => item.Route.Cause == "NoEndpoints");
+        var lacksEndpoints = emptyBackends.Count > 0
+            && reports.TrueForAll(item => item.Route.Cause == FailureCause.NoEndpoints);
         if (lacksEndpoints && emptyBackends.TrueForAll(EndpointFindings.IsScaledToZero))
             yield break;
 
@@ -67,15 +70,16 @@ internal static class TrafficFindings
         ObjectId origin = default;
         if (lacksEndpoints)
             origin = emptyBackends.First(item => item.IsError).Related;
-        else if (newest.Cause == "ConnectionRefused")
+        else if (newest.Cause == FailureCause.ConnectionRefused)
             origin = FindOnlyBackend(view, subject);
+        var isMisconfigured = newest.Cause is FailureCause.InvalidBackend or LocalReplyReason.InvalidPolicy;
         yield return finding with
         {
             Cause = newest.Outage is null
                 ? $"Many of the latest {unit}s failed ({newest.Cause})"
                 : $"The last {unit} failed ({newest.Cause})",
             Related = origin,
-            Effect = newest.Cause is "InvalidBackend" or "InvalidPolicy" || CheckAuthServers(view, subject).Any()
+            Effect = isMisconfigured || CheckAuthServers(view, subject).Any()
                 ? DiagnosticEffect.Rejected
                 : DiagnosticEffect.None,
         };
@@ -87,8 +91,8 @@ internal static class TrafficFindings
         var rules = view.Served.RulesByRoute[subject];
         return report.AgeSeconds >= MaxPropagationSeconds && rules.Any() && report.Cause switch
         {
-            "NoEndpoints" => !GatewayFindings.FindBackendsWithoutEndpoints(view, subject).Any(),
-            "InvalidPolicy" => !view.FailsClosed(subject),
+            FailureCause.NoEndpoints => !GatewayFindings.FindBackendsWithoutEndpoints(view, subject).Any(),
+            LocalReplyReason.InvalidPolicy => !view.FailsClosed(subject),
             _ => false,
         };
     }
