@@ -114,7 +114,7 @@ public sealed partial class RequestPlanner
                 + "that the requests may not meet. Test it yourself.");
         }
 
-        var paths = rule.IsRegex ? RegexSampler.CreateSamples(rule.Path) : [rule.Path];
+        var paths = rule.IsRegex ? SourcePatterns.FindPaths(rule.Path) : [rule.Path];
         paths.RemoveAll(path => !path.StartsWith('/') || path.Length > MaxPathLength);
         if (paths.Count == 0)
         {

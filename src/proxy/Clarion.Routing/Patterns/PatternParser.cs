@@ -22,6 +22,7 @@ internal sealed class PatternParser
 
     private readonly PatternScanner scanner;
     private readonly int maxCaptures;
+    private readonly bool skipsLookaround;
     private Modes modes;
     private int depth;
     private int groupCount;
@@ -29,10 +30,11 @@ internal sealed class PatternParser
     /// <summary>Whether the scanner is between <c>\Q</c> and <c>\E</c>, where every character is a literal.</summary>
     private bool isQuoted;
 
-    private PatternParser(string pattern, int maxCaptures)
+    private PatternParser(string pattern, int maxCaptures, bool skipsLookaround)
     {
         scanner = new PatternScanner(pattern);
         this.maxCaptures = maxCaptures;
+        this.skipsLookaround = skipsLookaround;
     }
 
     [Flags]
@@ -55,12 +57,14 @@ internal sealed class PatternParser
     }
 
     /// <param name="maxCaptures">The number of groups that capture their text. Later groups only group.</param>
+    /// <param name="skipsLookaround">Whether lookaround is left out instead of rejected.</param>
     /// <returns>Either the syntax tree and its number of captures, or an error as in <see cref="Parse"/>.</returns>
-    public static (PatternNode? Root, int CaptureCount, string? Error) ParseTree(string pattern, int maxCaptures)
+    public static (PatternNode? Root, int CaptureCount, string? Error) ParseTree(
+        string pattern, int maxCaptures, bool skipsLookaround = false)
     {
         if (pattern.Length > MaxLength)
             return (null, 0, $"is longer than {MaxLength} characters");
-        var parser = new PatternParser(pattern, maxCaptures);
+        var parser = new PatternParser(pattern, maxCaptures, skipsLookaround);
         var root = parser.ParseAlternation();
         if (!parser.scanner.IsAtEnd)
             parser.scanner.Fail("is invalid: unexpected )");
@@ -142,9 +146,12 @@ internal sealed class PatternParser
     {
         var outerModes = modes;
         var isNumbered = true;
-        if (scanner.Rest is ['?', '=' or '!', ..] or ['?', '<', '=' or '!', ..])
+        var isLookaround =
+            scanner.TryRead("?=") || scanner.TryRead("?!") || scanner.TryRead("?<=") || scanner.TryRead("?<!");
+        if (isLookaround)
         {
-            scanner.Fail("uses lookaround");
+            if (!skipsLookaround)
+                scanner.Fail("uses lookaround");
         }
         else if (scanner.TryRead("?P<") || scanner.TryRead("?<"))
         {
@@ -168,6 +175,8 @@ internal sealed class PatternParser
             scanner.Fail("is invalid: missing )");
         depth--;
         modes = outerModes;
+        if (isLookaround)
+            return PatternNode.Empty;
         return number <= maxCaptures ? new PatternNode.Capture(content, number) : content;
     }
 

@@ -45,7 +45,7 @@ internal sealed class SiteProbe(TranslationResult result, ClassPlan plan)
     private static IEnumerable<string> CreateSamples(string path)
     {
         yield return path;
-        foreach (var sample in RegexSampler.CreateSamples($"^{path}"))
+        foreach (var sample in SourcePatterns.FindPaths($"^{path}"))
             yield return sample;
     }
 

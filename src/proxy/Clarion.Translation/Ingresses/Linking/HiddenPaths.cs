@@ -113,7 +113,7 @@ internal static class HiddenPaths
         {
             var tree = PatternParser.ParseTree(location.Path.Pattern, maxCaptures: 0).Root!;
             steps.TrySpend((location.Path.Pattern.Length + tree.Size) * StepsPerSymbol);
-            paths = PatternSamples.Create(tree);
+            paths = PatternSamples.CreateShortest(tree);
         }
 
         return paths.Where(path => path.StartsWith('/'));
