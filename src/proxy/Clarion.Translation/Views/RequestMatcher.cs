@@ -7,7 +7,7 @@ using Clarion.Translation.Inputs;
 
 namespace Clarion.Translation.Views;
 
-/// <summary>Matches a GET request without headers with the same code as the proxies.</summary>
+/// <summary>Explains which rules match a GET request without headers, and which of them wins.</summary>
 internal static class RequestMatcher
 {
     /// <summary>The limit for the rules of one listener that are explained. Each needs its own route table.</summary>
@@ -23,14 +23,14 @@ internal static class RequestMatcher
         foreach (var port in snapshot.Ports.Where(port => port.Protocol is PortProtocol.Http or PortProtocol.Tls))
         {
             var table = new RouteTable(KeepHost(port, request.Host.ToString()));
-            if (table.FindListener(request.Host) is not { Streams: null } listener
+            var match = SimulatedMatch.Find(table, request, snapshot.Policies, new MatchMeter(long.MaxValue));
+            if (match is not { Listener: { Streams: null } listener, Rule: var winner }
                 || !ListenerRule.IsReachable(port, listener))
                 continue;
 
-            var (winner, spelling) = table.Select(request, snapshot.Policies, new MatchMeter(long.MaxValue));
             if (winner is not null)
             {
-                var result = spelling == SafeSpelling.None ? MatchResult.AmbiguousPath : MatchResult.Selected;
+                var result = match.IsAmbiguous ? MatchResult.AmbiguousPath : MatchResult.Selected;
                 results.Add((new ListenerRule(port, listener, winner), result));
             }
 

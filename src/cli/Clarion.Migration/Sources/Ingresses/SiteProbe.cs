@@ -97,15 +97,15 @@ internal sealed class SiteProbe(TranslationResult result, ClassPlan plan)
         var (port, table) = ports[($"{service.PortOwner}", scheme == "http" ? 80 : 443)];
         var host = pattern.Length == 0 ? "unknown.invalid" : pattern.Replace("*", "any-name", StringComparison.Ordinal);
         var request = new CanonicalRequest("GET", host, PathEncoding.Canonicalize($"/{path.TrimStart('/')}"));
-        var listener = table.FindListener(host);
-        var (rule, spelling) = table.Select(request, result.Snapshot.Policies, new MatchMeter(MaxSteps));
-        if (listener is { Streams: [var stream, ..] })
+        var match = SimulatedMatch.Find(table, request, result.Snapshot.Policies, new MatchMeter(MaxSteps));
+        var (listener, rule) = match;
+        if (table.FindStream(request.Host) is { } stream)
             rule = new HttpRule(stream.Route, [], [], [], stream.Backends) { Policies = stream.Policies };
         var policy = EffectivePolicy.Create(result.Snapshot.Policies, port, listener, rule?.Policies);
         return new Response($"{scheme}://{host}{request.Target}", rule, policy)
         {
             LacksCertificate = scheme == "https" && listener is { Certificates: null, IsPassthrough: false },
-            IsAmbiguous = spelling == SafeSpelling.None && listener is { IsPassthrough: false },
+            IsAmbiguous = match.IsAmbiguous,
         };
     }
 
