@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Clarion.Checks.Evaluation;
 using Clarion.Checks.Planning;
 using Clarion.Checks.Probes;
+using Clarion.Hosting.Loops;
 
 namespace Clarion.Commands.Check;
 
@@ -42,12 +43,11 @@ internal sealed class ApplicationClient(TimeProvider time)
     private async Task<RequestResult> RequestAsync(CheckTarget target, int port, CancellationToken cancellationToken)
     {
         var endpoint = new IPEndPoint(target.Address.ToIPAddress(), port);
-        using var timeout = new CancellationTokenSource(Timeout, time);
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        using var timeout = new TimeoutSource(Timeout, time, cancellationToken);
         using var socket = new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            await socket.ConnectAsync(endpoint, linked.Token);
+            await socket.ConnectAsync(endpoint, timeout.Token);
         }
         catch (SocketException exception)
         {
@@ -66,8 +66,8 @@ internal sealed class ApplicationClient(TimeProvider time)
             target.Protocols[port], target.Address, TcpInfo.Read(socket)?.SendMss ?? EthernetMss, target.Hostname);
         try
         {
-            await socket.SendAsync(request, linked.Token);
-            return new RequestResult(port, await ReceiveAsync(socket, linked.Token), request.Length);
+            await socket.SendAsync(request, timeout.Token);
+            return new RequestResult(port, await ReceiveAsync(socket, timeout.Token), request.Length);
         }
         catch (SocketException exception)
         {

@@ -7,6 +7,7 @@ using Clarion.Api.Discovery;
 using Clarion.Checks.Evaluation;
 using Clarion.Checks.Planning;
 using Clarion.Checks.Probes;
+using Clarion.Hosting.Loops;
 using Clarion.Speaker.Probing;
 
 namespace Clarion.Commands.Check;
@@ -144,19 +145,18 @@ internal sealed class ClientConnector(string? clusterLocation, ProxyDetector pro
         var packetBytes = TcpProbeRequest.MaxPacketBytes;
         for (var successes = 0; successes < target.ConnectionsPerPort; successes++)
         {
-            using var timeout = new CancellationTokenSource(ConnectTimeout, time);
-            using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+            using var timeout = new TimeoutSource(ConnectTimeout, time, cancellationToken);
             var hasSynAck = false;
             try
             {
                 using var socket = new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-                await socket.ConnectAsync(endpoint, linked.Token);
+                await socket.ConnectAsync(endpoint, timeout.Token);
                 hasSynAck = true;
                 if (TcpInfo.Read(socket) is not { } info)
                     continue;
                 packetBytes = Math.Min(
                     packetBytes, info.SendMss + info.OptionBytes + TcpSegment.GetOverhead(target.Address.Family));
-                await ConfirmHandshakeAsync(socket, linked.Token);
+                await ConfirmHandshakeAsync(socket, timeout.Token);
             }
             catch (SocketException exception)
             {

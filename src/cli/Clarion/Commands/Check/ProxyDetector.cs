@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Clarion.Checks.Planning;
+using Clarion.Hosting.Loops;
 
 namespace Clarion.Commands.Check;
 
@@ -39,11 +40,10 @@ internal sealed class ProxyDetector(IReadOnlyList<IpAddress> nodeAddresses, Time
     {
         var endpoint = new IPEndPoint(target.Address.ToIPAddress(), port);
         using var socket = new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { Ttl = 1 };
-        using var timeout = new CancellationTokenSource(Timeout, time);
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        using var timeout = new TimeoutSource(Timeout, time, cancellationToken);
         try
         {
-            await socket.ConnectAsync(endpoint, linked.Token);
+            await socket.ConnectAsync(endpoint, timeout.Token);
             return true;
         }
         catch (Exception exception) when (exception is SocketException or OperationCanceledException)
