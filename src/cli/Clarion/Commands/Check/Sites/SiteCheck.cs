@@ -129,7 +129,7 @@ internal sealed class SiteCheck
             ? VisitAllAsync(entry.Site, entry.Path, visitor, cancellationToken)
             : Task.FromResult<Visit[]>([])));
         var evidence = new VisitEvidence(session, cluster.Snapshot, view, cancellationToken);
-        await evidence.AddRecordsAsync(visits.SelectMany(list => list));
+        await evidence.ReadRecordsAsync(visits.SelectMany(list => list));
 
         var findings = sites.SelectMany(entry => entry.Path.Findings).Distinct();
         report.Findings.AddRange(Finding.FindCauses(cluster, view, findings));

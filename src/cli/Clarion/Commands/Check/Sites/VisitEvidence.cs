@@ -3,6 +3,7 @@ using System.Net;
 using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Views;
+using Clarion.Api.Vocabulary;
 using Clarion.Checks.Probes;
 using Clarion.Inspection.Sites;
 using Clarion.Kubernetes.Client;
@@ -27,13 +28,16 @@ internal sealed class VisitEvidence(
     /// <summary>The time that a proxy may need to notice that the client has closed its connection.</summary>
     private static readonly TimeSpan RecordDelay = TimeSpan.FromMilliseconds(500);
 
+    private readonly Dictionary<string, CheckRequestView> recordsById = [];
+
     /// <summary>One sentence for each piece of evidence that could not be obtained, with the cause.</summary>
     public ConcurrentQueue<string> Gaps { get; } = new();
 
-    /// <summary>Sets <see cref="SiteResponse.Record"/>.</summary>
-    public async Task AddRecordsAsync(IEnumerable<Visit> visits)
+    /// <summary>Queries the proxies for their records of the visits' requests.</summary>
+    public async Task ReadRecordsAsync(IEnumerable<Visit> visits)
     {
-        var missing = visits.SelectMany(visit => visit.Responses).Where(response => response.IsConnected).ToList();
+        var missing = visits.SelectMany(visit => visit.Responses).Where(response => response.IsConnected)
+            .Select(response => response.Request.Id).ToHashSet();
         for (var attempt = 0; attempt < 2 && missing.Count > 0 && Gaps.IsEmpty; attempt++)
         {
             if (attempt > 0)
@@ -42,27 +46,35 @@ internal sealed class VisitEvidence(
                 session, view, cancellationToken, ProxyFailuresView.ChecksParameter);
             foreach (var error in proxies.Errors)
                 Gaps.Enqueue(error);
-            foreach (var response in missing)
-                response.Record = proxies.CheckRequests.FirstOrDefault(record => record.Id == response.Request.Id);
-            missing.RemoveAll(response => response.Record is not null);
+            foreach (var record in proxies.CheckRequests)
+            {
+                if (missing.Remove(record.Id))
+                    recordsById[record.Id] = record;
+            }
         }
     }
 
-    /// <summary>Examines the issuers and the pod that the visit leaves in doubt.</summary>
+    /// <summary>Returns a copy of a visit with its records, its issuers and the state of its pod.</summary>
     public async Task<Visit> CompleteAsync(Visit visit)
     {
-        var doubtful = visit.Responses.Where(response => response.Certificate?.State == ChainState.UnknownIssuer);
-        foreach (var responses in doubtful.GroupBy(response => response.Request.Url.IdnHost).ToList())
+        var secretsByHost = new Dictionary<string, IReadOnlyList<Secret>>();
+        var responses = new List<SiteResponse>();
+        foreach (var response in visit.Responses)
         {
-            var secrets = await ListTlsSecretsAsync(responses.Key);
-            foreach (var response in responses)
-                response.Certificate = response.Certificate!.FindIssuer(secrets);
+            var certificate = response.Certificate;
+            if (certificate?.State == ChainState.UnknownIssuer)
+            {
+                var host = response.Request.Url.IdnHost;
+                if (!secretsByHost.ContainsKey(host))
+                    secretsByHost[host] = await ListTlsSecretsAsync(host);
+                certificate = certificate.FindIssuer(secretsByHost[host]);
+            }
+
+            var record = recordsById.GetValueOrDefault(response.Request.Id);
+            responses.Add(response with { Certificate = certificate, Record = record });
         }
 
-        // A TLS server responds to cleartext with 400, with an alert or by closing the connection.
-        return visit.Last.Record is { Request: { Status: 400, Reason: null } or { Reason: "PodFailed" } } record
-            ? visit with { PodPort = await ProbeAsync(record, visit.Last.Request.Url.IdnHost) }
-            : visit;
+        return visit with { Responses = responses, PodPort = await ProbePodAsync(responses[^1]) };
     }
 
     private async Task<IReadOnlyList<Secret>> ListTlsSecretsAsync(string host)
@@ -77,14 +89,19 @@ internal sealed class VisitEvidence(
         return [];
     }
 
-    private async Task<PodPortState> ProbeAsync(CheckRequestView record, string host)
+    private async Task<PodPortState> ProbePodAsync(SiteResponse response)
     {
+        // A TLS server responds to cleartext with 400, with an alert or by closing the connection.
+        if (response.Record is not
+            { Request: { Status: 400, Reason: null } or { Reason: LocalReplyReason.PodFailed } } record)
+            return PodPortState.Unknown;
         if (!IPEndPoint.TryParse(record.Request.Endpoint ?? "", out var endpoint)
             || snapshot.FindPod($"{endpoint.Address}", ServedState.GetServiceId(record.Backend ?? "").Namespace)
                 is not { } pod)
             return PodPortState.Unknown;
 
         // The empty line makes an HTTP server respond to the ClientHello.
+        var host = response.Request.Url.IdnHost;
         var hello = ApplicationRequest.Create(ApplicationProtocol.Tls, IpAddress.From(endpoint.Address), 0, host);
         var result = await session.Client.ExchangeWithPodAsync(
             (pod, endpoint.Port), [.. hello, .. "\r\n\r\n"u8], ProbeTimeout, cancellationToken);

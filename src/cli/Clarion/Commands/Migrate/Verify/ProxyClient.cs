@@ -3,7 +3,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Clarion.Distribution;
+using Clarion.Hosting.Loops;
 using Clarion.Migration.Verification;
 
 namespace Clarion.Commands.Migrate.Verify;
@@ -61,48 +61,18 @@ internal sealed class ProxyClient(ProxyAddress address, TimeProvider time)
             return failure;
         }
 
-        ServerCertificate? presented = null;
-        using var handler = CreateHandler(socket);
-        handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
-        {
-            // The request contains no secret, so an invalid certificate is recorded instead of rejected.
-            presented = certificate is null ? null : DescribeCertificate(certificate, chain, errors);
-            return presented is not null;
-        };
-        var response = await ExchangeAsync(handler, request, cancellationToken);
-        return response with { Certificate = presented };
-    }
-
-    private static SocketsHttpHandler CreateHandler(Socket socket)
-    {
-        var isUsed = false;
-        return new SocketsHttpHandler
-        {
-            UseProxy = false,
-            UseCookies = false,
-            AllowAutoRedirect = false,
-            MaxResponseDrainSize = 0,
-            SslOptions = { CertificateChainPolicy = ChainPolicies.Create(null), AllowTlsResume = false },
-            ConnectCallback = (_, _) =>
-            {
-                // The handler retries if the connection closes early, which would bypass the rate limit.
-                if (isUsed)
-                    throw new IOException("The proxy closed the connection");
-                isUsed = true;
-                return ValueTask.FromResult<Stream>(new NetworkStream(socket, ownsSocket: true));
-            },
-        };
+        return await ExchangeAsync(socket, request, cancellationToken);
     }
 
     private static ServerCertificate DescribeCertificate(
-        X509Certificate certificate, X509Chain? chain, SslPolicyErrors errors)
+        X509Certificate certificate, X509Chain chain, SslPolicyErrors errors)
     {
         List<string> problems = [];
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
             problems.Add(ServerCertificate.WrongHostname);
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors))
             problems.Add("untrusted");
-        if (chain?.ChainStatus.Any(entry => entry.Status.HasFlag(X509ChainStatusFlags.NotTimeValid)) == true)
+        if (chain.ChainStatus.Any(entry => entry.Status.HasFlag(X509ChainStatusFlags.NotTimeValid)))
             problems.Add("expired or not yet valid");
         return new ServerCertificate(
             certificate.Subject, certificate.GetCertHashString(HashAlgorithmName.SHA256), problems);
@@ -113,11 +83,10 @@ internal sealed class ProxyClient(ProxyAddress address, TimeProvider time)
 
     private async Task<SampleResponse?> ConnectAsync(Socket socket, int port, CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(Timeout, time);
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        using var timeout = new TimeoutSource(Timeout, time, cancellationToken);
         try
         {
-            await socket.ConnectAsync(address.Host, port, linked.Token);
+            await socket.ConnectAsync(address.Host, port, timeout.Token);
             return null;
         }
         catch (Exception exception) when (exception is SocketException or NotSupportedException)
@@ -131,30 +100,32 @@ internal sealed class ProxyClient(ProxyAddress address, TimeProvider time)
     }
 
     private async Task<SampleResponse> ExchangeAsync(
-        SocketsHttpHandler handler, SampleRequest request, CancellationToken cancellationToken)
+        Socket socket, SampleRequest request, CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(Timeout, time);
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        using var invoker = new HttpMessageInvoker(handler, disposeHandler: false);
+        var isUsed = false;
+        ServerCertificate? presented = null;
+        var probe = new HttpProbe(Timeout, time)
+        {
+            Connect = _ =>
+            {
+                // A retry after the connection has closed early would bypass the rate limit.
+                if (isUsed)
+                    throw new IOException("The proxy closed the connection");
+                isUsed = true;
+                return ValueTask.FromResult(socket);
+            },
+            OnCertificate = (certificate, chain, errors) => presented = DescribeCertificate(certificate, chain, errors),
+        };
         using var message = new HttpRequestMessage(
             request.IsHead ? HttpMethod.Head : HttpMethod.Get, new Uri(request.Url, in VerbatimPath));
         message.Headers.UserAgent.ParseAdd("clarion-verify");
         message.Headers.Accept.ParseAdd("*/*");
-        try
+        var response = await probe.SendAsync(message, cancellationToken) switch
         {
-            using var response = await invoker.SendAsync(message, linked.Token);
-            var headers = from header in response.Headers.NonValidated
-                          from value in header.Value
-                          select (header.Key.ToLowerInvariant(), value);
-            return new SampleResponse((int)response.StatusCode) { Headers = [.. headers] };
-        }
-        catch (HttpRequestException exception)
-        {
-            return Fail(SampleFailure.Rejected, exception.GetBaseException().Message);
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            return Fail(SampleFailure.Timeout, $"Timed out after {Timeout.TotalSeconds:0} s");
-        }
+            { IsTimeout: true } => Fail(SampleFailure.Timeout, $"Timed out after {Timeout.TotalSeconds:0} s"),
+            { Error: { } error } => Fail(SampleFailure.Rejected, error),
+            var result => new SampleResponse(result.Status) { Headers = result.Headers },
+        };
+        return response with { Certificate = presented };
     }
 }
