@@ -13,7 +13,7 @@ internal static class InstallationCheck
         if (cluster.Snapshot.IsProxyOnly)
         {
             const string Message = "Only Clarion's proxy is installed, so the load balancer was not checked.";
-            return new CheckedSubject(null, null, new CheckResult([], CheckOutcome.Passed, Message), null, []);
+            return CheckedSubject.ForNodes(new CheckResult([], CheckOutcome.Passed, Message));
         }
 
         var steps = CheckComponents(cluster);
@@ -21,7 +21,7 @@ internal static class InstallationCheck
         var result = hasNoNodesToCheck && steps.Exists(step => step.Status == StepStatus.Passed)
             ? new CheckResult(steps, CheckOutcome.Passed, "Clarion only allocates IPs, so it needs no speakers.")
             : NodeEvaluator.Evaluate(cluster.Health, steps);
-        return new CheckedSubject(null, null, result, null, cluster.Health.ClusterFindings);
+        return CheckedSubject.ForNodes(result) with { Findings = cluster.Health.ClusterFindings };
     }
 
     private static List<StepResult> CheckComponents(ClusterView cluster)

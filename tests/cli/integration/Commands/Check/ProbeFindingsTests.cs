@@ -45,7 +45,11 @@ public sealed class ProbeFindingsTests
     private static CheckedSubject Fail(IPAddress address, CheckReason reason, params HealthFinding[] findings)
     {
         StepResult[] steps = [new StepResult(CheckStep.Client, StepStatus.Failed, "It failed.", reason)];
-        return new CheckedSubject(
-            Web, IpAddress.From(address), CheckResult.Conclude(steps, HealthState.Announced), null, findings);
+        return new CheckedSubject("Service", CheckResult.Conclude(steps, HealthState.Announced))
+        {
+            Service = Web,
+            Address = IpAddress.From(address),
+            Findings = findings,
+        };
     }
 }

@@ -10,17 +10,23 @@ using Clarion.Translation.Views;
 namespace Clarion.Commands.Check.Sites;
 
 /// <summary>Checks the sites that the user has named, and visits each of their ports like a browser.</summary>
+/// <remarks>
+/// <list type="number">
+/// <item><see cref="VisitPlanner"/> chooses the first requests.</item>
+/// <item><see cref="SiteVisitor"/> and <see cref="VisitEvidence"/> do the I/O, and return a <see cref="Visit"/>.</item>
+/// <item><see cref="VisitEvaluator"/> turns the visit into a <see cref="VisitVerdict"/>.</item>
+/// <item><see cref="VisitText"/> words the verdict, and <see cref="VisitResults"/> combines those of a site.</item>
+/// </list>
+/// </remarks>
 internal sealed class SiteCheck
 {
     /// <summary>The limit for the sites of one Ingress or route, whose requests are sent at the same time.</summary>
     private const int MaxSites = 8;
 
-    /// <summary>The limit for the rules of one site that are visited in addition, because they have a login.</summary>
-    private const int MaxLoginRules = 8;
-
     private readonly ClusterView cluster;
     private readonly GatewayView view;
     private readonly List<(Site Site, TrafficPath Path)> sites;
+    private readonly VisitPlanner planner;
 
     /// <summary>The hostname or URL on the command line, or null for an Ingress or a route.</summary>
     private readonly SiteArgument? argument;
@@ -31,6 +37,7 @@ internal sealed class SiteCheck
         this.view = view;
         this.sites = sites;
         this.argument = argument;
+        planner = new VisitPlanner(cluster.Snapshot, view, argument);
     }
 
     /// <summary>The load balancer Services through which clients reach the sites.</summary>
@@ -38,7 +45,8 @@ internal sealed class SiteCheck
         [.. sites.SelectMany(entry => entry.Path.Services).DistinctBy(service => service.Name)];
 
     /// <summary>The hostname for the requests of step 5, or null if the sites match every host.</summary>
-    public string? Hostname => sites.Select(entry => GetHostname(entry.Site)).FirstOrDefault(name => name is not null);
+    public string? Hostname =>
+        sites.Select(entry => planner.GetHostname(entry.Site)).FirstOrDefault(name => name is not null);
 
     /// <returns>The check, or the outcome if there is no site.</returns>
     public static async Task<(SiteCheck? Check, CommandOutcome? Error)> CreateAsync(
@@ -108,11 +116,13 @@ internal sealed class SiteCheck
         if (isUnread || view.Served.Error is not null)
         {
             var step = new StepResult(CheckStep.Site, StepStatus.Inconclusive, "Their rules could not be read.");
-            report.Subjects.Add(CheckedSubject.ForSite(CheckedSubject.AllSites, [step]));
+            report.Subjects.Add(CheckedSubject.ForAllSites(SiteEvaluator.Conclude([step])));
         }
 
-        report.Subjects.AddRange(sites.Select(
-            site => CheckedSubject.ForSite(site.Host, [EvaluatePath(TrafficPath.ForSite(cluster, view, site))])));
+        report.Subjects.AddRange(
+            from site in sites
+            let path = TrafficPath.ForSite(cluster, view, site)
+            select CheckedSubject.ForSite(site.Host, SiteEvaluator.Evaluate(path, visits: [])));
         if (sites.Count > 0)
             report.Gaps.Add("No request was sent to a site. To send one, run \"clarion check HOSTNAME\".");
     }
@@ -123,12 +133,15 @@ internal sealed class SiteCheck
         CheckReport report, ClusterSession session, bool connects, CancellationToken cancellationToken)
     {
         var hasFailedAddress = report.Subjects.Exists(subject => subject.Result.Outcome == CheckOutcome.Failed);
+        var evidence = new VisitEvidence(session, cluster.Snapshot, view, cancellationToken);
         var visitor = new SiteVisitor(cluster.Snapshot, view, session.Time);
         session.Progress.Report("sending requests");
-        var visits = await Task.WhenAll(sites.Select((entry, index) => connects && index < MaxSites
-            ? VisitAllAsync(entry.Site, entry.Path, visitor, cancellationToken)
-            : Task.FromResult<Visit[]>([])));
-        var evidence = new VisitEvidence(session, cluster.Snapshot, view, cancellationToken);
+        var visits = await Task.WhenAll(sites.Select((entry, index) =>
+        {
+            var isVisited = connects && index < MaxSites && !IsScaledToZero(entry.Path);
+            var starts = isVisited ? planner.Plan(entry.Site, entry.Path) : [];
+            return Task.WhenAll(starts.Select(start => visitor.VisitAsync(start, cancellationToken)));
+        }));
         await evidence.ReadRecordsAsync(visits.SelectMany(list => list));
 
         var findings = sites.SelectMany(entry => entry.Path.Findings).Distinct();
@@ -136,34 +149,14 @@ internal sealed class SiteCheck
         foreach (var ((site, path), siteVisits) in sites.Zip(visits))
         {
             var completed = await Task.WhenAll(siteVisits.Select(evidence.CompleteAsync));
-            var results = new VisitResults(completed.Select(visit => CreateEvaluator(site, path, visit)));
-            var subject = CheckedSubject.ForSite(site.Host, [EvaluatePath(path), .. results.Steps]);
-            if (IsScaledToZero(path) && subject.Result.Outcome != CheckOutcome.Failed)
-                subject = subject.AsScaledToZero();
-            report.Subjects.Add(subject with { Service = path.Services is [var service, ..] ? service.Name : null });
-            report.Findings.AddRange(results.FindUnexplained(path, hasFailedAddress));
-            var unvisited = site.MainRules.Select(rule => rule.Match).OfType<string>()
-                .Except(siteVisits.Select(visit => visit.Rule.Match ?? "")).ToList();
-            if (argument?.Path is null && siteVisits.Length > 0 && unvisited.Count > 0)
-            {
-                report.Gaps.Add($"No request was sent for these rules of {site.Host}: {NameList.Format(unvisited)}. "
-                    + "To test a rule, pass a URL that it matches.");
-            }
-
-            if (argument is not null)
-                report.Sections.AddRange(PathSections.Create($"{argument}", results.AddTo(path, hasFailedAddress)));
+            var results = new VisitResults(completed.Select(visit => Evaluate(site, path, visit)));
+            AddResults(report, site, path, results, hasFailedAddress);
+            report.Gaps.AddRange(DescribeUnvisitedRules(site, siteVisits));
         }
 
         if (argument is null)
             report.Sections.Add(PathSections.CreateSitesTable(cluster, view, sites.Select(entry => entry.Site)));
-        report.Gaps.AddRange([.. evidence.Gaps.Distinct(), .. view.ReadErrors]);
-        if (sites.Exists(entry => entry.Path.Steps[0] is { Stage: PathStage.Dns, State: not StepState.Ok }))
-            report.Gaps.Add("Access by name was not tested, because the name does not resolve to the site's IPs.");
-        if (argument is { Scheme: null, Port: null } && sites[0].Site.Rules is [_, ..] rules
-            && rules.All(rule => rule.Protocol == ServedProtocol.Https))
-            report.Gaps.Add($"No rule serves http://{argument}, so visitors must start at https://.");
-        if (connects && sites.Count > MaxSites)
-            report.Gaps.Add($"Requests were sent to only {MaxSites} of the {sites.Count} sites.");
+        report.Gaps.AddRange([.. evidence.Gaps.Distinct(), .. view.ReadErrors, .. DescribeGaps(connects)]);
     }
 
     /// <summary>Earlier failures count only if the check sends no requests, whose results would be newer.</summary>
@@ -173,70 +166,49 @@ internal sealed class SiteCheck
     private static bool IsScaledToZero(TrafficPath path) =>
         path.Steps.Any(step => step is { Stage: PathStage.Pods, State: StepState.Idle });
 
-    private static StepResult EvaluatePath(TrafficPath path)
+    private VisitVerdict Evaluate(Site site, TrafficPath path, Visit visit)
     {
-        // The requests go to the site's IPs, and a name can resolve to a router with NAT or to a CDN.
-        var worst = path.Steps.Where(step => step.Stage != PathStage.Dns).MaxBy(step => step.State)!;
-        var message = $"The step {worst.Label} is {worst.State.ToString().ToLowerInvariant()}: {worst.Lines[0]}.";
-        return worst.State switch
-        {
-            StepState.Ok => new StepResult(CheckStep.Site, StepStatus.Passed, "The configuration has no problem."),
-            >= StepState.Degraded => new StepResult(CheckStep.Site, StepStatus.Failed, message),
-            // The checks of the IPs decide about a path through Clarion's load balancer.
-            StepState.Unverified when path.Services.Count == 0 =>
-                new StepResult(CheckStep.Site, StepStatus.Skipped, message),
-            _ => new StepResult(CheckStep.Site, StepStatus.Notice, message),
-        };
-    }
-
-    /// <summary>Returns a name that matches the site, or null if any name does.</summary>
-    private string? GetHostname(Site site) => (argument?.Host ?? site.Host) switch
-    {
-        ServedRule.AnyHost => null,
-        var host => host.Replace("*", "clarion-check", StringComparison.Ordinal),
-    };
-
-    private VisitEvaluator CreateEvaluator(Site site, TrafficPath path, Visit visit) =>
-        new(cluster.Snapshot, view, site, visit)
+        var evaluator = new VisitEvaluator(cluster.Snapshot, view, site, visit)
         {
             IsBehindOtherProxy = path.ResolvedAddresses.Count > 0 && path.ResolvedAddresses.All(
                 address => !site.GetAddresses(view).Contains(address) && cluster.Snapshot.FindOwner(address).IsEmpty),
             RequiresHttps = argument?.Scheme == "https",
             RequiresPath = argument?.Path is not (null or "/"),
         };
-
-    /// <summary>Visits the shortest path on each port, and one path of each route that has a login.</summary>
-    private async Task<Visit[]> VisitAllAsync(
-        Site site, TrafficPath path, SiteVisitor visitor, CancellationToken cancellationToken)
-    {
-        if (IsScaledToZero(path))
-            return [];
-
-        var rules = site.Rules.Where(rule => argument?.Scheme != "http" || rule.Protocol == ServedProtocol.Http)
-            .OrderBy(rule => (rule.IsConditional, rule.Path?.Length)).ToList();
-        var logins = rules.Where(rule => !rule.IsConditional
-            && (rule.AuthBackends is not null || VisitEvaluator.FindProtectedTwin(site, rule) is not null));
-        var starts = rules.DistinctBy(rule => (rule.Owner, rule.Port))
-            .Union(logins.DistinctBy(rule => (rule.Owner, rule.Port, rule.Route)).Take(MaxLoginRules));
-        var otherAddresses = path.ResolvedAddresses.Except(site.GetAddresses(view))
-            .Where(address => address.IsPrivate || !cluster.Snapshot.FindOwner(address).IsEmpty).Take(1).ToList();
-        return await Task.WhenAll(
-            from rule in starts
-            from address in IpAddress.ParseDistinct(view.GetAddresses(rule.Owner)).Concat(otherAddresses)
-            let url = CreateUrl(site, rule, address)
-            where url is not null
-            select visitor.VisitAsync(rule, address, url, cancellationToken));
+        return evaluator.Evaluate();
     }
 
-    private Uri? CreateUrl(Site site, ServedRule rule, IpAddress address)
+    private void AddResults(
+        CheckReport report, Site site, TrafficPath path, VisitResults results, bool hasFailedAddress)
     {
-        var scheme = rule.Protocol == ServedProtocol.Http ? "http" : "https";
-        var host = GetHostname(site) ?? (address.Family == IpFamily.IPv4 ? $"{address}" : $"[{address}]");
-        // The owner of a route chooses its path and its DNS record, so a node or a LAN host gets only a request for /.
-        // A Service's IP is trusted, because the owner of a route cannot write the status that names it.
-        var isService = site.GetAddresses(view).Contains(address)
-            || cluster.Snapshot.FindOwner(address).Kind == "Service";
-        var text = $"{scheme}://{host}:{rule.Port}{argument?.Path ?? (isService ? rule.Path : "/")}";
-        return Uri.TryCreate(text, UriKind.Absolute, out var url) ? url : null;
+        var subject = CheckedSubject.ForSite(site.Host, SiteEvaluator.Evaluate(path, results.Steps));
+        if (IsScaledToZero(path) && subject.Result.Outcome != CheckOutcome.Failed)
+            subject = subject.AsScaledToZero();
+        report.Subjects.Add(subject with { Service = path.Services is [var service, ..] ? service.Name : null });
+        report.Findings.AddRange(results.FindUnexplained(path, hasFailedAddress));
+        if (argument is not null)
+            report.Sections.AddRange(PathSections.Create($"{argument}", results.AddTo(path, hasFailedAddress)));
+    }
+
+    private IEnumerable<string> DescribeUnvisitedRules(Site site, Visit[] visits)
+    {
+        var unvisited = site.MainRules.Select(rule => rule.Match).OfType<string>()
+            .Except(visits.Select(visit => visit.Rule.Match ?? "")).ToList();
+        if (argument?.Path is null && visits.Length > 0 && unvisited.Count > 0)
+        {
+            yield return $"No request was sent for these rules of {site.Host}: {NameList.Format(unvisited)}. "
+                + "To test a rule, pass a URL that it matches.";
+        }
+    }
+
+    private IEnumerable<string> DescribeGaps(bool connects)
+    {
+        if (sites.Exists(entry => entry.Path.Steps[0] is { Stage: PathStage.Dns, State: not StepState.Ok }))
+            yield return "Access by name was not tested, because the name does not resolve to the site's IPs.";
+        if (argument is { Scheme: null, Port: null } && sites[0].Site.Rules is [_, ..] rules
+            && rules.All(rule => rule.Protocol == ServedProtocol.Https))
+            yield return $"No rule serves http://{argument}, so visitors must start at https://.";
+        if (connects && sites.Count > MaxSites)
+            yield return $"Requests were sent to only {MaxSites} of the {sites.Count} sites.";
     }
 }

@@ -44,9 +44,9 @@ internal sealed class SiteVisitor(ClusterSnapshot snapshot, GatewayView view, Ti
 
     private readonly SiteClient client = new(time);
 
-    public async Task<Visit> VisitAsync(
-        ServedRule rule, IpAddress address, Uri url, CancellationToken cancellationToken)
+    public async Task<Visit> VisitAsync(VisitStart start, CancellationToken cancellationToken)
     {
+        var (rule, address, url) = start;
         var jar = new CookieJar(time.GetUtcNow());
         var responses = new List<SiteResponse>();
         while (true)

@@ -4,11 +4,15 @@ using Clarion.Inspection.Sites;
 
 namespace Clarion.Commands.Check.Sites;
 
-/// <summary>Combines the evaluations of all visits to one site.</summary>
-internal sealed class VisitResults(IEnumerable<VisitEvaluator> evaluators)
+/// <summary>Combines the verdicts of all visits to one site.</summary>
+internal sealed class VisitResults(IEnumerable<VisitVerdict> verdicts)
 {
     private readonly List<(string Line, List<Diagnostic> Findings)> visits =
-        [.. evaluators.Select(evaluator => (evaluator.Describe(), evaluator.Evaluate()))];
+    [
+        .. from verdict in verdicts
+           let findings = verdict.Problems.Select(problem => VisitText.CreateFinding(verdict.Visit, problem))
+           select (VisitText.Describe(verdict.Visit), findings.ToList()),
+    ];
 
     /// <summary>One result for each visit.</summary>
     public IEnumerable<StepResult> Steps =>

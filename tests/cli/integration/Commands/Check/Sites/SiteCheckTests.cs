@@ -266,6 +266,20 @@ public sealed class SiteCheckTests
         Assert.Equal(ExitCode.Inconclusive, run.ExitCode);
     }
 
+    [Theory]
+    [InlineData("", "Service ingress/mail")]
+    [InlineData(" -n shop", "Ingress shop/mail")]
+    public async Task Service_in_the_namespace_ingress_precedes_an_Ingress_unless_a_namespace_is_selected(
+        string option, string expected)
+    {
+        await using var api = await EverydayCluster.StartAsync(
+            api => api.Set("Service/mail/metadata/namespace", "ingress"));
+
+        var run = await RecordedCli.RunAsync(api, $"check ingress/mail --no-connect{option}");
+
+        Assert.Contains(expected, run.ToString(), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Plain_check_lists_the_sites_and_sends_no_request()
     {
