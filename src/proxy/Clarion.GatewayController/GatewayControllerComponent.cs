@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Clarion.Api.Vocabulary;
 using Clarion.Distribution.Server;
+using Clarion.GatewayController.Certificates;
 using Clarion.Hosting.Loops;
 using Clarion.Hosting.Metrics;
 using Clarion.Kubernetes.Client;

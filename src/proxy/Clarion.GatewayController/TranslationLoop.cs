@@ -1,9 +1,10 @@
 using System.Collections.Concurrent;
 using Clarion.Api;
 using Clarion.Api.Meta;
-using Clarion.Distribution;
 using Clarion.Distribution.Server;
+using Clarion.GatewayController.Certificates;
 using Clarion.Hosting.Loops;
+using Clarion.Hosting.Memory;
 using Clarion.Kubernetes.Client;
 using Clarion.Translation;
 using Clarion.Translation.Exposure;

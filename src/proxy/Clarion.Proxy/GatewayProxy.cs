@@ -1,9 +1,9 @@
 using System.Diagnostics.Metrics;
 using System.Net;
 using Clarion.Api.Views;
-using Clarion.Distribution;
 using Clarion.Distribution.Client;
 using Clarion.Hosting.Loops;
+using Clarion.Hosting.Memory;
 using Clarion.Proxy.Backends.Dns;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Telemetry;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
-using Clarion.Distribution;
 using Clarion.Proxy.Backends.Dns;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Configuration;
@@ -14,6 +13,7 @@ using Clarion.Proxy.Streams;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
+using Clarion.Tls;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Proxy;

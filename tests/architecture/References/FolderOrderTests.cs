@@ -22,7 +22,7 @@ public sealed class FolderOrderTests
         ["src/proxy/Clarion.Proxy"] =
         [
             Root, "Listeners", "Streams", "Requests", "Filters", "Matching", "Forwarding", "Exchanges", "HealthChecks",
-            "Configuration", "Backends", "Capacity", "Telemetry", "Protocols", "Transport",
+            "Configuration", "Backends", "Capacity", "Tls", "Telemetry", "Protocols", "Transport",
         ],
         ["src/proxy/Clarion.Routing"] =
             [Root, "Distribution", "Matching", "Snapshots", "Patterns", "Paths", "Addresses", "Collections"],

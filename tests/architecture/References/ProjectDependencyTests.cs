@@ -29,7 +29,10 @@ public sealed class ProjectDependencyTests
     [Fact]
     public void Proxy_depends_on_neither_the_Kubernetes_client_nor_the_translation() =>
         Assert.Equal(
-            ["Clarion.Api", "Clarion.Distribution", "Clarion.Hosting", "Clarion.Primitives", "Clarion.Routing"],
+            [
+                "Clarion.Api", "Clarion.Distribution", "Clarion.Hosting", "Clarion.Primitives", "Clarion.Routing",
+                "Clarion.Tls",
+            ],
             GetDependencies("Clarion.Proxy"));
 
     [Fact]

@@ -47,7 +47,9 @@ internal static class ReferenceRules
     public static readonly IReadOnlyDictionary<string, string[]> Shared = new Dictionary<string, string[]>
     {
         ["Clarion.Hosting"] = ["Clarion.Primitives", "Clarion.Api"],
-        ["Clarion.Distribution"] = ["Clarion.Primitives", "Clarion.Api", "Clarion.Routing", "Clarion.Hosting"],
+        ["Clarion.Tls"] = ["Clarion.Primitives", "Clarion.Routing"],
+        ["Clarion.Distribution"] =
+            ["Clarion.Primitives", "Clarion.Api", "Clarion.Routing", "Clarion.Hosting", "Clarion.Tls"],
         ["Clarion.Announcing"] =
         [
             "Clarion.Primitives", "Clarion.Flows", "Clarion.Membership", "Clarion.Neighbors", "Clarion.Linux",

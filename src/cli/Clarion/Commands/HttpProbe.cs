@@ -2,8 +2,8 @@ using System.IO.Compression;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
-using Clarion.Distribution;
 using Clarion.Hosting.Loops;
+using Clarion.Tls;
 
 namespace Clarion.Commands;
 

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using Clarion.Hosting.Http;
 using Clarion.Hosting.Loops;
+using Clarion.Tls;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Distribution.Server;

@@ -1,5 +1,5 @@
 using System.Net;
-using Clarion.Proxy.Protocols.Tls;
+using Clarion.Proxy.Tls;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Proxy.Capacity;

@@ -1,4 +1,4 @@
-using Clarion.Proxy.Protocols.Tls;
+using Clarion.Proxy.Tls;
 using Clarion.Routing.Collections;
 using Clarion.Routing.Snapshots;
 

@@ -1,11 +1,11 @@
 using Clarion.Proxy.Backends;
 using Clarion.Proxy.Backends.Connections;
-using Clarion.Proxy.Protocols.Tls;
-using Clarion.Proxy.Transport.Tls;
+using Clarion.Proxy.Tls;
 using Clarion.Routing.Collections;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
+using Clarion.Tls;
 
 namespace Clarion.Proxy.Configuration;
 

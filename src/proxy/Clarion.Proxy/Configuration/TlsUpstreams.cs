@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Clarion.Proxy.Backends.Connections;
-using Clarion.Proxy.Protocols.Tls;
+using Clarion.Proxy.Tls;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Proxy.Configuration;

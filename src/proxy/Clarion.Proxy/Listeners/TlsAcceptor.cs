@@ -1,13 +1,12 @@
-using Clarion.Distribution;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Configuration;
 using Clarion.Proxy.Filters.Access;
-using Clarion.Proxy.Protocols.Tls;
 using Clarion.Proxy.Telemetry;
+using Clarion.Proxy.Tls;
 using Clarion.Proxy.Transport;
-using Clarion.Proxy.Transport.Tls;
 using Clarion.Routing.Snapshots;
+using Clarion.Tls;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Proxy.Listeners;

@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Net.Sockets;
-using Clarion.Proxy.Transport.Tls;
+using Clarion.Tls;
 
 namespace Clarion.Proxy.Transport;
 
@@ -79,9 +79,11 @@ internal sealed class ClientSocket(Socket socket, EventLoop loop) : LoopSocket(s
         try
         {
             var length = tls.Read(buffer);
-            if (length == WouldBlock && HasInput)
+            if (length != TlsSession.NeedsInput)
+                return length;
+            if (HasInput)
                 WakeReader();
-            return length;
+            return WouldBlock;
         }
         finally
         {

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using Clarion.Api;
 using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
-using Clarion.GatewayController;
+using Clarion.GatewayController.Certificates;
 using Clarion.Testing.Clocks;
 using Clarion.Translation;
 using Clarion.Translation.Inputs;

@@ -6,6 +6,7 @@ using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
 using Clarion.GatewayController;
+using Clarion.GatewayController.Certificates;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Credentials;
 using Clarion.Routing.Snapshots;

@@ -5,6 +5,7 @@ using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
 using Clarion.GatewayController;
+using Clarion.GatewayController.Certificates;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Credentials;
 using Clarion.Kubernetes.Informers;

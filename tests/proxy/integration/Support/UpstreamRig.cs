@@ -6,6 +6,7 @@ using Clarion.Proxy;
 using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Telemetry;
+using Clarion.Proxy.Tls;
 using Clarion.Proxy.Transport;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;

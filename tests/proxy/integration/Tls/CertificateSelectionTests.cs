@@ -3,7 +3,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
-using Clarion.Proxy.Protocols.Tls;
+using Clarion.Proxy.Tls;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Tests.Integration.Proxy.Tls;

@@ -1,7 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Clarion.Proxy.Protocols.Tls;
+using Clarion.Proxy.Tls;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Network;
 

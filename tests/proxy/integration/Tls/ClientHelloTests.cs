@@ -1,5 +1,5 @@
 using System.Net.Security;
-using Clarion.Proxy.Protocols.Tls;
+using Clarion.Proxy.Tls;
 
 namespace Clarion.Tests.Integration.Proxy.Tls;
 

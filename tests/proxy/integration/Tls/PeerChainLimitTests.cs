@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Clarion.GatewayController;
+using Clarion.GatewayController.Certificates;
 using Clarion.Proxy.Backends;
 using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Telemetry;

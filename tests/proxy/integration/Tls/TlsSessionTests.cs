@@ -1,8 +1,8 @@
 using System.Diagnostics;
-using Clarion.Proxy.Transport.Tls;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Clocks;
 using Clarion.Testing.Sources;
+using Clarion.Tls;
 
 namespace Clarion.Tests.Integration.Proxy.Tls;
 

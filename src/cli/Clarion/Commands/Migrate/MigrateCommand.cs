@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Clarion.Commands.Validate;
-using Clarion.GatewayController;
+using Clarion.GatewayController.Certificates;
 using Clarion.Kubernetes.Yaml;
 using Clarion.Migration;
 using Clarion.Model.Validation;

@@ -5,7 +5,7 @@ using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
-using Clarion.GatewayController;
+using Clarion.GatewayController.Certificates;
 using Clarion.Routing.Snapshots;
 using Clarion.Schemas;
 using Clarion.Translation;

@@ -1,7 +1,7 @@
 using System.Buffers.Text;
 using System.Text;
 using Clarion.Api.Core;
-using Clarion.GatewayController;
+using Clarion.GatewayController.Certificates;
 using Clarion.Model.Validation;
 using Clarion.Schemas;
 

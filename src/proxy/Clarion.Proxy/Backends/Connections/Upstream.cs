@@ -2,11 +2,12 @@ using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Text;
-using Clarion.Distribution;
 using Clarion.Hosting.Loops;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Telemetry;
+using Clarion.Proxy.Tls;
 using Clarion.Routing.Snapshots;
+using Clarion.Tls;
 
 namespace Clarion.Proxy.Backends.Connections;
 

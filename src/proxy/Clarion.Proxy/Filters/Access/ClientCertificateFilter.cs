@@ -1,6 +1,6 @@
 using Clarion.Proxy.Exchanges;
-using Clarion.Proxy.Protocols.Tls;
 using Clarion.Proxy.Telemetry;
+using Clarion.Proxy.Tls;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 

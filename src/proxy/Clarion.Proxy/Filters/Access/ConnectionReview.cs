@@ -1,6 +1,6 @@
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Configuration;
-using Clarion.Proxy.Protocols.Tls;
+using Clarion.Proxy.Tls;
 using Clarion.Routing.Addresses;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;

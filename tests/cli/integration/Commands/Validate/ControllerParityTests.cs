@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Meta;
-using Clarion.GatewayController;
+using Clarion.GatewayController.Certificates;
 using Clarion.Kubernetes.Informers;
 using Clarion.Primitives;
 using Clarion.Tests.Integration.Commands.Migrate;

@@ -7,7 +7,7 @@ using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
-using Clarion.Proxy.Protocols.Tls;
+using Clarion.Proxy.Tls;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation;
 using Clarion.Translation.Inputs;

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using Clarion.Proxy.Backends.Dns;
 using Clarion.Proxy.Capacity;
-using Clarion.Proxy.Protocols.Tls;
+using Clarion.Proxy.Tls;
 using Clarion.Routing.Addresses;
 
 namespace Clarion.Proxy.Filters.Access.Jwt;
