@@ -3,13 +3,14 @@ using System.Security.Cryptography;
 
 namespace Clarion.Tls;
 
-/// <summary>Declares the OpenSSL 3 functions that terminate TLS. All names are those of the C headers.</summary>
+/// <summary>Declares the OpenSSL 3 functions that Clarion calls. All names are those of the C headers.</summary>
 internal static unsafe partial class LibSsl
 {
     public const int BIO_CTRL_FLUSH = 11;
     public const int BIO_FLAGS_READ = 0x1;
     public const int BIO_FLAGS_SHOULD_RETRY = 0x8;
     public const int BIO_TYPE_SOURCE_SINK = 0x400;
+    public const int CRYPTO_EX_INDEX_SSL_CTX = 1;
     public const int SSL_CTRL_MODE = 33;
     public const int SSL_CTRL_SET_SESS_CACHE_MODE = 44;
     public const int SSL_CTRL_SET_MAX_CERT_LIST = 51;
@@ -36,6 +37,15 @@ internal static unsafe partial class LibSsl
     /// <summary>The library that .NET loads. The functions of libcrypto are found through it.</summary>
     private const string Library = "libssl.so.3";
 
+    [LibraryImport(Library)] public static partial nuint OpenSSL_version_num();
+    [LibraryImport(Library)] public static partial int OPENSSL_sk_num(nint stack);
+    [LibraryImport(Library)] public static partial nint OPENSSL_sk_value(nint stack, int index);
+    [LibraryImport(Library)] public static partial nint d2i_AutoPrivateKey(nint target, byte** position, nint length);
+
+    [LibraryImport(Library)]
+    public static partial int CRYPTO_get_ex_new_index(
+        int objectClass, nint number, nint argument, void* onCreated, void* onCopied, void* onFreed);
+
     [LibraryImport(Library)] public static partial nint BIO_meth_new(int type, byte* name);
     [LibraryImport(Library)] public static partial int BIO_meth_set_read(nint method, void* callback);
     [LibraryImport(Library)] public static partial int BIO_meth_set_write(nint method, void* callback);
@@ -46,10 +56,13 @@ internal static unsafe partial class LibSsl
 
     [LibraryImport(Library)] public static partial void ERR_clear_error();
     [LibraryImport(Library)] public static partial nuint ERR_peek_error();
+    [LibraryImport(Library)] public static partial nuint ERR_peek_last_error();
     [LibraryImport(Library)] public static partial nint ERR_reason_error_string(nuint error);
 
     [LibraryImport(Library)] public static partial nint X509_STORE_CTX_get0_untrusted(nint store);
+    [LibraryImport(Library)] public static partial nint X509_STORE_CTX_get_ex_data(nint store, int index);
     [LibraryImport(Library)] public static partial void X509_STORE_CTX_set_error(nint store, int error);
+    [LibraryImport(Library)] public static partial int SSL_get_ex_data_X509_STORE_CTX_idx();
 
     [LibraryImport(Library)] public static partial nint TLS_server_method();
     [LibraryImport(Library)] public static partial nint SSL_CTX_new(nint method);
@@ -98,14 +111,19 @@ internal static unsafe partial class LibSsl
     [LibraryImport(Library)] public static partial nint SSL_get_current_cipher(SslHandle ssl);
     [LibraryImport(Library)] public static partial ushort SSL_CIPHER_get_protocol_id(nint cipher);
 
-    /// <summary>Describes the first entry of the calling thread's error queue.</summary>
-    public static string DescribeError() =>
-        Marshal.PtrToStringUTF8(ERR_reason_error_string(ERR_peek_error())) ?? "unknown error";
+    // These overloads are for the connections of .NET, which a callback receives as pointers.
+    [LibraryImport(Library)] public static partial nint SSL_ctrl(nint ssl, int command, nint number, byte* text);
+    [LibraryImport(Library)] public static partial void SSL_set_verify(nint ssl, int mode, nint callback);
+
+    /// <summary>Describes an entry of the calling thread's error queue.</summary>
+    public static string DescribeError(nuint error) =>
+        Marshal.PtrToStringUTF8(ERR_reason_error_string(error)) ?? "unknown error";
 
     /// <summary>Checks the result of a function that returns 0 or null for a failure.</summary>
     /// <exception cref="IOException">The function has failed.</exception>
-    public static nint Check(nint result) =>
-        result != 0 ? result : throw new IOException($"OpenSSL rejected the TLS settings: {DescribeError()}.");
+    public static nint Check(nint result) => result != 0
+        ? result
+        : throw new IOException($"OpenSSL rejected the TLS settings: {DescribeError(ERR_peek_error())}.");
 
     /// <summary>An <c>SSL</c> object. A call with a disposed handle throws instead of using freed memory.</summary>
     internal sealed class SslHandle() : SafeHandle(0, ownsHandle: true)

@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using static Clarion.Tls.LibSsl;
 
 namespace Clarion.Tls;
 
@@ -9,7 +9,7 @@ namespace Clarion.Tls;
 public static unsafe class OpenSslKeyPairs
 {
     /// <summary>The context for all checks, which has the default security level. It is never freed.</summary>
-    private static readonly Lazy<nint> Context = new(() => OpenSsl.CreateContext(OpenSsl.GetServerMethod()));
+    private static readonly Lazy<nint> Context = new(() => SSL_CTX_new(TLS_server_method()));
 
     /// <summary>Imports a private key in PEM format. Unlike .NET, OpenSSL also supports Ed25519.</summary>
     /// <exception cref="CryptographicException">The key is invalid.</exception>
@@ -18,11 +18,11 @@ public static unsafe class OpenSslKeyPairs
     {
         ArgumentNullException.ThrowIfNull(pem);
         var encoded = Convert.FromBase64String(pem[PemEncoding.Find(pem).Base64Data]);
-        OpenSsl.ClearErrors();
+        ERR_clear_error();
         fixed (byte* start = encoded)
         {
             var position = start;
-            var key = OpenSsl.DecodePrivateKey(0, &position, encoded.Length);
+            var key = d2i_AutoPrivateKey(0, &position, encoded.Length);
             if (key == 0)
                 throw new CryptographicException(TakeError());
             return new SafeEvpPKeyHandle(key, ownsHandle: true);
@@ -35,17 +35,17 @@ public static unsafe class OpenSslKeyPairs
         IReadOnlyList<X509Certificate2> chain, SafeEvpPKeyHandle key)
     {
         ArgumentNullException.ThrowIfNull(chain);
-        OpenSsl.ClearErrors();
-        var connection = OpenSsl.CreateConnection(Context.Value);
-        if (connection == 0)
+        ERR_clear_error();
+        using var ssl = SSL_new(Context.Value);
+        if (ssl.IsInvalid)
             throw new CryptographicException(TakeError());
         try
         {
-            if (OpenSsl.UseCertificateAndKey(connection, chain[0].Handle, key, 0, replaces: 1) != 1)
+            if (SSL_use_cert_and_key(ssl, chain[0].Handle, key, 0, replaces: 1) != 1)
                 return (0, TakeError());
             for (var i = 1; i < chain.Count; i++)
             {
-                if (OpenSsl.ControlConnection(connection, OpenSsl.SSL_CTRL_CHAIN_CERT, 1, chain[i].Handle) != 1)
+                if (SSL_ctrl(ssl, SSL_CTRL_CHAIN_CERT, 1, chain[i].Handle) != 1)
                     return (i, TakeError());
             }
 
@@ -53,7 +53,6 @@ public static unsafe class OpenSslKeyPairs
         }
         finally
         {
-            OpenSsl.FreeConnection(connection);
             // The handles are plain pointers, which a finalizer would free.
             GC.KeepAlive(chain);
         }
@@ -61,8 +60,8 @@ public static unsafe class OpenSslKeyPairs
 
     private static string TakeError()
     {
-        var reason = Marshal.PtrToStringUTF8(OpenSsl.GetErrorReason(OpenSsl.PeekLastError()));
-        OpenSsl.ClearErrors();
-        return reason ?? "unknown error";
+        var reason = DescribeError(ERR_peek_last_error());
+        ERR_clear_error();
+        return reason;
     }
 }

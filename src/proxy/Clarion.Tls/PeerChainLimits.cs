@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography.X509Certificates;
+using static Clarion.Tls.LibSsl;
 
 namespace Clarion.Tls;
 
@@ -29,20 +30,20 @@ public static unsafe class PeerChainLimits
 
     internal static void Apply(nint context)
     {
-        OpenSsl.ControlContext(context, OpenSsl.SSL_CTRL_SET_MAX_CERT_LIST, MaxChainBytes, 0);
-        OpenSsl.SetChainVerifier(context, &CheckChain, 0);
+        SSL_CTX_ctrl(context, SSL_CTRL_SET_MAX_CERT_LIST, MaxChainBytes, null);
+        SSL_CTX_set_cert_verify_callback(context, (delegate* unmanaged<nint, nint, int>)&CheckChain, 0);
     }
 
     /// <returns>1 to continue the handshake, or 0 to fail it.</returns>
     [UnmanagedCallersOnly]
     private static int CheckChain(nint store, nint argument)
     {
-        if (FindError(OpenSsl.GetPeerCertificates(store), out _) is not { } error)
+        if (FindError(X509_STORE_CTX_get0_untrusted(store), out _) is not { } error)
             return 1;
         OnRejected.Value?.Invoke(error);
-        OpenSsl.SetStoreError(store, OpenSsl.X509_V_ERR_CERT_REJECTED);
+        X509_STORE_CTX_set_error(store, X509_V_ERR_CERT_REJECTED);
         // Without this mode, a TLS client ignores the result.
-        OpenSsl.SetVerifyMode(OpenSsl.GetStoreData(store, OpenSsl.GetConnectionIndex()), OpenSsl.SSL_VERIFY_PEER, 0);
+        SSL_set_verify(X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx()), SSL_VERIFY_PEER, 0);
         return 0;
     }
 
@@ -55,7 +56,7 @@ public static unsafe class PeerChainLimits
     public static string? FindError(nint certificates, out List<byte[]> encoded)
     {
         encoded = [];
-        var count = OpenSsl.GetCount(certificates);
+        var count = OPENSSL_sk_num(certificates);
         if (count > MaxCertificates)
             return $"The peer's chain has {count} certificates. Send at most {MaxCertificates}.";
         try
@@ -64,7 +65,7 @@ public static unsafe class PeerChainLimits
             long constraintBytes = 0;
             for (var i = 0; i < count; i++)
             {
-                using var certificate = new X509Certificate2(OpenSsl.GetItem(certificates, i));
+                using var certificate = new X509Certificate2(OPENSSL_sk_value(certificates, i));
                 if (ChainPolicies.HasExpensiveKey(certificate))
                 {
                     return $"The key of certificate {i + 1} in the peer's chain is too expensive to verify. "

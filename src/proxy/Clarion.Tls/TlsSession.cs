@@ -201,7 +201,8 @@ public sealed class TlsSession(SslFactory factory, TlsServerOptions options, Mem
 
     private IOException Fail()
     {
-        failure = new IOException($"TLS failed: {CallbackError?.Message ?? DescribeError()}", CallbackError);
+        var cause = CallbackError?.Message ?? DescribeError(ERR_peek_error());
+        failure = new IOException($"TLS failed: {cause}", CallbackError);
         // .NET shares the thread's error queue.
         ERR_clear_error();
         return failure;
