@@ -36,7 +36,7 @@ public sealed class HeapTrimmer(TimeProvider time)
 
         if (dueAt is not { } due || now < due || now < allowedAt)
             return false;
-        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+        ManagedHeap.Compact();
         allowedAt = now + MinInterval;
         trimmedCount = partCount;
         dueAt = null;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Clarion.Hosting.Memory;
 using Clarion.Proxy.Transport;
 
 namespace Clarion.Proxy.Capacity.Memory;
@@ -171,7 +172,7 @@ internal sealed class MemoryBudget : IDisposable
             Volatile.Write(ref reductionBytes, garbageLimit.BudgetReductionBytes);
             if (!isDue)
                 return;
-            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+            ManagedHeap.Compact();
             _ = SystemCalls.TrimHeap(0);
         }
     }
