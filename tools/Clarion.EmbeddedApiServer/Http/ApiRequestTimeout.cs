@@ -1,3 +1,4 @@
+using Clarion.Hosting.Loops;
 using Microsoft.AspNetCore.Http;
 
 namespace Clarion.EmbeddedApiServer.Http;
@@ -14,10 +15,9 @@ internal static class ApiRequestTimeout
     public static async Task RunAsync(HttpContext context, TimeProvider time, Func<Task> handler)
     {
         var originalToken = context.RequestAborted;
-        using var timeout = new CancellationTokenSource(
-            TimeSpan.FromSeconds(ApiServerLimits.RequestTimeoutSeconds), time);
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(originalToken, timeout.Token);
-        context.RequestAborted = linked.Token;
+        using var timeout = new TimeoutSource(
+            TimeSpan.FromSeconds(ApiServerLimits.RequestTimeoutSeconds), time, originalToken);
+        context.RequestAborted = timeout.Token;
         try
         {
             await handler();

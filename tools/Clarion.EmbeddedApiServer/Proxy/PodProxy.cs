@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using Clarion.EmbeddedApiServer.Http;
 using Clarion.EmbeddedApiServer.Kinds;
 using Clarion.EmbeddedApiServer.Storage;
+using Clarion.Hosting.Loops;
 using Clarion.Schemas;
 
 namespace Clarion.EmbeddedApiServer.Proxy;
@@ -60,8 +61,7 @@ internal sealed class PodProxy : IDisposable
                 request.Headers.TryAddWithoutValidation(name, values.AsEnumerable());
         }
 
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(apiRequest.RequestAborted);
-        timeout.CancelAfter(RequestTimeout);
+        using var timeout = new TimeoutSource(RequestTimeout, TimeProvider.System, apiRequest.RequestAborted);
         try
         {
             using var response = await client.SendAsync(request, timeout.Token);

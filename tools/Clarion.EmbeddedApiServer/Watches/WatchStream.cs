@@ -1,5 +1,6 @@
 using Clarion.EmbeddedApiServer.Kinds;
 using Clarion.EmbeddedApiServer.Storage;
+using Clarion.Hosting.Loops;
 
 namespace Clarion.EmbeddedApiServer.Watches;
 
@@ -24,11 +25,10 @@ internal sealed class WatchStream(
     /// <summary>Runs until the watch times out, the client disconnects, or the watch's position is compacted.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using var deadline = new CancellationTokenSource(query.Timeout + SlowClientGracePeriod, time);
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
+        using var deadline = new TimeoutSource(query.Timeout + SlowClientGracePeriod, time, cancellationToken);
         try
         {
-            await StreamAsync(linked.Token);
+            await StreamAsync(deadline.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Clarion.Hosting.Loops;
 using Clarion.Lab.Networks;
 using Clarion.Lab.Pages;
 
@@ -43,8 +44,7 @@ internal sealed class BusyConnections : IAsyncDisposable
         {
             for (var i = 0; i < count; i++)
             {
-                using var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-                timeoutSource.CancelAfter(ResponseTimeout);
+                using var timeoutSource = new TimeoutSource(ResponseTimeout, time, cancellationToken);
                 var server = new IPEndPoint(addresses[i % addresses.Count], 80);
                 var connection = await LabHttpClient.ConnectAsync(client, server, "/", timeoutSource.Token);
                 await connection.GetAsync(timeoutSource.Token);

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
+using Clarion.Hosting.Loops;
 using Clarion.Lab.Connections;
 using Clarion.Lab.Display;
 using Clarion.Lab.Nodes;
@@ -150,8 +151,7 @@ internal sealed class LabCommands(RunningLab lab, LabView view, Action stopLab) 
         while (lab.Services.Exists(name));
         var startedAt = Instant.Now(lab.Time);
         await lab.Services.CreateAsync(name, isDualStack: true, cancellationToken);
-        using var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeoutSource.CancelAfter(AllocationTimeout);
+        using var timeoutSource = new TimeoutSource(AllocationTimeout, lab.Time, cancellationToken);
         try
         {
             var addresses = await lab.Services.WaitForAddressesAsync(name, timeoutSource.Token);

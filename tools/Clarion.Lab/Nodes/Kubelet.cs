@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using Clarion.Hosting.Loops;
 using Clarion.Lab.Networks;
 using Clarion.Lab.Objects;
 using Clarion.Lab.Pages;
@@ -106,8 +107,7 @@ internal sealed class Kubelet(LabNode node, Machine control, ClusterApi api, Tim
 
     private async Task<bool> IsReachableAsync(CancellationToken cancellationToken)
     {
-        using var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeoutSource.CancelAfter(ProbeInterval);
+        using var timeoutSource = new TimeoutSource(ProbeInterval, time, cancellationToken);
         try
         {
             var address = IPAddress.Parse(LabAddresses.Node(node.Number));

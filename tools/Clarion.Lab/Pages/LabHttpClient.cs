@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Clarion.Hosting.Loops;
 using Clarion.Lab.Networks;
 
 namespace Clarion.Lab.Pages;
@@ -53,8 +54,7 @@ internal sealed class LabHttpClient : IDisposable
     public static async Task<string?> TryGetAsync(
         Machine client, IPEndPoint server, string target, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        using var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeoutSource.CancelAfter(timeout);
+        using var timeoutSource = new TimeoutSource(timeout, TimeProvider.System, cancellationToken);
         try
         {
             using var connection = await ConnectAsync(client, server, target, timeoutSource.Token);

@@ -1,4 +1,5 @@
 using System.Net;
+using Clarion.Hosting.Loops;
 using Clarion.Lab.Networks;
 using Clarion.Lab.Nodes;
 using Clarion.Lab.Pages;
@@ -35,8 +36,7 @@ internal static class GatewayStep
         var firstNode = lab.Cluster.Nodes[0];
         var lastNode = lab.Cluster.Nodes[^1];
         var proxy = lab.StartGateway(CreateSnapshot(firstNode, lastNode));
-        using var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeoutSource.CancelAfter(WaitTimeout);
+        using var timeoutSource = new TimeoutSource(WaitTimeout, lab.Time, cancellationToken);
         while (await LabHttpClient.TryGetAsync(
             lab.Network.Client, GatewayEndpoint, $"{ShopHost}/", WaitTimeout, timeoutSource.Token) is null)
         {
@@ -82,11 +82,11 @@ internal static class GatewayStep
     {
         using var connection =
             await LabHttpClient.ConnectAsync(lab.Network.Client, GatewayEndpoint, $"{site}/", cancellationToken);
-        using var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var timeoutSource = new TimeoutSource(WaitTimeout, lab.Time, cancellationToken);
         var count = 0;
         for (var i = 0; i < RequestCount; i++)
         {
-            timeoutSource.CancelAfter(WaitTimeout);
+            timeoutSource.Restart(WaitTimeout);
             var response = await connection.GetAsync(timeoutSource.Token)
                 ?? throw new LabException($"a request to {site} did not get a 200 response");
             count += response == node.Name ? 1 : 0;
