@@ -34,7 +34,7 @@ public static class StringFormats
     private const string IpAddressError = "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)";
     private const string CidrError = "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)";
 
-    private static readonly SearchValues<char> LabelCharacters =
+    private static readonly SearchValues<char> PortNameCharacters =
         SearchValues.Create("abcdefghijklmnopqrstuvwxyz0123456789-");
 
     private static readonly SearchValues<char> NameCharacters =
@@ -64,17 +64,17 @@ public static class StringFormats
 
     private static IEnumerable<string> ValidateDnsLabel(string name)
     {
-        if (name.Length > 63)
-            yield return "must be no more than 63 characters";
-        if (!IsDnsLabel(name))
+        if (name.Length > DnsName.MaxLabelLength)
+            yield return $"must be no more than {DnsName.MaxLabelLength} characters";
+        if (!DnsName.HasLabelSyntax(name))
             yield return DnsLabelError;
     }
 
     private static IEnumerable<string> ValidateDnsSubdomain(string name)
     {
-        if (name.Length > 253)
-            yield return "must be no more than 253 characters";
-        if (!name.Split('.').All(IsDnsLabel))
+        if (name.Length > DnsName.MaxLength)
+            yield return $"must be no more than {DnsName.MaxLength} characters";
+        if (!name.Split('.').All(DnsName.HasLabelSyntax))
             yield return DnsSubdomainError;
     }
 
@@ -140,7 +140,7 @@ public static class StringFormats
     {
         if (name.Length > 15)
             yield return "must be no more than 15 characters";
-        if (name.AsSpan().ContainsAnyExcept(LabelCharacters))
+        if (name.AsSpan().ContainsAnyExcept(PortNameCharacters))
             yield return "must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)";
         else if (!name.Any(char.IsAsciiLetter))
             yield return "must contain at least one letter (a-z)";
@@ -169,9 +169,6 @@ public static class StringFormats
         else if (!text.Trim().StartsWith($"{prefix.Network}/", StringComparison.OrdinalIgnoreCase))
             yield return "must not have bits set beyond the prefix length";
     }
-
-    private static bool IsDnsLabel(string text) => text.Length > 0 && text[0] != '-' && text[^1] != '-'
-        && !text.AsSpan().ContainsAnyExcept(LabelCharacters);
 
     private static bool IsName(string text) => text.Length > 0 && char.IsAsciiLetterOrDigit(text[0])
         && char.IsAsciiLetterOrDigit(text[^1]) && !text.AsSpan().ContainsAnyExcept(NameCharacters);

@@ -1,7 +1,6 @@
 using Clarion.Api;
 using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
-using Clarion.Api.Networking;
 using Clarion.Api.Policies;
 using Clarion.Kubernetes.Informers;
 using Clarion.Translation;
@@ -93,7 +92,7 @@ internal sealed class InformerSource : IObjectSource, IDisposable
 
     /// <remarks>The name becomes a part of a URL, and not every API server validates <c>secretName</c>.</remarks>
     public ObjectContent FindOpaqueTlsSecret(ObjectKey key) =>
-        AnnotationSyntax.IsDnsName(key.Name) && AnnotationSyntax.IsDnsName(key.Namespace)
+        DnsName.IsSubdomain(key.Name) && DnsName.IsSubdomain(key.Namespace)
             ? informers.OpaqueTlsSecrets.Find(key)
             : ObjectContent.NotFound;
 

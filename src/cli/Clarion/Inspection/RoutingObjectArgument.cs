@@ -1,5 +1,4 @@
 using Clarion.Api.Meta;
-using Clarion.Schemas;
 
 namespace Clarion.Inspection;
 
@@ -25,7 +24,7 @@ internal sealed record RoutingObjectArgument(string Kind, string? Namespace, str
     public static RoutingObjectArgument? Parse(string text, string? defaultNamespace = null)
     {
         var parts = text.Split('/');
-        if (parts.Length is not (2 or 3) || !parts.Skip(1).All(IsValidName))
+        if (parts.Length is not (2 or 3) || !parts.Skip(1).All(DnsName.IsSubdomain))
             return null;
 
         var kind = Array.Find(KindNames, names => names.Contains(parts[0], StringComparer.OrdinalIgnoreCase))?[0];
@@ -53,6 +52,4 @@ internal sealed record RoutingObjectArgument(string Kind, string? Namespace, str
         metadata.Name == Name && (Namespace is null || metadata.Namespace == Namespace);
 
     public override string ToString() => Namespace is null ? $"{Kind} {Name}" : $"{Kind} {Namespace}/{Name}";
-
-    private static bool IsValidName(string name) => !StringFormats.Validate("dns1123Subdomain", name).Any();
 }

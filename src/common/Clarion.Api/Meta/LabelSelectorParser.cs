@@ -10,16 +10,12 @@ namespace Clarion.Api.Meta;
 public static class LabelSelectorParser
 {
     private const int MaxNameLength = 63;
-    private const int MaxPrefixLength = 253;
 
     private static readonly SearchValues<char> LettersAndDigits =
         SearchValues.Create("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789");
 
     private static readonly SearchValues<char> NameCharacters =
         SearchValues.Create("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.");
-
-    private static readonly SearchValues<char> PrefixCharacters =
-        SearchValues.Create("abcdefghijklmnopqrstuvwxyz0123456789-.");
 
     /// <summary>Returns the selector, or null if any part of it is invalid.</summary>
     public static Selector? ParseOrNull(LabelSelector selector)
@@ -112,8 +108,8 @@ public static class LabelSelectorParser
         && LettersAndDigits.Contains(text[0]) && LettersAndDigits.Contains(text[^1])
         && !text.ContainsAnyExcept(NameCharacters);
 
-    private static bool IsValidPrefix(ReadOnlySpan<char> text) => text.Length is > 0 and <= MaxPrefixLength
-        && text[0] is not ('-' or '.') && text[^1] is not ('-' or '.') && !text.ContainsAnyExcept(PrefixCharacters);
+    private static bool IsValidPrefix(ReadOnlySpan<char> text) =>
+        DnsName.HasValidCharacters(text) && text[0] is not ('-' or '.') && text[^1] is not ('-' or '.');
 }
 
 /// <summary>Describes an invalid part of a label selector.</summary>

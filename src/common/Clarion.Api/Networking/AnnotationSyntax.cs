@@ -9,8 +9,6 @@ public static class AnnotationSyntax
     /// <summary>The limit on the length of a value that is not a list, in characters.</summary>
     public const int MaxValueLength = 2_048;
 
-    private const int MaxDnsNameLength = 253;
-
     public static string[] Split(string list) =>
         list.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
@@ -22,16 +20,7 @@ public static class AnnotationSyntax
         _ => null,
     };
 
-    /// <summary>Returns whether text can be the name of a header, a cookie or a method.</summary>
-    public static bool IsToken(string text) =>
-        text.Length > 0 && text.All(character => char.IsAsciiLetterOrDigit(character) || "-_.~".Contains(character));
-
-    /// <summary>Returns whether text is a lowercase DNS subdomain (RFC 1123), as Kubernetes names are.</summary>
-    public static bool IsDnsName(string text) => text.Length <= MaxDnsNameLength && text.Split('.').All(label =>
-        label is [not '-', ..] and [.., not '-']
-        && label.All(character => character is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '-'));
-
-    public static bool IsHostname(string text) => IsUrlText(text) && IsDnsName(text.ToLowerInvariant());
+    public static bool IsHostname(string text) => IsUrlText(text) && DnsName.IsSubdomain(text.ToLowerInvariant());
 
     /// <summary>Returns whether text can be copied into a request line or a header without escaping.</summary>
     public static bool IsUrlText(string text) =>

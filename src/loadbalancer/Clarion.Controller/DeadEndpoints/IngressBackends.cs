@@ -28,7 +28,7 @@ internal static class IngressBackends
     private static IEnumerable<ObjectKey> GetAnnotationServices(Ingress ingress)
     {
         var ns = ingress.Metadata.Key.Namespace;
-        if (FindAnnotation(ingress, "default-backend") is { } name && AnnotationSyntax.IsDnsName(name))
+        if (FindAnnotation(ingress, "default-backend") is { } name && DnsName.IsSubdomain(name))
             yield return new ObjectKey(ns, name);
         if (FindAnnotation(ingress, "auth-url") is { } text
             && AnnotationSyntax.ParseUrl(text) is { Service: { } service } url

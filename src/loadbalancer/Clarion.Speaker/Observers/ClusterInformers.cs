@@ -19,8 +19,6 @@ internal sealed class ClusterInformers
 
     private const string ExclusionConfigMap = "metallb-excludel2";
 
-    private const int MaxSecretNameLength = 253;
-
     private const string NotHeadless = "!service.kubernetes.io/headless";
 
     /// <summary>Kubernetes supports this field selector since version 1.31.</summary>
@@ -125,9 +123,8 @@ internal sealed class ClusterInformers
     public IReadOnlyList<IInformer> Required { get; }
 
     /// <summary>Returns whether a name has the characters of a DNS subdomain (RFC 1123).</summary>
-    public static bool IsValidSecretName(string name) => name.Length is > 0 and <= MaxSecretNameLength
-        && char.IsAsciiLetterOrDigit(name[0])
-        && name.All(character => char.IsAsciiLetterOrDigit(character) || character is '-' or '.');
+    public static bool IsValidSecretName(string name) =>
+        DnsName.HasValidCharacters(name, ignoreCase: true) && char.IsAsciiLetterOrDigit(name[0]);
 
     /// <summary>
     /// Returns the Secret that a peer references. A name that no Secret can have is never used in a request path.

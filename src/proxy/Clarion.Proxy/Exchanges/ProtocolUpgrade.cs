@@ -158,7 +158,7 @@ internal sealed class ProtocolUpgrade
     private static bool IsPermitted(string protocol)
     {
         var parts = protocol.ToUpperInvariant().Split('/');
-        if (parts.Length > 2 || !parts.All(HeaderRules.IsToken))
+        if (parts.Length > 2 || !parts.All(HttpToken.IsValid))
             return false;
         // Drafts of HTTP/2 have names such as h2c-14.
         var name = parts[0];

@@ -1,6 +1,5 @@
 using Clarion.Routing.Collections;
 using Clarion.Routing.Patterns;
-using Clarion.Routing.Snapshots;
 
 namespace Clarion.Routing.Matching;
 
@@ -69,7 +68,7 @@ internal sealed class HostTable<T>
         if (position < 0)
         {
             // Longer suffixes cannot match. Hashing them all would take quadratic time for a host with many dots.
-            position = Math.Max(host.Length - Tenancy.MaxHostnameLength, 0);
+            position = Math.Max(host.Length - DnsName.MaxLength, 0);
             meter?.TryExamine(host.Length);
             if (exact.Find(host) is { } exactValue)
                 return exactValue;

@@ -11,9 +11,6 @@ namespace Clarion.Routing.Snapshots;
 /// </param>
 public sealed record Tenancy(IReadOnlyDictionary<string, IReadOnlyList<string>>? Domains)
 {
-    /// <summary>The maximum length of a hostname (RFC 1035, section 2.3.4).</summary>
-    internal const int MaxHostnameLength = 253;
-
     /// <summary>The assignments without their asterisks, so that a lookup for a request does not allocate.</summary>
     private readonly Dictionary<string, IReadOnlyList<string>> index =
         Domains?.ToDictionary(entry => entry.Key.TrimStart('*'), entry => entry.Value, StringComparer.OrdinalIgnoreCase)
@@ -59,7 +56,7 @@ public sealed record Tenancy(IReadOnlyDictionary<string, IReadOnlyList<string>>?
         if (lookup.TryGetValue(host, out var namespaces))
             return namespaces;
 
-        for (var start = Math.Max(host.Length - MaxHostnameLength, 0); start < host.Length; start++)
+        for (var start = Math.Max(host.Length - DnsName.MaxLength, 0); start < host.Length; start++)
         {
             if (host[start] == '.' && lookup.TryGetValue(host[start..], out namespaces))
                 return namespaces;

@@ -9,11 +9,6 @@ namespace Clarion.Translation.Backends;
 /// <summary>Validates backends that are given by DNS name, such as ExternalName Services.</summary>
 internal static class ExternalNames
 {
-    /// <summary>The length limits of a DNS name and its labels, in characters (RFC 1035, section 2.3.4).</summary>
-    private const int MaxNameLength = 253;
-
-    private const int MaxLabelLength = 63;
-
     /// <summary>Returns the value of <see cref="GatewayPort.Addresses"/>: the load balancer and cluster IPs.</summary>
     /// <param name="service">The Service that the Gateway or IngressClass owns, or null if it has none.</param>
     internal static IReadOnlyList<string> GetGatewayAddresses(Service? service)
@@ -66,15 +61,11 @@ internal static class ExternalNames
         }
 
         // Notations such as 10.1 or 0x0a000001 are rejected, because parsers disagree about them.
-        var isValid = isAddress ? IpAddress.TryParse(endpoint.Host, out _) : IsDnsName(endpoint.Host);
+        var isValid = isAddress ? IpAddress.TryParse(endpoint.Host, out _) : DnsName.IsResolvable(endpoint.Host);
         return isValid
             ? null
             : RoutingReason.BackendNotFound.ToDiagnostic(
                 $"{source}, which is neither a DNS name nor an IP address.",
                 "Use a fully qualified name such as www.example.com.");
     }
-
-    private static bool IsDnsName(string host) => host.Length <= MaxNameLength && host.Split('.').All(label =>
-        label.Length is > 0 and <= MaxLabelLength
-        && label.All(character => char.IsAsciiLetterOrDigit(character) || character is '-' or '_'));
 }

@@ -28,7 +28,7 @@ internal static class SessionReader
     /// <summary>Returns a violation if the session's name or cookie path is not valid in a header, or null.</summary>
     public static Diagnostic? Validate(SessionRule session)
     {
-        if (!session.Name.All(IsTokenCharacter))
+        if (session.Name.Length > 0 && !HttpToken.IsValid(session.Name))
         {
             return RuleDiagnostics.Create(
                 $"has invalid name {UserText.Quote(session.Name)} in sessionPersistence",
@@ -44,7 +44,4 @@ internal static class SessionReader
 
         return null;
     }
-
-    private static bool IsTokenCharacter(char character) =>
-        character is > ' ' and < '\x7F' && !"\"(),/:;<=>?@[\\]{}".Contains(character);
 }

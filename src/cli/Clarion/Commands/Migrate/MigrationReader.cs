@@ -136,7 +136,7 @@ internal sealed class MigrationReader
 
         return input;
 
-        static bool IsValidName(string? name) => !StringFormats.Validate("dns1123Subdomain", name ?? "").Any();
+        static bool IsValidName(string? name) => DnsName.IsSubdomain(name ?? "");
     }
 
     private async Task<List<SourceResource>> DiscoverResourcesAsync(

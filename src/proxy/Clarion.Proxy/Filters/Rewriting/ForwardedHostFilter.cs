@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Globalization;
 using Clarion.Proxy.Exchanges;
 using Clarion.Routing.Snapshots;
@@ -12,11 +11,6 @@ namespace Clarion.Proxy.Filters.Rewriting;
 /// </remarks>
 internal sealed class ForwardedHostFilter : IFilter
 {
-    private const int MaxHostLength = 253;
-
-    private static readonly SearchValues<char> HostCharacters =
-        SearchValues.Create("abcdefghijklmnopqrstuvwxyz0123456789-.");
-
     public static ForwardedHostFilter? Create(GatewayPort port) =>
         port.TrustsForwardedHost ? new ForwardedHostFilter() : null;
 
@@ -44,8 +38,7 @@ internal sealed class ForwardedHostFilter : IFilter
     {
         var parts = authority.Split(':', 2);
         var host = parts[0].ToLowerInvariant().AsSpan().TrimEnd('.');
-        if (host.Length is 0 or > MaxHostLength || host.ContainsAnyExcept(HostCharacters)
-            || (parts is [_, var port] && !IsPort(port)))
+        if (!DnsName.HasValidCharacters(host) || (parts is [_, var port] && !IsPort(port)))
             return false;
         var table = exchange.Snapshot.FindPort(exchange.Downstream.ProxyPort)!.Value.Table;
         return host.SequenceEqual(exchange.RoutableRequest.Host)

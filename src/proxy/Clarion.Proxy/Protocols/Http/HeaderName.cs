@@ -20,7 +20,7 @@ internal sealed class HeaderName
         Text = text;
         Canonical = CanonicalHeaderName.Create(text);
         Hash = Canonical.GetHashCode(StringComparison.OrdinalIgnoreCase);
-        IsValid = HeaderRules.IsToken(text);
+        IsValid = HttpToken.IsValid(text);
         IsHandledByProxy =
             HeaderRules.IsFramingHeader(Canonical) || Canonical.Equals("Expect", StringComparison.OrdinalIgnoreCase);
         IsAcceptedFromClients = IsValid && HeaderRules.IsEndToEnd(Canonical, HeaderRules.NoConnectionOptions)

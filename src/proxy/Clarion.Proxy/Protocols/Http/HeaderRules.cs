@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Collections.Frozen;
 using Clarion.Api.Gateways;
 using Microsoft.AspNetCore.Http;
@@ -9,10 +8,6 @@ namespace Clarion.Proxy.Protocols.Http;
 /// <summary>The rules for validating, removing and modifying the headers that pass through the proxy.</summary>
 internal static class HeaderRules
 {
-    /// <summary>The characters that are allowed in a header name (RFC 9110, section 5.6.2).</summary>
-    private static readonly SearchValues<char> TokenCharacters = SearchValues.Create(
-        "!#$%&'*+-.^_`|~0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
-
     /// <summary>Hop-by-hop headers, which apply to a single connection (RFC 9110, section 7.6.1).</summary>
     /// <remarks><c>Proxy-Authenticate</c> is forwarded, because a relayed 407 is invalid without it.</remarks>
     private static readonly FrozenSet<string> HopByHop = FrozenSet.Create(
@@ -63,9 +58,6 @@ internal static class HeaderRules
     public static bool IsFramingHeader(string name) =>
         name.Equals("Content-Length", StringComparison.OrdinalIgnoreCase)
         || name.Equals("Transfer-Encoding", StringComparison.OrdinalIgnoreCase);
-
-    /// <summary>Returns whether text is a token (RFC 9110, section 5.6.2).</summary>
-    public static bool IsToken(string text) => text.Length > 0 && !text.AsSpan().ContainsAnyExcept(TokenCharacters);
 
     private static bool IsSetCookie(string name) => name.Equals("Set-Cookie", StringComparison.OrdinalIgnoreCase);
 

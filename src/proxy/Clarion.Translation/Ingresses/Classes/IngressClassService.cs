@@ -173,7 +173,7 @@ public sealed class IngressClassService
         var keys = new List<ObjectKey>();
         foreach (var entry in AnnotationSyntax.Split(FindAnnotation(annotation) ?? "").Distinct())
         {
-            if (entry.Split('/') is [var ns, var name] && new[] { ns, name }.All(AnnotationSyntax.IsDnsName))
+            if (entry.Split('/') is [var ns, var name] && new[] { ns, name }.All(DnsName.IsSubdomain))
             {
                 keys.Add(new ObjectKey(ns, name));
                 continue;
@@ -231,7 +231,7 @@ public sealed class IngressClassService
         {
             if (IpAddress.TryParse(entry, out var address))
                 entries.Add(new LoadBalancerIngress($"{address}"));
-            else if (AnnotationSyntax.IsDnsName(entry) && entry.Any(char.IsAsciiLetter))
+            else if (DnsName.IsSubdomain(entry) && entry.Any(char.IsAsciiLetter))
                 entries.Add(new LoadBalancerIngress(Hostname: entry));
             else
                 errors.Add(CreateAnnotationError(Annotation, $"Replace {UserText.Quote(entry)} with an IP or a name."));

@@ -107,7 +107,7 @@ internal sealed class AnnotationReader(ObjectKey ingress, IReadOnlyDictionary<st
     {
         var text = ReadText(
             name,
-            value => value.Split('/') is { Length: <= 2 } parts && parts.All(AnnotationSyntax.IsDnsName),
+            value => value.Split('/') is { Length: <= 2 } parts && parts.All(DnsName.IsSubdomain),
             "Use the NAME or NAMESPACE/NAME of a Secret.");
         return text?.Split('/') switch
         {

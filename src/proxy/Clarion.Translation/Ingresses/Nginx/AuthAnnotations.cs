@@ -80,7 +80,7 @@ internal static class AuthAnnotations
         var signInParameter = ReadSignInParameter(reader);
         var signInUrl = ReadSignInUrl(reader, signInParameter ?? "rd");
         var headers = reader.ReadList(
-            "auth-response-headers", AnnotationSyntax.IsToken, "Use a comma-separated list of header names.");
+            "auth-response-headers", HttpToken.IsUnreserved, "Use a comma-separated list of header names.");
         return url is null ? null : new NginxExternalAuth(url, signInUrl, headers ?? [], method, signInParameter);
     }
 
@@ -88,7 +88,7 @@ internal static class AuthAnnotations
     {
         const string Name = "auth-signin-redirect-param";
         return reader.Has("auth-signin") && reader.HasValue(Name)
-            ? reader.ReadText(Name, AnnotationSyntax.IsToken, "Use the name of a query parameter, such as next.")
+            ? reader.ReadText(Name, HttpToken.IsUnreserved, "Use the name of a query parameter, such as next.")
             : null;
     }
 

@@ -29,7 +29,7 @@ internal static class BackendAnnotations
             code => code is ['4' or '5', _, _] && code.All(char.IsAsciiDigit),
             "Use a comma-separated list of status codes from 400 to 599.");
         var defaultBackend = reader.ReadText(
-            "default-backend", AnnotationSyntax.IsDnsName, "Use the name of a Service in the Ingress's namespace.");
+            "default-backend", DnsName.IsSubdomain, "Use the name of a Service in the Ingress's namespace.");
         return settings with
         {
             Backend = ReadBackend(reader),
@@ -116,7 +116,7 @@ internal static class BackendAnnotations
                 "session-cookie-domain", value => AnnotationSyntax.IsHostname(value.TrimStart('.')), "Use a domain."),
             maxAge is { } seconds ? TimeSpan.FromSeconds(seconds) : null);
         return new NginxAffinity(
-            reader.ReadText("session-cookie-name", AnnotationSyntax.IsToken, "Use a cookie name.") ?? "INGRESSCOOKIE",
+            reader.ReadText("session-cookie-name", HttpToken.IsUnreserved, "Use a cookie name.") ?? "INGRESSCOOKIE",
             reader.ReadText(
                 "session-cookie-path",
                 value => AnnotationSyntax.IsPath(value) && !value.Contains(';', StringComparison.Ordinal),

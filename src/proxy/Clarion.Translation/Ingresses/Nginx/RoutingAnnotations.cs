@@ -109,7 +109,7 @@ internal static class RoutingAnnotations
     {
         if (reader.ReadBoolean("canary") != true)
             return null;
-        var header = reader.ReadText("canary-by-header", AnnotationSyntax.IsToken, "Use a header name.");
+        var header = reader.ReadText("canary-by-header", HttpToken.IsUnreserved, "Use a header name.");
         string? value = null;
         string? pattern = null;
         if (header is not null)
@@ -123,7 +123,7 @@ internal static class RoutingAnnotations
 
         var cookie = reader.ReadText(
             "canary-by-cookie",
-            name => name.Length <= MaxCookieNameLength && AnnotationSyntax.IsToken(name),
+            name => name.Length <= MaxCookieNameLength && HttpToken.IsUnreserved(name),
             $"Use a cookie name of at most {MaxCookieNameLength} characters.");
         // ingress-nginx raises a smaller total to the default.
         var total = Math.Max(reader.ReadInteger("canary-weight-total", max: MaxWeight) ?? 0, DefaultTotalWeight);
@@ -140,8 +140,8 @@ internal static class RoutingAnnotations
             "cors-allow-origin", IsOrigin, "Use * or a comma-separated list such as https://*.example.com:8443.");
         var allowsAnyOrigin = origins is null || origins.Contains("*");
         var methods = reader.ReadList(
-            "cors-allow-methods", AnnotationSyntax.IsToken, "Use a comma-separated list of methods.");
-        var headers = reader.ReadList("cors-allow-headers", AnnotationSyntax.IsToken, HeadersFix);
+            "cors-allow-methods", HttpToken.IsUnreserved, "Use a comma-separated list of methods.");
+        var headers = reader.ReadList("cors-allow-headers", HttpToken.IsUnreserved, HeadersFix);
         return new HttpCorsFilter(
             allowsAnyOrigin ? ["*"] : origins,
             // ingress-nginx responds with a literal "*", for which browsers reject credentials. The proxy repeats the
@@ -149,7 +149,7 @@ internal static class RoutingAnnotations
             reader.ReadBoolean("cors-allow-credentials") != false && !allowsAnyOrigin,
             methods is { Count: > 0 } ? methods : DefaultCorsMethods,
             headers is { Count: > 0 } ? headers : DefaultCorsHeaders,
-            reader.ReadList("cors-expose-headers", name => name == "*" || AnnotationSyntax.IsToken(name), HeadersFix),
+            reader.ReadList("cors-expose-headers", name => name == "*" || HttpToken.IsUnreserved(name), HeadersFix),
             reader.ReadInteger("cors-max-age") ?? DefaultCorsMaxAgeSeconds);
     }
 

@@ -37,7 +37,7 @@ internal static class SnippetHeaderRules
 
     /// <summary>Returns whether a TrafficPolicy could also change a header.</summary>
     public static bool IsWritable(string name) =>
-        name is [not '-', ..] and { Length: <= MaxNameLength } && AnnotationSyntax.IsToken(name)
+        name is [not '-', ..] and { Length: <= MaxNameLength } && HttpToken.IsUnreserved(name)
         && !RuleValidator.IsConnectionHeader(CanonicalHeaderName.Create(name)) && Normalize(name) != "host";
 
     public static bool IsSetByProxy(string name) => ProxyHeaders.Contains(name);

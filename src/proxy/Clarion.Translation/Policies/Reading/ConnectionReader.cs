@@ -59,7 +59,7 @@ internal static class ConnectionReader
         const string Field = "spec.upstream";
         foreach (var protocol in upstream.AllowedUpgrades ?? [])
         {
-            if (!protocol.Split('/', 2).All(ValueReader.IsToken))
+            if (!protocol.Split('/', 2).All(HttpToken.IsValid))
                 context.RejectValue($"{Field}.allowedUpgrades", protocol, "Use a protocol name such as websocket.");
         }
 
@@ -110,7 +110,7 @@ internal static class ConnectionReader
         const string Field = "spec.upstream.hashBy";
         var source = context.ReadEnum<HashSource>(input.Source, Field);
         var needsName = source is HashSource.Header or HashSource.Cookie or HashSource.QueryParameter;
-        if (needsName ? !ValueReader.IsToken(input.Name ?? "") : input.Name is not null)
+        if (needsName ? !HttpToken.IsValid(input.Name ?? "") : input.Name is not null)
             context.RejectValue(Field, input.Name ?? "", "Set name only for a header, cookie or query parameter.");
         return new HashInput(source, input.Name);
     }

@@ -134,9 +134,8 @@ internal sealed class PolicyContext(string kind, ObjectMeta metadata, TrackedObj
         ReadEntry("ConfigMap", GetKey(reference.Namespace, reference.Name), field, [reference.Key]);
 
     /// <summary>The name becomes part of an API request, so it must be a DNS subdomain (RFC 1123).</summary>
-    private static bool IsObjectName(string name) => name.Length is > 0 and <= 253
-        && char.IsAsciiLetterOrDigit(name[0])
-        && name.All(character => character is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '-' or '.');
+    private static bool IsObjectName(string name) =>
+        DnsName.HasValidCharacters(name) && char.IsAsciiLetterOrDigit(name[0]);
 
     /// <summary>Looks up an object, but only if the owner may reference it.</summary>
     private (ObjectContent Content, Diagnostic? Error) Find(string targetKind, ObjectKey key)

@@ -105,7 +105,7 @@ internal sealed class TransformReader(PolicyContext context)
     }
 
     private static bool IsMediaRange(string text) => text.Split('/') is [var type, var subtype]
-        && ValueReader.IsToken(type) && ValueReader.IsToken(subtype)
+        && HttpToken.IsValid(type) && HttpToken.IsValid(subtype)
         && !type.Contains('*') && (subtype == "*" || !subtype.Contains('*'));
 
     private HttpHeader ReadHeader(PolicyHeader header, string field)

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Globalization;
 using Clarion.Translation.Validation;
 
@@ -10,12 +9,6 @@ namespace Clarion.Translation.Policies.Reading;
 /// </summary>
 internal static class ValueReader
 {
-    /// <summary>The characters of a token (RFC 9110, section 5.6.2).</summary>
-    private static readonly SearchValues<char> TokenCharacters = SearchValues.Create(
-        "!#$%&'*+-.^_`|~0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
-
-    public static bool IsToken(string text) => text.Length > 0 && !text.AsSpan().ContainsAnyExcept(TokenCharacters);
-
     public static bool IsPrintableAscii(string text) => !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
 
     /// <summary>Parses a list of CIDRs. Returns null if the list is null.</summary>
@@ -93,7 +86,7 @@ internal static class ValueReader
     /// <summary>Validates the name of a header that the proxy reads.</summary>
     public static void CheckHeaderName(this PolicyContext context, string? name, string field)
     {
-        if (name is not null && !IsToken(name))
+        if (name is not null && !HttpToken.IsValid(name))
             context.RejectValue(field, RedactHeaderName(name), "Use an HTTP header name such as X-User.");
     }
 

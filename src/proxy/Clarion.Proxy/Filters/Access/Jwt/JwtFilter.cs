@@ -19,7 +19,7 @@ internal sealed class JwtFilter(List<(JwtRule Rule, TokenVerifier Verifier)> pol
     private readonly List<JwtClaimHeader> claims =
     [
         .. policies.SelectMany(policy => policy.Rule.ClaimsToHeaders ?? [])
-            .Where(claim => HeaderRules.IsToken(claim.Header) && HeaderRules.IsAccessibleToAuthServer(claim.Header)),
+            .Where(claim => HttpToken.IsValid(claim.Header) && HeaderRules.IsAccessibleToAuthServer(claim.Header)),
     ];
 
     public static JwtFilter? Create(EffectivePolicy policy, AccessState state, RequestAdmission admission)
