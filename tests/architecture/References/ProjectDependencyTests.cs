@@ -30,8 +30,8 @@ public sealed class ProjectDependencyTests
     public void Proxy_depends_on_neither_the_Kubernetes_client_nor_the_translation() =>
         Assert.Equal(
             [
-                "Clarion.Api", "Clarion.Distribution", "Clarion.Hosting", "Clarion.Primitives", "Clarion.Routing",
-                "Clarion.Tls",
+                "Clarion.Api", "Clarion.Distribution", "Clarion.Hosting", "Clarion.Linux", "Clarion.Primitives",
+                "Clarion.Routing", "Clarion.Tls",
             ],
             GetDependencies("Clarion.Proxy"));
 

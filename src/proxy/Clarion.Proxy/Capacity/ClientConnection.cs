@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Clarion.Linux.Streams;
 using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Telemetry;
 using Clarion.Proxy.Transport;
@@ -273,7 +274,7 @@ internal sealed class ClientConnection
     }
 
     /// <summary>Returns the time since data was last sent or received, which the kernel records.</summary>
-    public TimeSpan GetIdleTime() => TcpTransfer.Read(Socket.Socket).IdleTime;
+    public TimeSpan GetIdleTime() => TcpInfo.Read(Socket.Socket).IdleTime;
 
     /// <summary>Makes the connection share its CPU time with the client's other connections in the namespace.</summary>
     private void UpdateFlow() => Socket.Flow =

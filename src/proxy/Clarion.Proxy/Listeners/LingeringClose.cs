@@ -1,3 +1,4 @@
+using Clarion.Linux.Streams;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Transport;
 using Clarion.Proxy.Transport.Kestrel;
@@ -38,7 +39,7 @@ internal static class LingeringClose
         while (!input.IsCompleted && time.GetElapsedTime(startedAt) < ClientConnections.GracePeriod)
         {
             // The kernel can hold megabytes of the response, for which a slow client needs more than InputTimeout.
-            var transfer = TcpTransfer.Read(socket.Socket);
+            var transfer = TcpInfo.Read(socket.Socket);
             if (transfer.HasUnsentData)
                 lastOutputAt = time.GetTimestamp();
             var isStalled =

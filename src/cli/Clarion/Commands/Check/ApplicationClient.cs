@@ -4,6 +4,7 @@ using Clarion.Checks.Evaluation;
 using Clarion.Checks.Planning;
 using Clarion.Checks.Probes;
 using Clarion.Hosting.Loops;
+using Clarion.Linux.Streams;
 
 namespace Clarion.Commands.Check;
 
@@ -63,7 +64,8 @@ internal sealed class ApplicationClient(TimeProvider time)
         }
 
         var request = ApplicationRequest.Create(
-            target.Protocols[port], target.Address, TcpInfo.Read(socket)?.SendMss ?? EthernetMss, target.Hostname);
+            target.Protocols[port], target.Address, TcpInfo.ReadIfSupported(socket)?.SendMss ?? EthernetMss,
+            target.Hostname);
         try
         {
             await socket.SendAsync(request, timeout.Token);
@@ -75,7 +77,7 @@ internal sealed class ApplicationClient(TimeProvider time)
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            var outcome = TcpInfo.Read(socket)?.UnacknowledgedSegments switch
+            var outcome = TcpInfo.ReadIfSupported(socket)?.UnacknowledgedSegments switch
             {
                 null => RequestOutcome.TimedOut,
                 0 => RequestOutcome.NoResponse,
@@ -106,7 +108,8 @@ internal sealed class ApplicationClient(TimeProvider time)
             length += count;
             if (length == 0)
                 return RequestOutcome.Closed;
-            if (TcpInfo.Read(socket) is { } info && length >= info.SendMss && info.ReceiveMss >= info.SendMss)
+            if (TcpInfo.ReadIfSupported(socket) is { } info
+                && length >= info.SendMss && info.ReceiveMss >= info.SendMss)
                 return RequestOutcome.FullSizeResponse;
             if (count == 0 || length == buffer.Length || !ApplicationRequest.IsBodyMissing(buffer.AsSpan(0, length)))
                 return RequestOutcome.ShortResponse;

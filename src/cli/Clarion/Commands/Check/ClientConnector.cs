@@ -8,6 +8,7 @@ using Clarion.Checks.Evaluation;
 using Clarion.Checks.Planning;
 using Clarion.Checks.Probes;
 using Clarion.Hosting.Loops;
+using Clarion.Linux.Streams;
 using Clarion.Speaker.Probing;
 
 namespace Clarion.Commands.Check;
@@ -134,7 +135,7 @@ internal sealed class ClientConnector(string? clusterLocation, ProxyDetector pro
             return;
         }
 
-        while (TcpInfo.Read(socket) is { IsFinUnacknowledged: true })
+        while (TcpInfo.ReadIfSupported(socket) is { IsFinUnacknowledged: true })
             await Task.Delay(StatePollInterval, time, cancellationToken);
     }
 
@@ -152,7 +153,7 @@ internal sealed class ClientConnector(string? clusterLocation, ProxyDetector pro
                 using var socket = new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
                 await socket.ConnectAsync(endpoint, timeout.Token);
                 hasSynAck = true;
-                if (TcpInfo.Read(socket) is not { } info)
+                if (TcpInfo.ReadIfSupported(socket) is not { } info)
                     continue;
                 packetBytes = Math.Min(
                     packetBytes, info.SendMss + info.OptionBytes + TcpSegment.GetOverhead(target.Address.Family));

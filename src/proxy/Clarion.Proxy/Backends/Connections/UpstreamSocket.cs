@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Clarion.Linux.Streams;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Protocols.Tcp;
 using Clarion.Proxy.Transport;
@@ -32,20 +33,11 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint, Socket socket, Ev
     /// <summary>The <c>TCP_LINGER2</c> socket option (linux/tcp.h).</summary>
     private const int TcpLinger2 = 8;
 
-    /// <summary>The <c>TCP_INFO</c> socket option (linux/tcp.h).</summary>
-    private const int TcpInfo = 11;
-
     /// <summary>The <c>TCP_RTO_MAX_MS</c> socket option (linux/tcp.h), which exists since Linux 6.15.</summary>
     private const int TcpRtoMaxMillis = 44;
 
     /// <summary>The longest interval between retransmissions and between zero window probes.</summary>
     private const int MaxRetransmissionIntervalMillis = 2_000;
-
-    /// <summary>The value of <c>tcpi_state</c> while the SYN has no reply.</summary>
-    private const byte SynSent = 2;
-
-    /// <summary>The offset of <c>tcpi_state</c> in <c>struct tcp_info</c>.</summary>
-    private const int StateOffset = 0;
 
     private static volatile bool supportsRtoMax = true;
 
@@ -63,15 +55,7 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint, Socket socket, Ev
     public bool IsSilent { get; private set; }
 
     /// <summary>Whether the kernel is still waiting for a reply to the SYN.</summary>
-    public bool IsWaitingForSynAck
-    {
-        get
-        {
-            Span<byte> info = stackalloc byte[UnansweredPackets.InfoLength];
-            Socket.GetRawSocketOption((int)SocketOptionLevel.Tcp, TcpInfo, info);
-            return info[StateOffset] == SynSent;
-        }
-    }
+    public bool IsWaitingForSynAck => TcpInfo.Read(Socket).IsWaitingForSynAck;
 
     /// <summary>Sends the SYN. The socket uses the loop of the current client connection, if there is one.</summary>
     /// <exception cref="SocketException">The socket cannot be created, or the endpoint has no route.</exception>
@@ -124,7 +108,8 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint, Socket socket, Ev
         try
         {
             var wasSuspect = isSuspect;
-            isSuspect = SilenceRule.IsSilent(ReadState(), isRemoved, IsStream || endpoint.HasOnlyHttp2WebSockets);
+            var packets = UnansweredPackets.From(TcpInfo.Read(Socket));
+            isSuspect = SilenceRule.IsSilent(packets, isRemoved, IsStream || endpoint.HasOnlyHttp2WebSockets);
             if (isRemoved || wasRemoved)
             {
                 // Setting the option sends a probe immediately if the connection has been idle for that long.
@@ -152,13 +137,6 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint, Socket socket, Ev
     }
 
     protected override void OnReleased() => SilenceMonitor.Remove(this);
-
-    private UnansweredPackets ReadState()
-    {
-        Span<byte> info = stackalloc byte[UnansweredPackets.InfoLength];
-        Socket.GetRawSocketOption((int)SocketOptionLevel.Tcp, TcpInfo, info);
-        return UnansweredPackets.Parse(info);
-    }
 
     private void LimitRetransmissionInterval()
     {
