@@ -75,9 +75,13 @@ internal sealed class ProtectedPathOrder(MergedHost host, IReadOnlyCollection<In
         if (range.Contains(entry.Bounds))
             return true;
 
-        // "/app(/|$)(.*)" matches only a part of "/app", and adds nothing but a catch-all to it.
-        return !catchAll.Location.Path.Expression.IsSimple && entry.Range is { } outer && outer.Contains(range)
-            && range.Start.Length <= outer.Start.Length;
+        if (catchAll.Location.Path.Expression.IsSimple || entry.Range is not { } outer || !outer.Contains(range))
+            return false;
+
+        // "/app(/|$)(.*)" matches only a part of "/app", and adds nothing but a catch-all to it. The same holds for
+        // "/app/(.*)" and the segment prefix "/app/", whose range has lost the final slash.
+        var declaredStart = entry.Location.IsExpression ? outer.Start : entry.Location.Path.Pattern;
+        return range.Start.Length <= declaredStart.Length;
     }
 
     /// <summary>Returns the part of an entry that is within a catch-all, with the catch-all's precedence.</summary>
