@@ -39,7 +39,7 @@ public sealed partial class ThreatModelTests
             from name in TestName().Matches(Text)
             from file in FindDeclaringFiles(name)
             let level = suites.First(suite => file.StartsWith(suite.Folder, StringComparison.Ordinal)).Level
-            where level is not ("basic" or "full")
+            where level is not ("basic" or "split" or "full")
             where !(level == "mixed" && HasFullLevelTrait(file, name.Groups["method"].Value))
             select $"{Page} names the test {name.Value}, which ./test --full does not run. Mark the method with "
                 + $"{FullLevelTrait}, or move it to a suite of the basic or the full level.");

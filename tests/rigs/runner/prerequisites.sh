@@ -5,7 +5,7 @@ uses_external_cluster() { [ -n "${CLARION_KUBECONFIG:-}" ]; }
 
 # Prints the groups of tests/rigs/runner/packages that a suite needs.
 list_package_groups() {
-    [ "${levels[$1]}" != basic ] || return 0
+    ! is_basic_only "$1" || return 0
     case $1 in
     docs | scripts | tooling | bench) ;;
     faults | comparison | platforms) echo "$1" cluster ;;

@@ -126,7 +126,7 @@ summarize() {
     fi
     echo "$total_passed passed, $total_failed failed, $total_skipped skipped"
     if [ "$level" = basic ]; then
-        echo "Left out: linters, chart tests, integration tests and system tests." \
+        echo "Left out: linters, slow tests, and tests that need root or other programs." \
             "Run them with: sudo ./test --full"
     fi
     [ "$total_failed" = 0 ]

@@ -7,10 +7,12 @@ public sealed partial class SuiteSelectionTests
 {
     private const string Unit = "common-unit load-balancer-unit proxy-unit";
     private const string Basic = $"{Unit} architecture simulation smoke";
-    private const string Remainder = "docs scripts tooling common load-balancer proxy cli network e2e";
+    private const string Split = "common load-balancer proxy cli";
+    private const string Remainder = $"docs scripts tooling {Split} network e2e";
 
     [Theory]
-    [InlineData("", Basic)]
+    [InlineData("", $"{Basic} {Split}")]
+    [InlineData("--basic --suite integration", Split)]
     [InlineData("--remainder", Remainder)]
     [InlineData("--full", $"{Basic} {Remainder}")]
     [InlineData("--suite e2e --suite unit", $"{Unit} e2e")]

@@ -7,6 +7,7 @@ using Clarion.Tests.Integration.Kubernetes;
 namespace Clarion.Tests.Integration.Commands;
 
 /// <summary>Runs the commands in docs/operations/cli.md with the real executable and kubectl.</summary>
+[NeedsTools]
 public abstract class CommandLineDocumentTests(ServerFixture api) : IDisposable
 {
     private const string PoolsYaml = """

@@ -6,6 +6,7 @@ using Clarion.Testing.Processes;
 namespace Clarion.Tests.Integration.Deploy;
 
 /// <summary>Tests how deploy/image/build selects libraries. Library names and packages vary by distribution.</summary>
+[NeedsTools]
 public sealed partial class ImageBuildTests : IDisposable
 {
     /// <summary>This executable links zlib and other libraries that Clarion does not link.</summary>

@@ -9,6 +9,7 @@ using Clarion.Testing.Waiting;
 namespace Clarion.Tests.Integration.Deploy;
 
 /// <summary>Tests deploy/install with a real registry and a real API server that has no kubelet.</summary>
+[NeedsTools]
 public sealed class InstallCommandTests : IDisposable
 {
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("clarion-install-");

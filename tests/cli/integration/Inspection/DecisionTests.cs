@@ -34,6 +34,7 @@ public sealed class DecisionTests
     private readonly ManualTime time = new();
 
     [Fact]
+    [Slow]
     public async Task Controller_allocates_the_IPs_that_a_dry_run_predicts()
     {
         var reasons = new HashSet<AllocationReason>();
@@ -45,8 +46,10 @@ public sealed class DecisionTests
                 Assert.Equal(outcome, actual[name]);
             reasons.UnionWith(expected.Values.Select(outcome => outcome.Reason));
         });
-        // The random clusters must cover nearly every reason, or the comparison proves too little.
-        AllocationReason[] uncoveredReasons = [AllocationReason.NotLoadBalancer, AllocationReason.AddressAvoided];
+        // The random clusters must cover nearly every reason, or the comparison proves too little. A dry run never
+        // returns a Service that is left to Cilium.
+        AllocationReason[] uncoveredReasons =
+            [AllocationReason.NotLoadBalancer, AllocationReason.AddressAvoided, AllocationReason.AssignedByCilium];
         Assert.Empty(Enum.GetValues<AllocationReason>().Except([.. reasons, .. uncoveredReasons]));
     }
 
@@ -72,6 +75,7 @@ public sealed class DecisionTests
     }
 
     [Fact]
+    [Slow]
     public async Task Speakers_announce_each_Service_from_the_node_that_a_dry_run_predicts()
     {
         var reasons = new HashSet<PlacementReason>();
@@ -98,6 +102,7 @@ public sealed class DecisionTests
     }
 
     [Fact]
+    [Slow]
     public async Task Speakers_advertise_each_Service_from_the_nodes_that_a_dry_run_predicts()
     {
         var advertisingNodeCounts = new HashSet<int>();

@@ -5,6 +5,7 @@ using Clarion.Hosting.Http;
 using Clarion.Kubernetes.Client;
 using Clarion.Output;
 using Clarion.Speaker.Views;
+using Clarion.Testing.Clocks;
 using Clarion.Testing.Kubernetes;
 using Clarion.Tests.Integration.Kubernetes;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -20,6 +21,9 @@ public sealed class SpeakerQueryTests(EmbeddedApiServerFixture api)
     private const string Address = "127.77.0.1";
     private const int Port = 17472;
 
+    /// <summary>Extends the timeouts of the query and of the token review, which last three seconds.</summary>
+    private static readonly PatientTime Time = new(TimeSpan.FromSeconds(2));
+
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
@@ -27,7 +31,8 @@ public sealed class SpeakerQueryTests(EmbeddedApiServerFixture api)
     {
         var server = await api.GetServerAsync();
         var ns = await CreateSpeakerObjectsAsync(server);
-        await using var client = await api.CreateClientAsync();
+        await using var client = KubernetesClient.Connect(
+            server.CreateConfiguration(), Time, NullLoggerFactory.Instance);
         using var stopSource = new CancellationTokenSource();
         var serverTask = RunViewServerAsync(client, ns, stopSource.Token);
 
@@ -97,7 +102,8 @@ public sealed class SpeakerQueryTests(EmbeddedApiServerFixture api)
     private static async Task<JsonNode> RunNodesCommandAsync(TestServer server, string ns)
     {
         using var kubeconfig = TemporaryKubeconfig.Create(server);
-        var run = await CliRun.RunAsync($"nodes -o json --clarion-namespace {ns} --kubeconfig {kubeconfig.Path}");
+        var run = await CliRun.RunAsync(
+            ["nodes", "-o", "json", "--clarion-namespace", ns, "--kubeconfig", kubeconfig.Path], time: Time);
         return JsonNode.Parse(run.Output)!;
     }
 

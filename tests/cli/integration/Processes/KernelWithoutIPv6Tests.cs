@@ -16,6 +16,7 @@ namespace Clarion.Tests.Integration.Processes;
 /// Starts the Gateway components with a seccomp filter that fails <c>socket(AF_INET6)</c> with EAFNOSUPPORT, like a
 /// kernel with the boot option <c>ipv6.disable=1</c>.
 /// </summary>
+[NeedsTools]
 public sealed class KernelWithoutIPv6Tests(EmbeddedApiServerFixture api) : IDisposable
 {
     /// <summary>Installs the filter and runs its arguments. See seccomp(2).</summary>

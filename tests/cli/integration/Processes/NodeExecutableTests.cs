@@ -4,6 +4,7 @@ using Clarion.Testing.Sources;
 namespace Clarion.Tests.Integration.Processes;
 
 /// <summary>Verifies which command lines <c>clarion</c> passes on to <c>clarion-node</c>.</summary>
+[NeedsTools]
 public sealed class NodeExecutableTests : IAsyncLifetime
 {
     private readonly string folder = Directory.CreateTempSubdirectory("clarion-executables-").FullName;

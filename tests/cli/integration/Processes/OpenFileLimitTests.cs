@@ -16,6 +16,7 @@ namespace Clarion.Tests.Integration.Processes;
 /// Starts components with a soft limit of 1,024 open files. The JIT runtime raises that limit by itself, so these tests
 /// detect a regression only if <c>CLARION_EXECUTABLE</c> selects a native build.
 /// </summary>
+[NeedsTools]
 public sealed class OpenFileLimitTests(EmbeddedApiServerFixture api) : IDisposable
 {
     private readonly List<ClientWebSocket> sockets = [];

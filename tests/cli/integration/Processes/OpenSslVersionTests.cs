@@ -15,6 +15,7 @@ namespace Clarion.Tests.Integration.Processes;
 /// Runs the proxy with the machine's OpenSSL and with the released image's version, which must behave alike. The
 /// clients and the backends are the <c>openssl</c> command.
 /// </summary>
+[NeedsTools]
 public sealed class OpenSslVersionTests : IAsyncDisposable
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);

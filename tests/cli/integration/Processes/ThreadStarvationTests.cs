@@ -14,6 +14,7 @@ namespace Clarion.Tests.Integration.Processes;
 /// Tests that an endless stream of input does not keep the socket thread from other clients. The proxy process has a
 /// single socket thread, so every request competes with the flood.
 /// </summary>
+[NeedsTools]
 public sealed class ThreadStarvationTests
 {
     private const string Request = "GET / HTTP/1.1\r\nHost: noisy\r\n\r\n";

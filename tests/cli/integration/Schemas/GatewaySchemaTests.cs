@@ -5,6 +5,7 @@ using Clarion.Tests.Integration.Kubernetes;
 
 namespace Clarion.Tests.Integration.Schemas;
 
+[NeedsTools]
 public sealed class GatewaySchemaTests
 {
     private static readonly Lazy<Dictionary<(string ApiVersion, string Plural), SchemaNode>> ExperimentalSchemas =

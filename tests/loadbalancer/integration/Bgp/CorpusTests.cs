@@ -8,6 +8,7 @@ namespace Clarion.Tests.Integration.Bgp;
 /// Tests the parsers against captured and corrupted messages. Invalid input must produce an error value, never an
 /// exception.
 /// </summary>
+[NeedsTools]
 public sealed class CorpusTests
 {
     [Fact]

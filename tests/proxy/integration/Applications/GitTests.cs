@@ -2,11 +2,13 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 using Clarion.Testing.Processes;
+using Clarion.Testing.Sources;
 using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Tests.Integration.Proxy.Applications;
 
 /// <summary>Runs git against <c>git http-backend</c>, with git's smart HTTP protocol.</summary>
+[NeedsTools]
 public sealed class GitTests : ApplicationTest
 {
     private long? pushLength;
@@ -48,7 +50,7 @@ public sealed class GitTests : ApplicationTest
         var request = context.Request;
         if (request.Path == "/server.git/git-receive-pack")
             pushLength = request.ContentLength;
-        using var process = Process.Start(new ProcessStartInfo("git", "http-backend")
+        using var process = Process.Start(new ProcessStartInfo(TestTools.GetProgram("git"), "http-backend")
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,

@@ -16,6 +16,7 @@ using Microsoft.AspNetCore.Http;
 namespace Clarion.Tests.Integration.Proxy.Applications;
 
 /// <summary>Runs the real oauth2-proxy with the tutorial's arguments and the routes of external-auth.md.</summary>
+[NeedsTools]
 public sealed class OAuth2ProxyTests : ProxyTest
 {
     private const string Host = "app.company-a.example";

@@ -5,6 +5,7 @@ using Clarion.Testing.Sources;
 namespace Clarion.Tests.Integration.Proxy.Applications;
 
 /// <summary>Runs python-socketio as the client and the server.</summary>
+[NeedsTools]
 public sealed class SocketIoTests : ApplicationTest
 {
     private const string ServerScript = """

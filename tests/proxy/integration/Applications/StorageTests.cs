@@ -5,6 +5,7 @@ using Clarion.Testing.Sources;
 namespace Clarion.Tests.Integration.Proxy.Applications;
 
 /// <summary>Runs rclone as the client and the server for S3 and WebDAV.</summary>
+[NeedsTools]
 public sealed class StorageTests : ApplicationTest
 {
     private static readonly string[] UnusualNames =

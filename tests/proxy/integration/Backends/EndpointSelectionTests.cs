@@ -115,6 +115,7 @@ public sealed class EndpointSelectionTests : ProxyTest
     }
 
     [Theory]
+    [Slow]
     [InlineData(HashSource.ClientIP)]
     [InlineData(HashSource.Host)]
     [InlineData(HashSource.Path)]

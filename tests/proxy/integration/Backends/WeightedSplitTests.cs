@@ -8,6 +8,7 @@ using Microsoft.AspNetCore.Http;
 namespace Clarion.Tests.Integration.Proxy.Backends;
 
 /// <summary>Tests that a weighted split spreads each backend's share over all of its endpoints.</summary>
+[Slow]
 public sealed class WeightedSplitTests : ManualTimeProxyTest
 {
     private const int EndpointsPerBackend = 5;

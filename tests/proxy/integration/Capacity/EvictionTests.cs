@@ -42,6 +42,7 @@ public sealed class EvictionTests : ProxyTest
     }
 
     [Theory]
+    [Slow]
     [InlineData("WebSocket")]
     [InlineData("TLSRoute")]
     public async Task Handshake_storm_does_not_evict_established_connections(string kind)
@@ -61,6 +62,7 @@ public sealed class EvictionTests : ProxyTest
     }
 
     [Theory]
+    [Slow]
     [InlineData("WebSocket", false)]
     [InlineData("TLSRoute", false)]
     [InlineData("WebSocket", true)]

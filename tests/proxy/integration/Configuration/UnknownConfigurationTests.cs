@@ -55,6 +55,7 @@ public sealed class UnknownConfigurationTests : ProxyTest
     }
 
     [Theory]
+    [Slow]
     [InlineData(PartKind.Route, PortProtocol.Http)]
     [InlineData(PartKind.Route, PortProtocol.Tcp)]
     [InlineData(PartKind.Host, PortProtocol.Http)]
@@ -145,6 +146,7 @@ public sealed class UnknownConfigurationTests : ProxyTest
     }
 
     [Fact]
+    [Slow]
     public async Task Damaged_file_never_crashes_the_proxy()
     {
         var message = CreateMessage(CreateParts());

@@ -58,6 +58,7 @@ public abstract class CredentialRotationTests(ServerFixture api) : IAsyncLifetim
     }
 
     [Fact]
+    [Slow]
     public async Task Proxy_with_outdated_files_reaches_every_replica_throughout_the_rotation_of_the_CA()
     {
         var signature = await SignAsync(replicas[0]);

@@ -17,6 +17,7 @@ public sealed class StalledUploadTests : ProxyTest
     /// The length of the other upload. 60 MB is more than the rest of the connection's flow-control window.
     /// </param>
     [Theory]
+    [Slow]
     [InlineData(2, 1_000_000)]
     [InlineData(99, 60_000_000)]
     public async Task Stalled_uploads_do_not_block_another_upload_on_the_same_connection(int count, int length)

@@ -205,6 +205,7 @@ public sealed class ProxyTests : ManualTimeProxyTest
     }
 
     [Fact]
+    [Slow]
     public async Task Requests_are_split_by_backend_weight()
     {
         await ServeAsync(

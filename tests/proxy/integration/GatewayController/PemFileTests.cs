@@ -23,6 +23,7 @@ public sealed class PemFileTests : AnnotationTest
     }
 
     [Theory]
+    [NeedsTools]
     [InlineData("byte order marks")]
     [InlineData("CRLF")]
     [InlineData("no line break between blocks")]
@@ -151,6 +152,7 @@ public sealed class PemFileTests : AnnotationTest
     }
 
     [Theory]
+    [NeedsTools]
     [InlineData("ed25519", "pkey", "ed25519")]
     [InlineData("rsa:2048", "pkey -traditional", "rsa")]
     [InlineData("ec -pkeyopt ec_paramgen_curve:P-384", "ec", "ecdsa")]
@@ -167,6 +169,7 @@ public sealed class PemFileTests : AnnotationTest
     }
 
     [Theory]
+    [NeedsTools]
     [InlineData("rsa:2048", "pkey -aes256 -passout pass:word", "tls.key is encrypted")]
     [InlineData("rsa:2048", "pkey -traditional -aes256 -passout pass:word", "tls.key is encrypted")]
     [InlineData("rsa:1024", "pkey", "certificate 1 in tls.crt has an RSA key of only 1024 bits")]
@@ -194,6 +197,7 @@ public sealed class PemFileTests : AnnotationTest
 
     /// <summary>The result depends on the version of OpenSSL and on its security level.</summary>
     [Theory]
+    [NeedsTools]
     [InlineData("sha1")]
     [InlineData("md5")]
     public async Task Chain_with_a_weak_signature_is_either_served_or_reported(string digest)
@@ -210,6 +214,7 @@ public sealed class PemFileTests : AnnotationTest
     }
 
     [Fact]
+    [NeedsTools]
     public async Task Ed25519_certificate_for_a_backend_is_reported()
     {
         var client = await CreateAsync("ed25519", "pkey");

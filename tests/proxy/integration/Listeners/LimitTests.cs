@@ -10,6 +10,12 @@ public sealed class LimitTests : ProxyTest
     private const string PostHeaders = "POST / HTTP/1.1\r\nHost: a\r\nConnection: close\r\nx-action: later\r\n";
     private const string ChunkedBody = "Transfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n2\r\nde\r\n0\r\n\r\n";
 
+    /// <summary>One test waits for the real timeout for a client's first bytes.</summary>
+    public LimitTests()
+        : base(TimeProvider.System)
+    {
+    }
+
     [Theory]
     [InlineData(null, "pod", "Content-Length: 4\r\n\r\nabcd", 200)]
     [InlineData(null, "pod", "Content-Length: 5\r\n\r\nabcde", 413)]
@@ -43,6 +49,7 @@ public sealed class LimitTests : ProxyTest
     }
 
     [Fact]
+    [Slow]
     public async Task Slow_clients_neither_block_other_clients_nor_exhaust_memory()
     {
         const int ChunkLength = 64 * 1024;

@@ -11,6 +11,7 @@ public sealed class CanonicalRequestTests : ProxyTest
     private const string Rejected = "400";
 
     [Theory]
+    [Slow]
     [InlineData("Exact")]
     [InlineData("PathPrefix")]
     [InlineData("StringPrefix")]

@@ -183,6 +183,7 @@ public sealed class HostileClientTests : ProxyTest
     /// workaround, it never finished about one in eight of the connections that it closed.
     /// </summary>
     [Fact]
+    [Slow]
     public async Task Connections_that_reset_streams_rapidly_do_not_delay_the_shutdown()
     {
         await ServeAsync(CreateRule());
@@ -195,6 +196,7 @@ public sealed class HostileClientTests : ProxyTest
 
     /// <summary>The resets follow in a later read, so each request has already started.</summary>
     [Theory]
+    [Slow]
     [InlineData(0, false)]
     [InlineData(10, true)]
     public async Task Connection_is_closed_only_if_it_resets_most_of_its_streams(int completedPerBatch, bool staysOpen)

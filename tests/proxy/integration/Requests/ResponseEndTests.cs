@@ -11,6 +11,7 @@ public sealed class ResponseEndTests
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Theory]
+    [Slow]
     [InlineData(UpstreamProtocol.Http1, false, "PUT")]
     [InlineData(UpstreamProtocol.Http1, true, "PUT")]
     [InlineData(UpstreamProtocol.Http1, false, "HEAD")]

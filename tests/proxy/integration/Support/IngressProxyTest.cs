@@ -9,6 +9,7 @@ using Clarion.Proxy;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Distribution;
+using Clarion.Testing.Clocks;
 using Clarion.Testing.Network;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -28,11 +29,11 @@ public abstract class IngressProxyTest : IAsyncLifetime
     private readonly SnapshotAssembler assembler = new();
     private readonly ProxyServer proxy;
 
-    /// <param name="time">The proxy's clock, or null for the system's clock.</param>
+    /// <param name="time">The proxy's clock, or null for <see cref="PatientTime.ForProxy"/>.</param>
     protected IngressProxyTest(TimeProvider? time = null)
     {
-        proxy = new ProxyServer(
-            Logs, Statistics, time ?? TimeProvider.System, TestAccessLog.Create(Logs), ProxyLimits.CreateForProcess());
+        time ??= PatientTime.ForProxy;
+        proxy = new ProxyServer(Logs, Statistics, time, TestAccessLog.Create(Logs), ProxyLimits.CreateForProcess());
         Cluster.FindProxyPort = (_, port) => port == 80 ? httpPort : httpsPort;
     }
 

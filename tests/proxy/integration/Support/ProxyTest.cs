@@ -8,6 +8,7 @@ using Clarion.Proxy.Filters.Access;
 using Clarion.Proxy.Telemetry;
 using Clarion.Proxy.Transport;
 using Clarion.Routing.Snapshots;
+using Clarion.Testing.Clocks;
 using Clarion.Testing.Network;
 
 namespace Clarion.Tests.Integration.Proxy.Support;
@@ -19,7 +20,7 @@ public abstract class ProxyTest : IAsyncLifetime
     /// <param name="memoryBytes">The memory budget, or <c>null</c> for the default. Requests get a quarter.</param>
     /// <param name="statisticsFile">A file that replaces the <c>memory.stat</c> of the cgroup.</param>
     protected ProxyTest(int? maxConnections = null, long? memoryBytes = null, string? statisticsFile = null)
-        : this(TimeProvider.System, null, maxConnections, memoryBytes, statisticsFile: statisticsFile)
+        : this(PatientTime.ForProxy, null, maxConnections, memoryBytes, statisticsFile: statisticsFile)
     {
     }
 

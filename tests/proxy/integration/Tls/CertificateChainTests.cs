@@ -4,6 +4,7 @@ using Clarion.Testing.Sources;
 
 namespace Clarion.Tests.Integration.Proxy.Tls;
 
+[NeedsTools]
 public sealed class CertificateChainTests : TlsProxyTest
 {
     /// <summary>An operator who adds a missing intermediate certificate keeps the first certificate.</summary>

@@ -23,6 +23,7 @@ public sealed class PeerChainLimitTests : TlsProxyTest
 #pragma warning restore CA5398
 
     [Theory]
+    [Slow]
     [InlineData("10 certificates", "200")]
     [InlineData("11 certificates", Closed)]
     [InlineData("30 KB", "200")]
@@ -41,6 +42,7 @@ public sealed class PeerChainLimitTests : TlsProxyTest
     }
 
     [Theory]
+    [Slow]
     [InlineData("10 certificates", null)]
     [InlineData("11 certificates", "has 11 certificates")]
     [InlineData("33 KB", "excessive message size")]

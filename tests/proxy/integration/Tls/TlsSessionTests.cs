@@ -7,6 +7,7 @@ using Clarion.Tls;
 namespace Clarion.Tests.Integration.Proxy.Tls;
 
 /// <summary>Tests resumption and the messages after a handshake, with <c>openssl s_client</c> as the client.</summary>
+[NeedsTools]
 public sealed class TlsSessionTests : ProxyTest
 {
     private const string Request = "GET / HTTP/1.1\r\nHost: 0.example\r\nConnection: close\r\n\r\n";

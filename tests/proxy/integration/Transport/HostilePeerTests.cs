@@ -22,6 +22,7 @@ public sealed class HostilePeerTests : ProxyTest
         [PortProtocol.Http, PortProtocol.Tls], [Tampering.HalfClose, Tampering.Close, Tampering.Reset]);
 
     [Theory]
+    [Slow]
     [MemberData(nameof(Interruptions))]
     [InlineData(PortProtocol.Tls, Tampering.Corrupt)]
     public async Task Client_that_fails_at_any_byte_completes_no_other_request_and_leaves_nothing_behind(
@@ -47,6 +48,7 @@ public sealed class HostilePeerTests : ProxyTest
     }
 
     [Theory]
+    [Slow]
     [InlineData(PortProtocol.Http)]
     [InlineData(PortProtocol.Tls)]
     public async Task Request_can_be_split_at_any_byte(PortProtocol protocol)
@@ -60,6 +62,7 @@ public sealed class HostilePeerTests : ProxyTest
     }
 
     [Theory]
+    [Slow]
     [InlineData("Content-Length: 10\r\n\r\n0123456789")]
     [InlineData("Transfer-Encoding: chunked\r\n\r\na\r\n0123456789\r\n0\r\n\r\n")]
     public async Task Endpoint_that_fails_at_any_byte_never_causes_a_complete_response(string rest)

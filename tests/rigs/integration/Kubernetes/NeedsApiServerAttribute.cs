@@ -1,4 +1,4 @@
-using Xunit.v3;
+using Clarion.Tests.Integration.Levels;
 
 namespace Clarion.Tests.Integration.Kubernetes;
 
@@ -6,7 +6,8 @@ namespace Clarion.Tests.Integration.Kubernetes;
 /// Marks tests that start a real kube-apiserver. <c>./test --all</c> repeats them on other Kubernetes versions.
 /// </summary>
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]
-internal sealed class NeedsApiServerAttribute : Attribute, ITraitAttribute
+internal sealed class NeedsApiServerAttribute : FullLevelAttribute
 {
-    public IReadOnlyCollection<KeyValuePair<string, string>> GetTraits() => [new("needs", "kube-apiserver")];
+    public override IReadOnlyCollection<KeyValuePair<string, string>> GetTraits() =>
+        [.. base.GetTraits(), new("needs", "kube-apiserver")];
 }

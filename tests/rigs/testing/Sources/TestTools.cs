@@ -10,12 +10,16 @@ public static class TestTools
         ? Path.GetFullPath(path)
         : Path.Combine(SourceTree.Root, "artifacts", "tools", "default");
 
+    /// <summary>Occurs when a test requests an item, with the item's name. A handler can throw to reject it.</summary>
+    public static event Action<string>? Requested;
+
     private static string? InheritedSearchPath => Environment.GetEnvironmentVariable("PATH");
 
     /// <summary>Returns the path of an item that <c>tests/rigs/runner/install</c> downloads.</summary>
     /// <param name="name">The name of the item, such as <c>helm</c> or <c>gateway-api/standard.yaml</c>.</param>
     public static string GetPath(string name)
     {
+        Requested?.Invoke(name);
         var path = Path.Combine(Folder, name);
         return Path.Exists(path)
             ? path
@@ -32,16 +36,28 @@ public static class TestTools
     }
 
     /// <summary>Returns the path of a program that comes from a package of the distribution.</summary>
-    public static string GetProgram(string name) =>
-        $"{InheritedSearchPath}:/usr/sbin:/sbin".Split(':').Select(folder => Path.Combine(folder, name))
-            .FirstOrDefault(File.Exists)
-        ?? throw new MissingPrerequisiteException(
-            $"{name} is missing. On Debian or Ubuntu, install it with sudo tests/rigs/runner/packages.");
+    public static string GetProgram(string name)
+    {
+        Requested?.Invoke(name);
+        var folders = $"{InheritedSearchPath}:/usr/sbin:/sbin".Split(':');
+        return folders.Select(folder => Path.Combine(folder, name)).FirstOrDefault(File.Exists)
+            ?? throw new MissingPrerequisiteException(
+                $"{name} is missing. On Debian or Ubuntu, install it with sudo tests/rigs/runner/packages.");
+    }
 
     /// <summary>Declares the programs of the distribution that a script runs by name.</summary>
     public static void RequirePrograms(params string[] names)
     {
         foreach (var name in names)
             _ = GetProgram(name);
+    }
+
+    /// <summary>Declares that a test needs root.</summary>
+    /// <param name="purpose">What needs root, such as <c>raw sockets</c>.</param>
+    public static void RequireRoot(string purpose)
+    {
+        Requested?.Invoke("root");
+        if (!Environment.IsPrivilegedProcess)
+            throw new MissingPrerequisiteException($"The test needs root for {purpose}. Run the tests with sudo.");
     }
 }

@@ -36,6 +36,7 @@ public sealed class CredentialTests : IngressProxyTest
     private readonly List<string> objects = [.. File.ReadAllText(GetPath("objects.yaml")).Split("---\n")];
 
     [Fact]
+    [Slow]
     public async Task No_output_contains_a_credential()
     {
         var events = await RunProxyAsync();

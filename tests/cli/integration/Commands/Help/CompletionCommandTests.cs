@@ -43,6 +43,7 @@ public sealed class CompletionCommandTests
     }
 
     [Fact]
+    [NeedsTools]
     public async Task Completion_script_works_in_bash()
     {
         var script = (await CliRun.RunAsync(["completion", "bash"])).Output;

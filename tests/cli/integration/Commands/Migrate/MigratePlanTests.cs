@@ -116,6 +116,7 @@ public sealed class MigratePlanTests : IDisposable
     }
 
     [Fact]
+    [NeedsTools]
     public async Task Helm_accepts_the_values_file_and_the_manifest_is_valid()
     {
         var helm = TestTools.GetPath("helm");

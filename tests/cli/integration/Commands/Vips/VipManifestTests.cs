@@ -43,6 +43,7 @@ public sealed class VipManifestTests
     }
 
     [Fact]
+    [NeedsTools]
     public async Task Systemd_accepts_the_unit_without_warnings()
     {
         TestTools.RequirePrograms("systemd-analyze");

@@ -12,6 +12,7 @@ namespace Clarion.Tests.Integration.Processes.Stalls;
 /// </summary>
 [CollectionDefinition(nameof(StallTests), DisableParallelization = true)]
 [Collection(nameof(StallTests))]
+[NeedsTools]
 public sealed class StallTests
 {
     /// <summary>The number of steps in which the clients arrive. The bystander sends requests after each one.</summary>

@@ -7,6 +7,7 @@ using Clarion.Tests.Integration.Speaker.Support;
 namespace Clarion.Tests.Integration.Shared.Output;
 
 /// <summary>Verifies how the clarion binary handles closed pipes, full disks and shared output files.</summary>
+[NeedsTools]
 public sealed class OutputTests(EmbeddedApiServerFixture api) : IDisposable
 {
     private readonly string folder = Directory.CreateTempSubdirectory("clarion-output-").FullName;

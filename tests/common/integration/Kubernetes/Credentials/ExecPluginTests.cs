@@ -9,6 +9,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Clarion.Tests.Integration.Kubernetes.Credentials;
 
 /// <summary>Verifies kubeconfig exec credential plugins against a real kube-apiserver.</summary>
+[NeedsApiServer]
 public sealed class ExecPluginTests(ApiServerFixture api) : IAsyncLifetime
 {
     private const string NonInteractive = "interactiveMode: Never";

@@ -81,6 +81,7 @@ public abstract class LeaderElectionTests(ServerFixture api) : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task Leader_stops_before_another_starts_when_it_cannot_reach_the_server()
     {
         // These values tolerate a stall of five seconds, both before the outage and when the first leader stops.

@@ -9,6 +9,7 @@ namespace Clarion.Tests.Integration.Kubernetes.Yaml;
 public sealed class YamlFileTests
 {
     [Theory]
+    [NeedsTools]
     [InlineData("{a: &k b, *k : c}")]
     [InlineData("\n  a: &k b\n  *k: c")]
     [InlineData("{&k a: b, c: *k}")]

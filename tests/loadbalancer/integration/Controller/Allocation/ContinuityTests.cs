@@ -94,7 +94,7 @@ public abstract class ContinuityTests(ServerFixture api)
         await using var harness = await ControllerHarness.CreateAsync(api);
         await harness.CreatePoolAsync("first", "10.89.0.0/24");
         await harness.CreatePoolAsync("second", "10.90.0.0/24");
-        harness.StartController();
+        harness.StartController(orphanGracePeriod: TimeSpan.FromHours(1));
         await harness.CreateServiceAsync("web");
         var before = await harness.WaitForIpsAsync("web", "10.89.0.0");
 

@@ -9,6 +9,7 @@ using Clarion.Speaker.Gossip;
 namespace Clarion.Tests.Integration.Speaker.Gossip;
 
 /// <summary>Tests the metrics and the peer view that report on pings and gossip.</summary>
+[NeedsTools]
 public sealed class GossipMetricsTests : IDisposable
 {
     private readonly LoopbackSpeakers speakers = new(3);

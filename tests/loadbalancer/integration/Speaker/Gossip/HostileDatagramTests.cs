@@ -9,6 +9,7 @@ namespace Clarion.Tests.Integration.Speaker.Gossip;
 /// <summary>
 /// Tests that invalid datagrams on the gossip port are counted, are logged at most once, and change no state.
 /// </summary>
+[NeedsTools]
 public sealed class HostileDatagramTests : IDisposable
 {
     private const int FirstGossipEventId = 1320;

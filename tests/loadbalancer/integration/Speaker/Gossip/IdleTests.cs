@@ -1,6 +1,7 @@
 namespace Clarion.Tests.Integration.Speaker.Gossip;
 
 /// <summary>Tests the gossip loop in the steady state.</summary>
+[NeedsTools]
 public sealed class IdleTests
 {
     [Fact]

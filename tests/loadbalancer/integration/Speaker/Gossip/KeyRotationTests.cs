@@ -7,6 +7,7 @@ using Clarion.Primitives;
 namespace Clarion.Tests.Integration.Speaker.Gossip;
 
 /// <summary>Tests that the gossip loop reports the removal of a key to the protocol.</summary>
+[NeedsTools]
 public sealed class KeyRotationTests
 {
     [Fact]

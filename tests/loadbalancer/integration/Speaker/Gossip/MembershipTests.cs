@@ -28,6 +28,7 @@ public abstract class MembershipTests(ServerFixture api)
     }
 
     [Fact]
+    [Slow]
     public async Task Speaker_loses_its_IPs_after_15_seconds_of_not_being_Ready()
     {
         await using var cluster = await StartAsync();

@@ -10,6 +10,7 @@ using Clarion.Speaker;
 using Clarion.Testing.Clocks;
 using Clarion.Testing.Logging;
 using Clarion.Testing.Network;
+using Clarion.Testing.Sources;
 
 namespace Clarion.Tests.Integration.Speaker.Support;
 
@@ -73,7 +74,7 @@ internal sealed class LoopbackSpeakers : IDisposable
     /// <summary>Starts the speakers and gives each an address. Skips the test if they cannot send pings.</summary>
     public void Start()
     {
-        Assert.SkipUnless(Environment.IsPrivilegedProcess, "Pings need root for raw sockets. Run the tests with sudo.");
+        TestTools.RequireRoot("the raw sockets of pings");
         Run(seconds: 5);
         for (var i = 0; i < Loops.Count; i++)
             Inputs[i].Enqueue(new MembershipInput.ClaimAddresses([new IpAddress(IpFamily.IPv4, (UInt128)(100 + i))]));

@@ -5,6 +5,7 @@ using Clarion.Testing.Processes;
 namespace Clarion.Tests.Integration.Proxy.Backends.Connections;
 
 /// <summary>Tests that closed connections to endpoints do not keep their local ports in TIME_WAIT.</summary>
+[NeedsTools]
 public sealed class PortExhaustionTests
 {
     private const string IsolatedVariable = "CLARION_HAS_FEW_PORTS";

@@ -24,11 +24,13 @@ public sealed class SilentEndpointTests
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Slow]
     public Task Request_to_a_silent_endpoint_ends() => UpstreamRig.RunForAllProtocolsAsync(
         UnacknowledgedRequestFailsAsync, AcknowledgedRequestFailsAsync, NewConnectionsFailTogetherAsync,
         IdempotentRequestMovesAsync, RequestToARemovedEndpointFailsAsync);
 
     [Fact]
+    [Slow]
     public Task Slow_or_busy_endpoint_is_not_cut_off() => UpstreamRig.RunForAllProtocolsAsync(
         RemovedEndpointFinishesAsync, EndpointThatDoesNotReadFinishesAsync, FullAcceptQueuesDelayRequestsAsync);
 

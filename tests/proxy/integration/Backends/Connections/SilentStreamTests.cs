@@ -31,6 +31,7 @@ public sealed class SilentStreamTests
         });
 
     [Fact]
+    [Slow]
     public Task Stream_with_unacknowledged_data_ends() => RunForAllStreamsAsync(async (rig, endpoint, client) =>
     {
         endpoint.GoSilent();

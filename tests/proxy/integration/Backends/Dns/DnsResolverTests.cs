@@ -22,6 +22,7 @@ public sealed class DnsResolverTests
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
+    [NeedsTools]
     public async Task Names_resolve_through_CoreDNS()
     {
         var program = TestTools.GetPath("coredns");

@@ -10,6 +10,7 @@ namespace Clarion.Tests.Integration.Proxy.Fuzzing.Framing;
 /// In each seed, several clients send requests to one server at the same time, so that they share its connections. The
 /// seed determines every byte and pause, but not the order in which the proxy serves the clients.
 /// </remarks>
+[NeedsTools]
 public sealed class FramingFuzzTests : ApplicationTest
 {
     private const int SeedCount = 25;

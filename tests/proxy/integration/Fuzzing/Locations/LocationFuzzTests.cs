@@ -37,6 +37,7 @@ public sealed class LocationFuzzTests : AnnotationTest
     };
 
     [Theory]
+    [NeedsTools]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Class_nginx_responds_like_nginx_on_hosts_of_several_namespaces(bool hasSnippets)
@@ -57,6 +58,7 @@ public sealed class LocationFuzzTests : AnnotationTest
     }
 
     [Fact]
+    [Slow]
     public void Index_of_the_proxy_selects_the_first_matching_location_in_every_class()
     {
         const string Host = "site.example";

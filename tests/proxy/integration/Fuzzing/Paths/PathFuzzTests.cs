@@ -10,6 +10,7 @@ namespace Clarion.Tests.Integration.Proxy.Fuzzing.Paths;
 /// <see cref="PathOracles"/> decide which resource it names. Each seed then removes the difference in protection to
 /// find needless rejections. Odd seeds use a listener that reads paths as nginx does.
 /// </summary>
+[NeedsTools]
 public sealed class PathFuzzTests : ProxyTest
 {
     private const int RequestsPerSeed = 40;

@@ -15,6 +15,7 @@ namespace Clarion.Tests.Integration.Proxy.Fuzzing.Snippets;
 /// Parses generated and damaged snippets, and runs the accepted ones in the proxy and in nginx. The client, the backend
 /// and the authorization server must receive the same values of the headers A, B and C.
 /// </summary>
+[NeedsTools]
 public sealed class SnippetFuzzTests : IngressProxyTest
 {
     internal const string Module = "/usr/lib/nginx/modules/ngx_http_headers_more_filter_module.so";

@@ -3,6 +3,7 @@ using Clarion.Testing.Fuzzing;
 namespace Clarion.Tests.Integration.Proxy.Fuzzing.Tenants;
 
 /// <summary>Searches for objects with which a tenant can slow down, crash or misroute another tenant.</summary>
+[NeedsTools]
 public sealed class HostileTenantFuzzTests(ITestOutputHelper output)
 {
     /// <summary>The seeds of a default run, whose searches are short.</summary>

@@ -33,6 +33,7 @@ public sealed class TenantCoverageTests
     private readonly TemplateGenerator generator = new(new Random(1));
 
     [Fact]
+    [NeedsTools]
     public void Every_field_is_generated_in_an_object_that_conforms_to_its_schema()
     {
         foreach (var (kind, list) in TenantSchemas.Tenant.Fields)
@@ -43,6 +44,7 @@ public sealed class TenantCoverageTests
     }
 
     [Fact]
+    [Slow]
     public void Every_field_of_a_TrafficPolicy_is_generated_in_a_policy_that_takes_effect()
     {
         Assert.Empty(FindUncoveredFields("TrafficPolicy", item =>
@@ -71,6 +73,7 @@ public sealed class TenantCoverageTests
     }
 
     [Theory]
+    [NeedsTools]
     [InlineData("Ingress")]
     [InlineData("Gateway")]
     [InlineData("ListenerSet")]

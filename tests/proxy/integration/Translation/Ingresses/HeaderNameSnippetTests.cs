@@ -18,6 +18,7 @@ public sealed class HeaderNameSnippetTests : AnnotationTest
     private static readonly string[] Names = ["a-b", "api_token", "x-amz-meta-a.b", "c_d.e"];
 
     [Theory]
+    [NeedsTools]
     [InlineData("", "")]
     [InlineData("underscores_in_headers on;", "")]
     [InlineData("underscores_in_headers ON; ignore_invalid_headers on;", "")]

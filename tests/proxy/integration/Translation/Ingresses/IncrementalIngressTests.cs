@@ -55,6 +55,7 @@ public sealed class IncrementalIngressTests : IAsyncDisposable
     }
 
     [Theory]
+    [Slow]
     [InlineData(1, null)]
     [InlineData(2, null)]
     [InlineData(3, null)]
@@ -124,6 +125,7 @@ public sealed class IncrementalIngressTests : IAsyncDisposable
     }
 
     [Fact]
+    [Slow]
     public void Cost_of_a_new_Ingress_hardly_depends_on_the_number_of_Ingresses() =>
         Assert.InRange(MeasureAllocations(5_000), 1, 3 * MeasureAllocations(50));
 

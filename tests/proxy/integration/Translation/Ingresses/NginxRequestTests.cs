@@ -104,6 +104,7 @@ public sealed class NginxRequestTests : AnnotationTest
         Assert.Contains("Content-Length: 0", await GetLinesAsync(Url, Upload([])));
 
     [Fact]
+    [NeedsTools]
     public async Task WSGI_application_gets_the_length_and_the_content_of_every_chunked_body()
     {
         await using var server = new RealServer(ServerKind.Gunicorn, "");

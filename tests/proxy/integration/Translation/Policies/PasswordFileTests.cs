@@ -20,6 +20,7 @@ public sealed class PasswordFileTests : AnnotationTest
     private const string EmptyBcrypt = "kiiONeVD7P11K5FF4juO1O.2QmS5EiLORdhvIzq3d/zBhM8lvylBm";
 
     [Theory]
+    [NeedsTools]
     [InlineData("-1")]
     [InlineData("-apr1")]
     [InlineData("-5")]

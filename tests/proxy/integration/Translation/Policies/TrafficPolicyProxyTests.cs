@@ -153,6 +153,7 @@ public sealed class TrafficPolicyProxyTests : TlsProxyTest
     }
 
     [Fact]
+    [Slow]
     public void Controller_accepts_the_cipher_suites_that_the_proxy_supports_except_CCM()
     {
         var objects = new ExampleCluster().ToGatewayObjects();

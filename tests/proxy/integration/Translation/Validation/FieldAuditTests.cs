@@ -9,6 +9,7 @@ namespace Clarion.Tests.Integration.Proxy.Translation.Validation;
 /// Walks the schemas of all Gateway API CRDs and proves by mutation that no field is silently ignored. A field that a
 /// later Gateway API version adds fails the test until Clarion implements or reports it.
 /// </summary>
+[NeedsTools]
 public sealed partial class FieldAuditTests
 {
     private const string Backend = "backendRef: {name: web, port: 80}";

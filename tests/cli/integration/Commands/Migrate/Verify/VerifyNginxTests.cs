@@ -9,6 +9,7 @@ using Clarion.Testing.Processes;
 namespace Clarion.Tests.Integration.Commands.Migrate.Verify;
 
 /// <summary>Runs <c>clarion migrate verify</c> against real nginx servers with planted differences.</summary>
+[NeedsTools]
 public sealed class VerifyNginxTests : IAsyncDisposable
 {
     private const string Site = $"https://{NginxPair.Host}";
