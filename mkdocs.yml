@@ -130,12 +130,12 @@ nav:
       - Admission webhook: reference/admission-webhook.md
       - Ingress behavior: reference/ingress.md
       - Gateway API support: reference/gateway-api.md
-      - TrafficPolicy: reference/traffic-policy.md
+      - TrafficPolicy: reference/policies.md
       - Settings of other products: reference/foreign-policies.md
-      - Gateway HTTP behavior: reference/gateway-http.md
+      - Gateway HTTP behavior: reference/routing.md
       - Filters: reference/filters.md
       - Access filters: reference/filters-access.md
-      - Client connections: reference/client-connections.md
+      - Client connections: reference/tls.md
       - Upstream behavior: reference/upstreams.md
       - Migration report: reference/migration-report.md
       - Metrics: reference/metrics.md
