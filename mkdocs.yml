@@ -103,7 +103,6 @@ nav:
           - Use Ingress: guides/ingress.md
           - Use Gateway API: guides/gateway.md
           - Share the proxies between teams: guides/gateway-sharing.md
-          - Restrict access by client IP: guides/client-access.md
           - External authentication: guides/external-auth.md
       - Availability:
           - Drain a node for maintenance: guides/node-maintenance.md
@@ -121,23 +120,28 @@ nav:
   - Reference:
       - Custom resources: reference/crds.md
       - Annotations: reference/annotations.md
-      - ingress-nginx annotations: reference/nginx-annotations.md
       - Helm values: reference/helm-values.md
       - Configuration: reference/configuration.md
       - CLI: reference/cli.md
-      - Layer 2 behavior: reference/layer2.md
-      - Stable flows: reference/stable-flows.md
-      - Admission webhook: reference/admission-webhook.md
-      - Ingress behavior: reference/ingress.md
-      - Gateway API support: reference/gateway-api.md
-      - TrafficPolicy: reference/policies.md
-      - Settings of other products: reference/foreign-policies.md
-      - Gateway HTTP behavior: reference/routing.md
-      - Filters: reference/filters.md
-      - Access filters: reference/filters-access.md
-      - Client connections: reference/tls.md
-      - Upstream behavior: reference/upstreams.md
-      - Migration report: reference/migration-report.md
+      - Ports: reference/ports.md
+      - Load balancer:
+          - Layer 2 behavior: reference/layer2.md
+          - Stable flows: reference/stable-flows.md
+          - Admission webhook: reference/admission-webhook.md
+      - Ingress and Gateway API:
+          - Routing: reference/routing.md
+          - Policies: reference/policies.md
+          - TLS: reference/tls.md
+          - Limits and timeouts: reference/limits.md
+          - Errors: reference/errors.md
+          - Ingress support: reference/ingress.md
+          - Gateway API support: reference/gateway-api.md
+      - Other products:
+          - ingress-nginx annotations: reference/nginx-annotations.md
+          - nginx snippets: reference/nginx-snippets.md
+          - Differences from nginx: reference/nginx-differences.md
+          - Settings of other products: reference/foreign-policies.md
+          - Migration report: reference/migration-report.md
       - Metrics: reference/metrics.md
       - Reasons: reference/reasons.md
       - Compatibility policy: reference/compatibility.md

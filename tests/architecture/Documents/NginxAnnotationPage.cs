@@ -3,21 +3,14 @@ using Clarion.Translation.Ingresses.Nginx;
 
 namespace Clarion.Tests.Architecture.Documents;
 
-/// <summary>Renders docs/reference/nginx-annotations.md from <see cref="NginxAnnotationCatalog"/>.</summary>
+/// <summary>
+/// Renders docs/reference/nginx-annotations.md from <see cref="NginxAnnotationCatalog"/>, and the tables of
+/// docs/reference/nginx-differences.md from <see cref="NginxDifferences"/>.
+/// </summary>
 internal static partial class NginxAnnotationPage
 {
     public static string Render() =>
-        "## Differences from ingress-nginx\n\n"
-        + "- Clarion does not follow a backend's X-Accel-Redirect header.\n"
-        + "- An Ingress that fails closed, or whose Service is missing, responds with 500 instead of 503.\n"
-        + "- Redirects to HTTPS and to or from www keep a trailing slash and omit a default port. HTTP-01 challenges "
-        + "are never redirected to HTTPS, even if they match the path /.\n"
-        + "- Clarion removes `Forwarded`, `X-Forwarded-*`, `X-Original-URL`, `X-Original-URI`, `X-Original-Method` and "
-        + "`Proxy-Authorization` from incoming requests. The server of `auth-url` receives `Proxy-Authorization`.\n\n"
-        + "`clarion migrate` reports each of the following differences for the objects that it affects.\n\n"
-        + RenderDifferences("Annotation", NginxDifferences.Annotations)
-        + RenderDifferences("ConfigMap key", NginxDifferences.ConfigKeys)
-        + RenderGroup(
+        RenderGroup(
             "Supported annotations", AnnotationSupport.Supported, ["Effect", "Requires", "Fails closed if invalid"],
             info => [info.Description, info.Requires ?? "", info.CouldRestrictAccess ? "Yes" : "No"])
         + RenderGroup(
@@ -31,6 +24,10 @@ internal static partial class NginxAnnotationPage
                 info.HarmlessValue is { } value ? $"`{value}`" : "",
             ]);
 
+    public static string RenderDifferences() =>
+        RenderDifferences("Annotation", NginxDifferences.Annotations)
+        + RenderDifferences("ConfigMap key", NginxDifferences.ConfigKeys);
+
     private static string RenderDifferences<T>(string header, IEnumerable<NginxDifference<T>> differences)
     {
         var rows = differences.Select(difference => new[]
@@ -42,12 +39,16 @@ internal static partial class NginxAnnotationPage
         return GeneratedPage.FormatTable([header, "Difference", "Action"], rows);
     }
 
+    /// <summary>Renders a table in which annotations with the same text share a row.</summary>
     private static string RenderGroup(
         string title, AnnotationSupport support, string[] headers, Func<AnnotationInfo, string[]> getCells)
     {
-        var rows = NginxAnnotationCatalog.All
-            .Where(info => info.Support == support)
-            .Select(info => getCells(info).Select(FormatText).Prepend($"`{info.Name}`").ToArray());
+        var rows =
+            from info in NginxAnnotationCatalog.All
+            where info.Support == support
+            group info by string.Join('\n', getCells(info)) into alike
+            let names = string.Join(", ", alike.Select(info => $"`{info.Name}`"))
+            select getCells(alike.First()).Select(FormatText).Prepend(names).ToArray();
         return $"## {title}\n\n{GeneratedPage.FormatTable(["Annotation", .. headers], rows)}";
     }
 

@@ -14,10 +14,10 @@ public sealed partial class ReasonTests
     /// </summary>
     private static readonly Dictionary<string, string> TablePages = new()
     {
-        ["LocalReplyReason"] = "docs/reference/gateway-api.md",
-        ["FailureCause"] = "docs/reference/gateway-api.md",
+        ["LocalReplyReason"] = "docs/reference/errors.md",
+        ["FailureCause"] = "docs/reference/errors.md",
         ["CloseReason"] = "docs/reference/metrics.md",
-        ["StaleCause"] = "docs/concepts/gateway.md",
+        ["StaleCause"] = "docs/operations/troubleshooting.md",
         ["DatagramDropReason"] = "docs/reference/metrics.md",
         ["TakeoverCause"] = "docs/reference/metrics.md",
     };

@@ -16,6 +16,10 @@ public sealed class ReferencePageTests
         GeneratedPage.AssertIsCurrent("docs/reference/nginx-annotations.md", NginxAnnotationPage.Render());
 
     [Fact]
+    public void List_of_differences_from_nginx_matches_the_catalog() =>
+        GeneratedPage.AssertIsCurrent("docs/reference/nginx-differences.md", NginxAnnotationPage.RenderDifferences());
+
+    [Fact]
     public void Helm_reference_matches_the_values_file() =>
         GeneratedPage.AssertIsCurrent("docs/reference/helm-values.md", HelmValuesPage.Render());
 
