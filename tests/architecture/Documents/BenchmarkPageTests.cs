@@ -5,15 +5,21 @@ namespace Clarion.Tests.Architecture.Documents;
 /// <summary>Checks the benchmark results that other pages quote.</summary>
 public sealed partial class BenchmarkPageTests
 {
-    [Theory]
-    [InlineData("README.md")]
-    [InlineData("docs/index.md")]
-    public void Front_page_quotes_only_results_of_the_benchmark_page(string page)
+    private const string MeasurementHeader = "| Measurement |";
+
+    [Fact]
+    public void No_other_page_of_the_site_has_a_table_of_measurements() => Assert.Equal(
+        ["docs/benchmarks/index.md"],
+        Repository.FindFiles("docs", "*.md").Where(
+            page => File.ReadAllText(Repository.GetPath(page)).Contains(MeasurementHeader, StringComparison.Ordinal)));
+
+    [Fact]
+    public void Readme_quotes_only_results_of_the_benchmark_page()
     {
         var medians = File.ReadLines(Repository.GetPath("docs/benchmarks/index.md"))
             .Select(row => GetCells(row).Select(RemoveParentheses).ToList()).ToList();
-        var quotedRows = File.ReadLines(Repository.GetPath(page))
-            .SkipWhile(line => !line.StartsWith("| Measurement |", StringComparison.Ordinal))
+        var quotedRows = File.ReadLines(Repository.GetPath("README.md"))
+            .SkipWhile(line => !line.StartsWith(MeasurementHeader, StringComparison.Ordinal))
             .TakeWhile(line => line.Length > 0).Skip(2).ToList();
 
         Assert.NotEmpty(quotedRows);
@@ -21,7 +27,7 @@ public sealed partial class BenchmarkPageTests
             from row in quotedRows
             from comparison in GetComparisons(row)
             where !medians.Any(results => comparison.All(results.Contains))
-            select $"{page} has a row that is not on the benchmark page. Copy the current results into: {row}");
+            select $"README.md has a row that is not on the benchmark page. Copy the current results into: {row}");
     }
 
     /// <summary>

@@ -18,16 +18,17 @@ internal static partial class Guide
 
     /// <summary>
     /// Returns a shell script that adds the values that contain a fragment to <c>values.yaml</c> in a folder, and runs
-    /// the Helm command that follows them on the page.
+    /// the Helm command that follows them on the page. Values that another command follows are skipped.
     /// </summary>
     public static string CreateUpgradeScript(string fragment, string document, string folder)
     {
-        var blocks = ReadBlocks(document)
-            .SkipWhile(block => block.Language != "yaml" || !block.Text.Contains(fragment, StringComparison.Ordinal))
-            .ToList();
+        var blocks = ReadBlocks(document).ToList();
+        var (values, command) = blocks.Zip(blocks.Skip(1))
+            .Where(pair => pair.Second.Text.StartsWith("helm ", StringComparison.Ordinal))
+            .First(pair => pair.First.Text.Contains(fragment, StringComparison.Ordinal));
         var path = Path.Combine(folder, "values.yaml");
-        return $"cat >>{path} <<'VALUES'\n{blocks[0].Text}VALUES\n"
-            + blocks[1].Text.Replace("values.yaml", path, StringComparison.Ordinal);
+        return $"cat >>{path} <<'VALUES'\n{values.Text}VALUES\n"
+            + command.Text.Replace("values.yaml", path, StringComparison.Ordinal);
     }
 
     /// <summary>
