@@ -32,8 +32,8 @@ controller:
   enabled: true
   # Number of controller replicas. One replica is the leader, and the others are on standby.
   replicas: 1
-  # Mark the pods of a node as not ready as soon as the speakers report the node dead, instead of waiting 40 to 50 s
-  # for Kubernetes. Grants the controller `patch` on `pods/status`, and runs at least two replicas on different nodes.
+  # Mark the pods of a node as not ready as soon as the speakers report the node dead, instead of waiting for
+  # Kubernetes. Grants the controller `patch` on `pods/status`, and runs at least two replicas on different nodes.
   removeDeadEndpoints: false
   # Whether the admission webhook rejects invalid configuration when it is applied: `enabled` or `disabled`.
   webhookMode: enabled

@@ -13,12 +13,8 @@ internal static partial class AnnotationPage
 
     public static string Render()
     {
-        var annotations = ReadAnnotations().OrderBy(entry => entry.Name, StringComparer.Ordinal).ToList();
-        var page = new StringBuilder("## Overview\n\n");
-        page.Append(GeneratedPage.FormatTable(
-            ["Annotation", "Applies to"],
-            annotations.Select(entry => new[] { $"[`{entry.Name}`](#{GetAnchor(entry.Name)})", entry.Targets })));
-        foreach (var entry in annotations)
+        var page = new StringBuilder();
+        foreach (var entry in ReadAnnotations().OrderBy(entry => entry.Name, StringComparer.Ordinal))
         {
             page.Append($"## {entry.Name}\n\n{entry.Summary}\n\n");
             page.Append($"- **Applies to:** {entry.Targets}\n- **Value:** {entry.Value}\n");
@@ -60,9 +56,6 @@ internal static partial class AnnotationPage
         var parts = element.Nodes().Select(node => node is XElement code ? $"`{code.Value}`" : ((XText)node).Value);
         return GeneratedPage.Escape(Whitespace().Replace(string.Concat(parts), " ").Trim());
     }
-
-    private static string GetAnchor(string name) =>
-        string.Concat(name.Where(character => character is not ('.' or '/'))).ToLowerInvariant();
 
     [GeneratedRegex(@"\s+")]
     private static partial Regex Whitespace();

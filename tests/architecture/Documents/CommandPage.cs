@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using System.Text;
+using System.Text.RegularExpressions;
 using Clarion.CommandLine;
 
 namespace Clarion.Tests.Architecture.Documents;
@@ -8,21 +9,25 @@ namespace Clarion.Tests.Architecture.Documents;
 /// <summary>Renders docs/reference/cli.md from the command definitions.</summary>
 internal static class CommandPage
 {
-    /// <summary>An option that this many commands have is described only once.</summary>
+    /// <summary>An option that this many commands have is described before all commands.</summary>
     private const int CommonOptionUses = 10;
+
+    private const string CommonOptions = "Common options";
 
     public static string Render()
     {
         var commands = GetSubcommands(CommandTree.CreateDefault(), "clarion").ToList();
-        var page = new StringBuilder("## Commands\n\n");
-        var links = commands.Select(entry => $"[`{entry.Path}`](#{entry.Path.Replace(' ', '-')})");
-        page.Append($"{string.Join(", ", links)}\n\n");
-
         var commonOptions = commands.SelectMany(entry => GetOptionRows(entry.Command)).CountBy(row => row)
             .Where(uses => uses.Value >= CommonOptionUses).Select(uses => uses.Key).ToList();
-        page.Append($"## Common options\n\n{FormatOptions(commonOptions)}");
+        var page = new StringBuilder($"## {CommonOptions}\n\n{FormatOptions(commonOptions)}");
+        var headings = commonOptions.ToDictionary(option => option, _ => CommonOptions);
         foreach (var (path, command) in commands)
-            AppendCommand(page, path, command, commonOptions);
+        {
+            AppendDescription(page, path, command);
+            AppendOptions(page, path, command, headings);
+            AppendExamples(page, path, command);
+        }
+
         return page.ToString();
     }
 
@@ -37,7 +42,7 @@ internal static class CommandPage
         }
     }
 
-    private static void AppendCommand(StringBuilder page, string path, Command command, List<OptionRow> commonOptions)
+    private static void AppendDescription(StringBuilder page, string path, Command command)
     {
         var documented = command as DocumentedCommand;
         var arguments = command.Arguments.Where(argument => !argument.Hidden).ToList();
@@ -53,13 +58,34 @@ internal static class CommandPage
         page.Append(GeneratedPage.FormatTable(
             ["Argument", "Description"],
             arguments.Select(argument => new[] { $"`{FormatArgument(argument)}`", Describe(argument) })));
+    }
+
+    /// <summary>Describes the options that are new, and links to the earlier descriptions of the others.</summary>
+    /// <param name="headings">The heading under which each option is described. The new options are added.</param>
+    private static void AppendOptions(
+        StringBuilder page, string path, Command command, Dictionary<OptionRow, string> headings)
+    {
         var options = GetOptionRows(command).ToList();
-        page.Append(FormatOptions(options.Except(commonOptions)));
-        var commonNames = options.Intersect(commonOptions).Select(option => $"`{option.Name}`").ToList();
-        if (commonNames.Count > 0)
-            page.Append($"[Common options](#common-options): {string.Join(", ", commonNames)}\n\n");
-        if (documented is { Examples.Count: > 0 })
-            page.Append($"Examples:\n\n```sh\n{string.Join('\n', documented.Examples)}\n```\n\n");
+        var newOptions = options.Except(headings.Keys).ToList();
+        page.Append(FormatOptions(newOptions));
+        foreach (var described in options.Except(newOptions).GroupBy(option => headings[option]))
+        {
+            var heading = described.Key;
+            var title = heading == CommonOptions ? heading : $"As in `{heading}`";
+            var anchor = heading.ToLowerInvariant().Replace(' ', '-');
+            page.Append($"[{title}](#{anchor}): {string.Join(", ", described.Select(row => $"`{row.Name}`"))}\n\n");
+        }
+
+        newOptions.ForEach(option => headings.Add(option, path));
+    }
+
+    /// <summary>Appends the examples that show more than the command's name and an output option.</summary>
+    private static void AppendExamples(StringBuilder page, string path, Command command)
+    {
+        var examples = ((command as DocumentedCommand)?.Examples ?? [])
+            .Where(example => !Regex.IsMatch(example, $@"^{path}( -w| -o \w+)?$")).ToList();
+        if (examples.Count > 0)
+            page.Append($"Examples:\n\n```sh\n{string.Join('\n', examples)}\n```\n\n");
     }
 
     private static string FormatOptions(IEnumerable<OptionRow> options) => GeneratedPage.FormatTable(

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Clarion.Api.Vocabulary;
 using Clarion.CommandLine;
+using Clarion.Translation.Ingresses.Nginx;
 
 namespace Clarion.Tests.Architecture.Documents;
 
@@ -35,12 +36,11 @@ public sealed class StableNameTests
     private static IEnumerable<string> FindNames() =>
     [
         .. CrdPage.GetStableFields().Select(field => $"field {field}"),
-        .. Find(AnnotationPage.Render(), @"(?:^\| \[|Deprecated name:\*\* )`([^`]+)`")
+        .. Find(AnnotationPage.Render(), @"(?:^## |Deprecated name:\*\* `)([\w./-]+)")
             .Select(name => $"annotation {name}"),
-        .. from section in GetSections(NginxAnnotationPage.Render())
-           where section.Title == "Supported annotations"
-           from name in Find(section.Text, FirstColumn)
-           select $"annotation nginx.ingress.kubernetes.io/{name}",
+        .. from info in NginxAnnotationCatalog.All
+           where info.Support == AnnotationSupport.Supported
+           select $"annotation nginx.ingress.kubernetes.io/{info.Name}",
         .. typeof(IngressClassAnnotations).GetFields().Select(field => $"annotation {field.GetValue(null)}"),
         .. Find(HelmValuesPage.Render(), FirstColumn).Select(name => $"value {name}"),
         .. from row in Find(ReadFile("docs/reference/metrics.md"), @"^\| (`\w+` \| (?:counter|gauge|histogram) \|.*)")
