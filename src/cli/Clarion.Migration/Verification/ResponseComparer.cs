@@ -108,7 +108,7 @@ internal static class ResponseComparer
                 "The path requires a login. That is intended if \"clarion migrate\" lists an open path that hides it.",
             LocalReplyReason.SourceNotAllowed =>
                 "The client IP is not allowed. Check the source ranges and the Service's externalTrafficPolicy.",
-            _ => "See https://clarion-lb.dev/reference/gateway-api/#local-reply-reasons.",
+            _ => "See https://clarion-lb.dev/reference/errors/#local-reply-reasons.",
         };
         return $"Clarion responds with {clarion}. {advice}";
     }

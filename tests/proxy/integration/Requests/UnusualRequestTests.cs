@@ -7,7 +7,7 @@ using Clarion.Routing.Snapshots;
 
 namespace Clarion.Tests.Integration.Proxy.Requests;
 
-/// <summary>Tests the unusual requests that docs/reference/gateway-http.md lists as accepted or rejected.</summary>
+/// <summary>Tests the unusual requests that docs/reference/nginx-differences.md lists, and similar ones.</summary>
 public sealed class UnusualRequestTests : ProxyTest
 {
     /// <summary>The UTF-8 bytes of <c>/?q=köln</c>, as one character per byte.</summary>

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# ufw on one node and firewalld on the other. They allow the ports of docs/getting-started/installation.md, the
+# ufw on one node and firewalld on the other. They allow the ports of docs/reference/ports.md, the
 # kubelet's port, and traffic from and to pods: https://docs.k3s.io/installation/requirements#operating-systems
 prepare_cluster() {
     run_with_firewalls n1 <<'END'

@@ -161,7 +161,7 @@ internal static class RouteReport
         if (failures.Failures is not [var newest, ..])
             return ServiceReport.GetAdvice(cluster, view, findings);
         Cell failureAdvice = $"Traffic failed in the last hour, most recently with the cause {newest.Cause}. "
-            + "See \"Failure causes\" in https://clarion-lb.dev/reference/gateway-api/.";
+            + "See \"Failure causes\" in https://clarion-lb.dev/reference/errors/.";
         var findingAdvice = findings.Length > 0 ? ServiceReport.GetAdvice(cluster, view, findings) : [];
         return [.. findingAdvice, failureAdvice.WithTone(Tone.Warning)];
     }

@@ -24,7 +24,7 @@ whatToDo:
 - "HTTPRoute/shop/www: Service shop/old not found. Create the Service or correct the route's backendRefs."
 - "HTTPRoute/shop/www: Service shop/older not found. Create the Service or correct the route's backendRefs."
 - "Service/shop/cart: The Service has no endpoints. Add a selector, or create an EndpointSlice with the label kubernetes.io/service-name=cart."
-- Traffic failed in the last hour, most recently with the cause ConnectionRefused. See "Failure causes" in https://clarion-lb.dev/reference/gateway-api/.
+- Traffic failed in the last hour, most recently with the cause ConnectionRefused. See "Failure causes" in https://clarion-lb.dev/reference/errors/.
 sharedHosts: []
 backends:
 - backend: shop/web:80

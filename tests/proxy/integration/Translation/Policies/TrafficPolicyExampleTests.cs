@@ -13,7 +13,7 @@ using Clarion.Translation.Inputs;
 
 namespace Clarion.Tests.Integration.Proxy.Translation.Policies;
 
-/// <summary>Validates the examples in docs/reference/traffic-policy.md against the CRD, and translates them.</summary>
+/// <summary>Validates the examples in docs/reference/policies.md against the CRD, and translates them.</summary>
 public sealed class TrafficPolicyExampleTests
 {
     private static readonly SchemaNode Schema = SchemaReader.Read(
@@ -22,7 +22,7 @@ public sealed class TrafficPolicyExampleTests
 
     private static readonly List<JsonNode> Examples =
     [
-        .. Parse(Read("docs/reference/traffic-policy.md").Split("```yaml\n").Skip(1)
+        .. Parse(Read("docs/reference/policies.md").Split("```yaml\n").Skip(1)
                 .Select(text => text.Split("```")[0]))
             .Where(example => (string?)example["kind"] == "TrafficPolicy"),
     ];
