@@ -249,7 +249,7 @@ internal sealed class ClientConnection
             lock (gate)
             {
                 if (requests.Contains(victim))
-                    victim.Abort(LocalReplyReason.Evicted);
+                    victim.Abort(Failure.Evicted);
             }
         }
     }

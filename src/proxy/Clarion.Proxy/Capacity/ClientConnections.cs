@@ -123,13 +123,13 @@ internal sealed class ClientConnections : IDisposable
         if (request.Transfer.IsBlocked)
         {
             if (idleTime >= request.Transfer.SendTimeout)
-                request.Abort(LocalReplyReason.SendTimeout);
+                request.Abort(Failure.SendTimeout);
             return;
         }
 
         // A timeout of the route gets one interval to end the request with a response.
         if (idleTime >= IdleTimeout && !request.AllowsWait(idleTime - SweepInterval))
-            request.Abort(LocalReplyReason.IdleTimeout);
+            request.Abort(Failure.IdleTimeout);
     }
 
     private IEnumerable<Holder> GetRequestHolders(ClientConnection connection, string reason)

@@ -1,3 +1,5 @@
+using Clarion.Proxy.Telemetry;
+
 namespace Clarion.Proxy.Capacity;
 
 /// <summary>The facts about a request that accounting and eviction need. Any thread can read them.</summary>
@@ -37,6 +39,6 @@ internal interface IRequestInFlight
     void ReleaseCapacity();
 
     /// <summary>Resets the request. The caller holds the lock of its <see cref="ClientConnection"/>.</summary>
-    /// <param name="reason">The <see cref="Telemetry.LocalReplyReason"/> for the access log.</param>
-    void Abort(string reason);
+    /// <param name="failure">The reason for the access log.</param>
+    void Abort(Failure failure);
 }

@@ -60,8 +60,7 @@ internal sealed class BufferedBody(DiskQuota quota, string owner, IPAddress clie
         {
             if (!quota.TryAcquire(owner, client, data.Length))
             {
-                return new Failure(
-                    LocalReplyReason.BodyBufferFull,
+                return Failure.BodyBufferFull.WithDetail(
                     $"The body's share of the disk ended at {writtenBytes} bytes, while all bodies held {quota.Used} "
                         + $"bytes. {DiskQuota.Advice}.");
             }
@@ -74,8 +73,7 @@ internal sealed class BufferedBody(DiskQuota quota, string owner, IPAddress clie
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            return new Failure(
-                LocalReplyReason.BodyBufferFull,
+            return Failure.BodyBufferFull.WithDetail(
                 $"Cannot write a temporary file: {exception.Message.TrimEnd('.')}. Check that {Path.GetTempPath()} is "
                     + "writable and has free space.");
         }

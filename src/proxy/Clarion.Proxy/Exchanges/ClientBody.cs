@@ -36,24 +36,21 @@ internal sealed class ClientBody(Exchange exchange)
     private bool IsStream => exchange.HasEndpointResponse
         || (exchange is { SelectedBackend.UsesHttp2: true, EndpointAddress: not null, RoutableRequest.IsGrpc: true });
 
-    /// <summary>Returns the local reply for an exception from a read, or null if the client has aborted.</summary>
-    public static (int Status, string Reason)? GetReply(Exception exception) => exception switch
+    /// <summary>Returns the failure for an exception from a read, or null if the client has aborted.</summary>
+    public static Failure? Classify(Exception exception) => exception switch
     {
-        BadHttpRequestException { StatusCode: StatusCodes.Status413PayloadTooLarge and var status } =>
-            (status, LocalReplyReason.BodyTooLarge),
-        BadHttpRequestException { StatusCode: StatusCodes.Status408RequestTimeout and var status } =>
-            (status, LocalReplyReason.BodyTimeout),
+        BadHttpRequestException { StatusCode: StatusCodes.Status413PayloadTooLarge } => Failure.BodyTooLarge,
+        BadHttpRequestException { StatusCode: StatusCodes.Status408RequestTimeout } => Failure.BodyTimeout,
         // Kestrel reports a chunk size of 2 GiB or more as an overflow.
-        BadHttpRequestException or { InnerException: OverflowException } =>
-            (StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest),
+        BadHttpRequestException or { InnerException: OverflowException } => Failure.BadRequest,
         _ => null,
     };
 
     /// <summary>Ends a request whose body has failed before it was forwarded.</summary>
     public void Reject(Exception exception)
     {
-        if (GetReply(exception) is var (status, reason))
-            exchange.SetLocalReply(status, reason);
+        if (Classify(exception) is { } failure)
+            exchange.Fail(failure);
         else
             exchange.Abort();
     }
@@ -62,7 +59,7 @@ internal sealed class ClientBody(Exchange exchange)
     /// Waits for new data or for the end, and returns all data that has not been consumed. The caller must then call
     /// <see cref="Advance"/>.
     /// </summary>
-    /// <exception cref="IOException">The body has failed. See <see cref="GetReply"/>.</exception>
+    /// <exception cref="IOException">The body has failed. See <see cref="Classify"/>.</exception>
     /// <exception cref="OperationCanceledException">The token is canceled, or the request is aborted.</exception>
     public ValueTask<ReadOnlySequence<byte>> ReadAsync(CancellationToken cancellationToken = default) =>
         TryRead(out var data) ? ValueTask.FromResult(data) : WaitForDataAsync(cancellationToken);

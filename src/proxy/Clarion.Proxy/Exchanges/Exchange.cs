@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
+using Clarion.Api.Vocabulary;
 using Clarion.Proxy.Backends;
 using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Capacity;
@@ -219,10 +220,11 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// <summary>Whether it is too late to replace the response with a local reply or with another attempt.</summary>
     public bool IsResponseCommitted => HasResponseBody || Context.Response.HasStarted;
 
-    /// <summary>
-    /// The <see cref="LocalReplyReason"/> for a local reply, or null if the response came from an endpoint.
-    /// </summary>
-    public string? Reason { get; set; }
+    /// <summary>Why the proxy has replied or reset the request itself, or null if it has done neither.</summary>
+    public Failure? LocalReply { get; set; }
+
+    /// <summary>The <see cref="LocalReplyReason"/> of <see cref="LocalReply"/>, or null.</summary>
+    public string? Reason => LocalReply?.Reason;
 
     /// <summary>Whether <see cref="Abort"/> has been called. Kestrel cancels its token only later.</summary>
     public bool IsAborted { get; private set; }
@@ -230,8 +232,8 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// <summary>Whether the response is a <see cref="LocalError"/>.</summary>
     public bool IsLocalError { get; private set; }
 
-    /// <summary>The cause of a failed or aborted response, or null if there is none.</summary>
-    public Failure? Failure { get; set; }
+    /// <summary>The first failure that has a cause, or null. It need not have led to a local reply.</summary>
+    public Failure? Failure { get; private set; }
 
     /// <summary>
     /// The failed attempts that were followed by another attempt, or null if there were none. The limits on attempts
@@ -293,42 +295,46 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     public void AddRetriedFailure(string endpoint, Failure failure) =>
         (RetriedFailures ??= []).Add((endpoint, failure));
 
-    /// <summary>Ends the request by resetting its HTTP/2 stream or its HTTP/1.1 connection.</summary>
-    /// <param name="reason">The <see cref="LocalReplyReason"/>, or null if a peer has caused the abort.</param>
-    public void Abort(string? reason = null)
+    /// <summary>Sets <see cref="Failure"/> if the failure has a cause and is the first one.</summary>
+    public void RecordCause(Failure? failure)
     {
-        Reason = reason ?? Reason;
+        if (failure is { HasCause: true })
+            Failure ??= failure;
+    }
+
+    /// <summary>Ends the request by resetting its HTTP/2 stream or its HTTP/1.1 connection.</summary>
+    /// <param name="failure">The reason for the access log, or null if a peer has caused the abort.</param>
+    public void Abort(Failure? failure = null)
+    {
+        LocalReply = failure ?? LocalReply;
         IsAborted = true;
         Context.Abort();
     }
 
-    /// <summary>Sets a local reply with the given HTTP status code and <see cref="LocalReplyReason"/>.</summary>
-    public void SetLocalReply(int status, string reason)
+    /// <summary>Sets the local reply for a failure.</summary>
+    public void Fail(Failure failure) => SetLocalReply(failure, failure.Status);
+
+    /// <summary>Calls <see cref="Fail"/> and returns a completed task, which ends a filter chain.</summary>
+    public Task FailAsync(Failure failure)
     {
+        Fail(failure);
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Sets a local reply whose status depends on the configuration or on an authorization server.</summary>
+    public void SetLocalReply(Failure reply, int status)
+    {
+        RecordCause(reply);
         // An abort makes pending operations fail, and their errors must not replace its reason.
         if (IsAborted)
             return;
         Context.Response.StatusCode = status;
-        Reason = reason;
+        LocalReply = reply;
         // RFC 9110, section 15.5.9.
-        if (reason == LocalReplyReason.BodyTimeout && !IsHttp2)
+        if (reply.Reason == LocalReplyReason.BodyTimeout && !IsHttp2)
             Context.Response.Headers.Connection = "close";
-        IsLocalError = status >= StatusCodes.Status400BadRequest && reason != LocalReplyReason.DirectResponse;
+        IsLocalError = status >= StatusCodes.Status400BadRequest && reply.Reason != LocalReplyReason.DirectResponse;
         if (IsLocalError)
-            LocalError.SetProxyStatus(this);
-    }
-
-    /// <summary>Calls <see cref="SetLocalReply"/> and returns a completed task, which ends a filter chain.</summary>
-    public Task RejectAsync(int status, string reason)
-    {
-        SetLocalReply(status, reason);
-        return Task.CompletedTask;
-    }
-
-    /// <summary>Sets a local reply with its specific cause.</summary>
-    public void SetFailure(int status, string reason, Failure failure)
-    {
-        Failure = failure;
-        SetLocalReply(status, reason);
+            LocalError.SetProxyStatus(this, reply);
     }
 }

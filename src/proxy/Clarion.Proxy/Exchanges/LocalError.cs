@@ -1,4 +1,5 @@
 using System.Text;
+using Clarion.Api.Vocabulary;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
@@ -13,12 +14,13 @@ namespace Clarion.Proxy.Exchanges;
 internal static class LocalError
 {
     /// <summary>Sets the <c>Proxy-Status</c> header (RFC 9209), and gives the request an ID if it has none.</summary>
-    public static void SetProxyStatus(Exchange exchange)
+    public static void SetProxyStatus(Exchange exchange, Failure failure)
     {
         var id = RequestId.Find(exchange.Headers) ?? RequestId.Generate();
         exchange.Headers[RequestId.Header] = id;
-        exchange.Context.Response.Headers["Proxy-Status"] =
-            $"clarion; error={GetErrorType(exchange)}; details=\"{exchange.Reason}\"; request-id=\"{id}\"";
+        var response = exchange.Context.Response;
+        var type = GetErrorType(failure, response.StatusCode);
+        response.Headers["Proxy-Status"] = $"clarion; error={type}; details=\"{failure.Reason}\"; request-id=\"{id}\"";
     }
 
     /// <remarks>A gRPC client derives its status from the HTTP status, and could parse a text as a message.</remarks>
@@ -38,15 +40,15 @@ internal static class LocalError
     }
 
     /// <summary>Returns the closest proxy error type (RFC 9209, section 2.3).</summary>
-    private static string GetErrorType(Exchange exchange) => exchange.Reason switch
+    private static string GetErrorType(Failure failure, int status) => failure.Reason switch
     {
         LocalReplyReason.NoRoute => "destination_not_found",
         LocalReplyReason.NoReadyPod => "destination_unavailable",
         LocalReplyReason.NoBackend or LocalReplyReason.InvalidPolicy => "proxy_configuration_error",
         LocalReplyReason.LoopDetected => "proxy_loop_detected",
         LocalReplyReason.Failure => "proxy_internal_error",
-        LocalReplyReason.PodFailed or LocalReplyReason.TimedOut => GetEndpointErrorType(exchange.Failure?.Cause),
-        _ => exchange.Context.Response.StatusCode switch
+        LocalReplyReason.PodFailed or LocalReplyReason.TimedOut => GetEndpointErrorType(failure.Cause),
+        _ => status switch
         {
             401 or 403 => "http_request_denied",
             < 500 => "http_request_error",
@@ -54,7 +56,7 @@ internal static class LocalError
         },
     };
 
-    private static string GetEndpointErrorType(string? cause) => cause switch
+    private static string GetEndpointErrorType(string cause) => cause switch
     {
         FailureCause.ConnectionRefused => "connection_refused",
         FailureCause.ConnectTimeout => "connection_timeout",

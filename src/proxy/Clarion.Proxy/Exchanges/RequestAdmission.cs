@@ -5,7 +5,6 @@ using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
-using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Exchanges;
 
@@ -100,7 +99,7 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
             charge = Math.Max(charge, capacity.GetMinimumCharge(charge + GetConnectionBytes(exchange)));
         if (!capacity.TryAdmit(owner, backend, exchange.Client, charge, exchange.Upgrade is not null, out var permit))
         {
-            exchange.SetLocalReply(StatusCodes.Status503ServiceUnavailable, LocalReplyReason.Overloaded);
+            exchange.Fail(Failure.Overloaded);
             return false;
         }
 

@@ -1,12 +1,10 @@
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Telemetry;
-using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Filters;
 
 /// <summary>The last filter for a request that matches no rule. It responds with 404.</summary>
 internal sealed class NoRouteFilter : IFilter
 {
-    public Task InvokeAsync(Exchange exchange, FilterChain next) =>
-        exchange.RejectAsync(StatusCodes.Status404NotFound, LocalReplyReason.NoRoute);
+    public Task InvokeAsync(Exchange exchange, FilterChain next) => exchange.FailAsync(Failure.NoRoute);
 }

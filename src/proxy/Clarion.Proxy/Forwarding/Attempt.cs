@@ -51,6 +51,14 @@ internal sealed class Attempt(Exchange exchange)
     /// <summary>The cause of the attempt's failure, or null if it has not failed.</summary>
     public Failure? Failure { get; set; }
 
+    /// <summary>Whether <see cref="Failure"/> allows trying another endpoint even if the rule has no retries.</summary>
+    public bool CanFailOver => Failure?.Retry switch
+    {
+        RetryPermission.Always => true,
+        RetryPermission.IfIdempotent => HttpClientForwarder.IsIdempotent(Context.Request.Method),
+        _ => false,
+    };
+
     /// <summary>The path and query to send to the endpoint.</summary>
     public string Target { get; set; } = "";
 
@@ -98,39 +106,30 @@ internal sealed class Attempt(Exchange exchange)
 
     /// <summary>Ends a failed attempt. The rules are the same for all upstream protocols.</summary>
     /// <param name="body">The request body, or null if the request has none or it has not been opened.</param>
-    /// <param name="isConnectFailure">Whether the endpoint has certainly not received the request.</param>
-    public AttemptResult Fail(Failure failure, RequestBody? body, bool isConnectFailure = false)
+    public AttemptResult Fail(Failure failure, RequestBody? body)
     {
         // The client's body also fails when the client disconnects, which can happen before the token is canceled.
         var isClientGone = exchange.IsAborted || exchange.Transfer.HasClientLeft
             || ClientDisconnected.IsCancellationRequested || body?.IsAbandoned == true;
+        var bodyFault = body?.Fault;
         if (exchange.IsResponseCommitted || isClientGone)
         {
-            Failure = isClientGone || body?.Fault is not null ? body?.FileFailure : failure;
+            Failure = isClientGone ? bodyFault : bodyFault ?? failure;
             // Abort, so that the client cannot mistake a truncated response for a complete one.
-            exchange.Abort(isClientGone ? null : body?.Fault?.Reason);
+            exchange.Abort(isClientGone ? null : bodyFault);
             return AttemptResult.Completed;
         }
 
         Context.Response.Clear();
         exchange.HasEndpointResponse = false;
-        if (body?.Fault is var (status, reason))
+        if (bodyFault is not null)
         {
-            Failure = body.FileFailure;
-            exchange.SetLocalReply(status, reason);
+            exchange.Fail(bodyFault);
             return AttemptResult.Completed;
         }
 
-        Failure = failure;
-        if (failure.Cause is FailureCause.RouteTimeout or FailureCause.ReadTimeout or FailureCause.SendTimeout)
-            return AttemptResult.TimedOut;
-        if (body is { IsReplayable: false })
-            return AttemptResult.FailedWithoutReplay;
-        if (isConnectFailure)
-            return AttemptResult.ConnectFailed;
-        return failure == Failure.Silent && HttpClientForwarder.IsIdempotent(Context.Request.Method)
-            ? AttemptResult.Silent
-            : AttemptResult.Failed;
+        Failure = body is { IsReplayable: false } ? failure with { Retry = RetryPermission.Never } : failure;
+        return AttemptResult.Failed;
     }
 }
 
@@ -140,23 +139,11 @@ internal enum AttemptResult
     /// <summary>The response was sent, the client's body was rejected, or the client disconnected.</summary>
     Completed,
 
-    /// <summary>Connecting to the endpoint failed, so the endpoint has not received the request.</summary>
-    ConnectFailed,
-
-    /// <summary>The endpoint closed the connection or sent an invalid response.</summary>
+    /// <summary>The client has no response yet. <see cref="Attempt.Failure"/> determines what follows.</summary>
     Failed,
 
     /// <summary>The endpoint closed a pooled connection while an idempotent request was in flight.</summary>
     StaleConnection,
-
-    /// <summary>The endpoint went silent while an idempotent request was in flight.</summary>
-    Silent,
-
-    /// <summary>The deadline expired before the endpoint responded.</summary>
-    TimedOut,
-
-    /// <summary>The endpoint failed, and the request body cannot be replayed.</summary>
-    FailedWithoutReplay,
 
     /// <summary>The endpoint returned a status code that triggers a retry.</summary>
     RetriableStatus,

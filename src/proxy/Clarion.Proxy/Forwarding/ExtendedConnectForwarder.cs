@@ -52,7 +52,7 @@ internal static class ExtendedConnectForwarder
             var failure = deadlineSource.IsCancellationRequested
                 ? timer?.Failure ?? Failure.RouteTimeout
                 : Failure.FromException(exception);
-            return attempt.Fail(failure, body: null, HttpClientForwarder.IsConnectFailure(exception));
+            return attempt.Fail(failure, body: null);
         }
     }
 

@@ -49,7 +49,7 @@ internal static class HttpClientForwarder
             var failure = deadlineToken.IsCancellationRequested
                 ? timer?.Failure ?? Failure.RouteTimeout
                 : Failure.FromException(exception);
-            return attempt.Fail(failure, body, IsConnectFailure(exception));
+            return attempt.Fail(failure, body);
         }
         finally
         {
@@ -87,12 +87,6 @@ internal static class HttpClientForwarder
     /// </summary>
     public static bool IsIdempotent(string method) =>
         method is "GET" or "HEAD" or "OPTIONS" or "TRACE" or "PUT" or "DELETE";
-
-    /// <summary>
-    /// Returns whether the exception is a connect failure, which means that the endpoint received nothing.
-    /// </summary>
-    public static bool IsConnectFailure(Exception exception) =>
-        exception.GetBaseException() is UpstreamException { IsConnectFailure: true };
 
     private static void CopyHeaders(RequestHeaders headers, HttpRequestMessage message, Func<string, bool>? filter)
     {

@@ -1,3 +1,4 @@
+using Clarion.Api.Vocabulary;
 using Clarion.Proxy.Backends;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Telemetry;

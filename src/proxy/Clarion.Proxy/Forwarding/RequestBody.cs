@@ -5,7 +5,6 @@ using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
-using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Forwarding;
 
@@ -32,11 +31,8 @@ internal sealed class RequestBody(Exchange exchange, ReplayBuffer? replay) : Htt
     public bool IsReplayable =>
         Fault is null && (Volatile.Read(ref hasStarted) == 0 || replay is { IsDiscarded: false });
 
-    /// <summary>The local reply for an error in the client's body, or null if there is none.</summary>
-    public (int Status, string Reason)? Fault { get; private set; }
-
-    /// <summary>The cause of a <see cref="Fault"/> in the file of a buffered body, or null.</summary>
-    public Failure? FileFailure { get; private set; }
+    /// <summary>The error in the client's body or in the file that buffers it, or null if there is none.</summary>
+    public Failure? Fault { get; private set; }
 
     /// <summary>Whether the client reset its connection or its stream during the upload.</summary>
     public bool IsAbandoned { get; private set; }
@@ -154,13 +150,9 @@ internal sealed class RequestBody(Exchange exchange, ReplayBuffer? replay) : Htt
 
     private void RecordReadFailure(Exception exception)
     {
-        Fault = ClientBody.GetReply(exception);
-        if (exception is InvalidDataException)
-        {
-            FileFailure = new Failure(LocalReplyReason.Failure, exception.Message);
-            Fault = (StatusCodes.Status500InternalServerError, LocalReplyReason.Failure);
-        }
-
+        Fault = exception is InvalidDataException
+            ? Failure.InternalError.WithDetail(exception.Message)
+            : ClientBody.Classify(exception);
         IsAbandoned = Fault is null;
         replay?.Discard();
     }

@@ -1,3 +1,4 @@
+using Clarion.Api.Vocabulary;
 using Clarion.Proxy.Backends;
 using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Capacity;
@@ -7,7 +8,6 @@ using Clarion.Proxy.Forwarding.Http1;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
-using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Forwarding;
 
@@ -32,6 +32,9 @@ internal sealed class RetryingForwarder : IDisposable
 {
     /// <summary>The number of failovers that do not count as one of the rule's retries.</summary>
     private const int MaxFailovers = 2;
+
+    private static readonly Failure StatusNotRetried = new(
+        FailureCause.UpstreamStatus, "The endpoint returned a retriable status, but a retry was not possible.");
 
     private readonly ConnectionReaper reaper;
     private readonly Http1Forwarder http1;
@@ -94,9 +97,8 @@ internal sealed class RetryingForwarder : IDisposable
             }
 
             RecordResult(attempt, result);
-            var isFailover = result is AttemptResult.ConnectFailed or AttemptResult.Silent
-                && failoversLeft > 0 && endpoints.HasAlternativeTo(attempt.Endpoint);
-            if (result == AttemptResult.Completed || !(isFailover || retriesLeft > 0) || !CanRetry(attempt, result))
+            var isFailover = attempt.CanFailOver && failoversLeft > 0 && endpoints.HasAlternativeTo(attempt.Endpoint);
+            if (result == AttemptResult.Completed || !(isFailover || retriesLeft > 0) || !CanRetry(attempt))
             {
                 Finish(attempt, result);
                 break;
@@ -125,8 +127,7 @@ internal sealed class RetryingForwarder : IDisposable
         var exchange = attempt.Exchange;
         if (LoopDetection.IsLoop(pool, exchange))
         {
-            exchange.SetFailure(
-                StatusCodes.Status508LoopDetected, LocalReplyReason.LoopDetected, LoopDetection.Failure);
+            exchange.Fail(LoopDetection.Failure);
             return;
         }
 
@@ -155,9 +156,7 @@ internal sealed class RetryingForwarder : IDisposable
         var endpoint = usesPreferred ? preferred : endpoints.Choose(previous);
         if (endpoint is null)
         {
-            exchange.SetFailure(
-                StatusCodes.Status503ServiceUnavailable, LocalReplyReason.NoReadyPod,
-                exchange.Endpoints.DescribeEmpty(exchange.Backend!));
+            exchange.Fail(exchange.Endpoints.DescribeEmpty(exchange.Backend!));
             return false;
         }
 
@@ -215,7 +214,7 @@ internal sealed class RetryingForwarder : IDisposable
     private static void RecordResult(Attempt attempt, AttemptResult result)
     {
         var exchange = attempt.Exchange;
-        if (result is AttemptResult.Failed or AttemptResult.FailedWithoutReplay)
+        if (result == AttemptResult.Failed && !attempt.CanFailOver && attempt.Failure is { IsTimeout: false })
         {
             // A client that chooses the endpoint could make it look worse than the others.
             var isChosenByClient = attempt.Login is not null || attempt.Endpoint == exchange.SessionEndpoint
@@ -231,33 +230,29 @@ internal sealed class RetryingForwarder : IDisposable
         }
     }
 
-    private bool CanRetry(Attempt attempt, AttemptResult result)
+    private bool CanRetry(Attempt attempt)
     {
-        var cannotReplay = result == AttemptResult.FailedWithoutReplay || attempt.Replay is { IsDiscarded: true };
+        if (attempt.Failure is { Retry: RetryPermission.Never } || attempt.Replay is { IsDiscarded: true })
+            return false;
         var deadline = GetDeadline(attempt.Exchange.Rule!.Timeout, attempt.Exchange.StartTimestamp);
-        return !cannotReplay && time.GetTimestamp() < deadline;
+        return time.GetTimestamp() < deadline;
     }
 
     /// <summary>Records the cause of the last attempt's failure, and sets a local reply if one is needed.</summary>
     private static void Finish(Attempt attempt, AttemptResult result)
     {
         var exchange = attempt.Exchange;
-        exchange.Failure = attempt.Failure;
         if (result == AttemptResult.Completed)
-            return;
-        if (result == AttemptResult.RetriableStatus)
         {
-            exchange.Failure = new Failure(
-                FailureCause.UpstreamStatus, "The endpoint returned a retriable status, but a retry was not possible.");
+            exchange.RecordCause(attempt.Failure);
+            return;
         }
 
+        var failure = attempt.Failure ?? StatusNotRetried;
         var hasPolicyTimeout = attempt.Settings?.ConnectTimeout is not null;
-        if (hasPolicyTimeout && exchange.Failure?.Cause == FailureCause.ConnectTimeout)
-            result = AttemptResult.TimedOut;
-        if (result == AttemptResult.TimedOut)
-            exchange.SetLocalReply(StatusCodes.Status504GatewayTimeout, LocalReplyReason.TimedOut);
-        else
-            exchange.SetLocalReply(StatusCodes.Status502BadGateway, LocalReplyReason.PodFailed);
+        if (hasPolicyTimeout && failure.Cause == FailureCause.ConnectTimeout)
+            failure = Failure.TimedOut.WithCause(failure.Cause, failure.Detail);
+        exchange.Fail(failure);
     }
 
     /// <summary>

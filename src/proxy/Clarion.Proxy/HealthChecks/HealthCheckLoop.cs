@@ -82,7 +82,7 @@ internal sealed partial class HealthCheckLoop(
         var hold = Task.Delay(MinHoldTime, time);
         var failure = await HealthProbe.RunAsync(target, getSnapshot(), address, time);
         // A lack of sockets in the proxy is no evidence about the endpoint.
-        if (failure?.Cause != FailureCause.OutOfSockets)
+        if (failure?.Side != FaultSide.Proxy)
             Health.Record(address, failure);
         await hold;
         return failure is null;

@@ -1,4 +1,5 @@
 using System.Net;
+using Clarion.Api.Vocabulary;
 using Clarion.Proxy.Backends;
 using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Configuration;

@@ -25,7 +25,7 @@ namespace Clarion.Proxy.Requests;
 /// <code>
 /// client --> Kestrel --> HttpProxy --> FilterPipeline --> RetryingForwarder --> endpoint
 /// </code>
-/// A request passes through these steps, and each step can end it with a local reply (<see cref="LocalReplyReason"/>):
+/// A request passes through these steps, and each step can end it with a local reply (<see cref="Failure"/>):
 /// <list type="number">
 /// <item>Validate the request target and the body framing.</item>
 /// <item>Ensure that the request's snapshot allows the connection.</item>
@@ -90,10 +90,10 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         var exchange = channel.Exchange!;
         // An idle connection must not keep the request's snapshot in memory.
         channel.Exchange = null;
-        exchange.Reason ??= exchange.Downstream.Connection.ClosedReason switch
+        exchange.LocalReply ??= exchange.Downstream.Connection.ClosedReason switch
         {
-            CloseReason.OutOfMemory or CloseReason.TooManyConnections => LocalReplyReason.Evicted,
-            CloseReason.AccessRevoked => LocalReplyReason.AccessRevoked,
+            CloseReason.OutOfMemory or CloseReason.TooManyConnections => Failure.Evicted,
+            CloseReason.AccessRevoked => Failure.AccessRevoked,
             _ => null,
         };
         if (exception is not null)
@@ -146,14 +146,18 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         if (HttpMethods.IsConnect(context.Request.Method))
         {
             if (!ProtocolUpgrade.IsExtendedConnect(context))
-                return exchange.RejectAsync(StatusCodes.Status405MethodNotAllowed, LocalReplyReason.BadRequest);
+            {
+                exchange.SetLocalReply(Failure.BadRequest, StatusCodes.Status405MethodNotAllowed);
+                return Task.CompletedTask;
+            }
+
             // Routes match a WebSocket handshake as a GET request, as in HTTP/1.1.
             context.Request.Method = HttpMethods.Get;
         }
 
         var rawTarget = exchange.RawTarget;
         if (!RequestTarget.IsValid(rawTarget) || !RequestSanitizer.HasUnambiguousFraming(exchange))
-            return exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest);
+            return exchange.FailAsync(Failure.BadRequest);
         exchange.ForwardedTarget = RequestTarget.ToOriginForm(rawTarget);
         exchange.Snapshot = getSnapshot();
         return exchange.Downstream.Connection.ReviewedGeneration == exchange.Snapshot.Generation
@@ -171,7 +175,7 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         if (AccessReview.ReviewConnection(connection, exchange.Snapshot))
             await ServeAsync(exchange);
         else
-            exchange.SetLocalReply(StatusCodes.Status403Forbidden, LocalReplyReason.AccessRevoked);
+            exchange.Fail(Failure.AccessRevoked);
     }
 
     /// <summary>Serves a request whose snapshot allows its connection, and therefore has its port.</summary>
@@ -182,17 +186,17 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         exchange.Port = port;
         RequestSanitizer.Sanitize(exchange);
         if (!TryCanonicalize(exchange))
-            return exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest);
+            return exchange.FailAsync(Failure.BadRequest);
         if (table.FindListener(exchange.RoutableRequest.Host) is not { } listener)
-            return exchange.RejectAsync(StatusCodes.Status404NotFound, LocalReplyReason.NoRoute);
+            return exchange.FailAsync(Failure.NoRoute);
         if (port.Protocol == PortProtocol.Tls && IsMisdirected(grant, port, table, listener))
-            return exchange.RejectAsync(StatusCodes.Status421MisdirectedRequest, LocalReplyReason.Misdirected);
+            return exchange.FailAsync(Failure.Misdirected);
         RequestSanitizer.AddUnderscoreHeaders(exchange, listener);
         exchange.RoutableRequest = exchange.RoutableRequest.ForListener(listener);
         if (exchange.RoutableRequest.LeavesNginxRoot)
-            return exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest);
+            return exchange.FailAsync(Failure.BadRequest);
         if (listener.AuthServers is not null && PathSteps.CanHaveDotSegments(exchange.RoutableRequest.NormalizedPath))
-            return exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.AmbiguousRequest);
+            return exchange.FailAsync(Failure.AmbiguousRequest);
         exchange.ClientIdentity = grant.Handshake?.GetIdentity(listener.ClientValidation);
         if (exchange.ClientIdentity?.ClientCertHeader is { } certificate)
             exchange.Headers[ForwardedHeaders.ClientCertificateHeader] = certificate;
@@ -253,11 +257,9 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
     private Task ApplySelectionAsync(Exchange exchange, RuleSelection selection) => selection switch
     {
         RuleSelection.Selected or RuleSelection.NoRoute => Filters.RunAsync(exchange),
-        RuleSelection.Ambiguous =>
-            exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.AmbiguousRequest),
-        RuleSelection.TooExpensive =>
-            exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.MatchTooExpensive),
-        _ => exchange.RejectAsync(StatusCodes.Status503ServiceUnavailable, LocalReplyReason.MatchQueueFull),
+        RuleSelection.Ambiguous => exchange.FailAsync(Failure.AmbiguousRequest),
+        RuleSelection.TooExpensive => exchange.FailAsync(Failure.MatchTooExpensive),
+        _ => exchange.FailAsync(Failure.MatchQueueFull),
     };
 
     /// <summary>

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Clarion.Api.Views;
+using Clarion.Api.Vocabulary;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
@@ -55,13 +56,13 @@ internal static class RequestOutcomes
     }
 
     /// <summary>Describes a status for which the request path has recorded no failure.</summary>
-    public static Failure DescribeStatus(Exchange exchange, int status) => exchange.Reason switch
+    public static Failure DescribeStatus(Exchange exchange, int status) => exchange.LocalReply switch
     {
         null => new Failure(FailureCause.UpstreamStatus, $"The endpoint responded with status {status}."),
-        LocalReplyReason.Denied =>
+        { Reason: LocalReplyReason.Denied } =>
             new Failure(FailureCause.UpstreamStatus, $"The authorization server responded with status {status}."),
-        LocalReplyReason.NoBackend => Failure.InvalidBackend,
-        var reason => new Failure(reason, $"The proxy rejected the request with status {status}."),
+        { Reason: LocalReplyReason.NoBackend } => Failure.InvalidBackend,
+        var reply => reply.WithDetail($"The proxy rejected the request with status {status}."),
     };
 
     /// <summary>Returns the failure that shows that the route is broken, or null if the request shows none.</summary>
@@ -75,7 +76,7 @@ internal static class RequestOutcomes
                 + "your tunnel or proxy, add it to clientIP.trustedProxies.");
         }
 
-        if (exchange.Reason is { } reason && !IndicatesBrokenRoute(reason))
+        if (exchange.LocalReply is { Side: FaultSide.None or FaultSide.Client })
             return null;
         if (!HasResponse(exchange))
             return exchange.Failure is null ? FindHang(exchange) : RemoveIfCausedByClient(exchange, exchange.Failure);
@@ -133,16 +134,6 @@ internal static class RequestOutcomes
     private static Failure? RemoveIfCausedByClient(Exchange exchange, Failure failure) =>
         CanBeCausedByClient(exchange, failure) ? null : failure;
 
-    /// <summary>
-    /// Returns whether a <see cref="LocalReplyReason"/> describes the configuration or a server. All other replies are
-    /// intended, or any client can provoke them, for example by exceeding a limit or by forging <c>CDN-Loop</c>.
-    /// </summary>
-    private static bool IndicatesBrokenRoute(string reason) =>
-        reason is LocalReplyReason.NoBackend or LocalReplyReason.NoReadyPod or LocalReplyReason.PodFailed
-            or LocalReplyReason.TimedOut or LocalReplyReason.InvalidPolicy or LocalReplyReason.JwksUnavailable
-            or LocalReplyReason.AuthFailed or LocalReplyReason.Denied or LocalReplyReason.Failure
-            or LocalReplyReason.IdleTimeout;
-
     private static bool CanBeCausedByClient(Exchange exchange, Failure failure) => failure.Cause switch
     {
         // The timeout includes the time that the client takes to send the request and to receive the response.
@@ -151,7 +142,6 @@ internal static class RequestOutcomes
         FailureCause.ConnectionClosed or FailureCause.ConnectionReset or FailureCause.InvalidResponse =>
             exchange is { IsUploading: true } or { Upgrade: not null }
                 or { Framing: { IsChunked: true } or { Length: > MaxSmallBodyLength } },
-        FailureCause.BackendRemoved => true,
-        _ => false,
+        _ => failure.Side == FaultSide.Client,
     };
 }

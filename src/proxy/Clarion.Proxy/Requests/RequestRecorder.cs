@@ -1,4 +1,5 @@
 using Clarion.Api.Views;
+using Clarion.Api.Vocabulary;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
@@ -135,12 +136,12 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
 
         var status = exchange.Context.Response.StatusCode;
         if (status is >= StatusCodes.Status502BadGateway and <= StatusCodes.Status504GatewayTimeout
-            && exchange.Reason != LocalReplyReason.DirectResponse)
-            exchange.Failure ??= RequestOutcomes.DescribeStatus(exchange, status);
+            && exchange is { Failure: null, Reason: not LocalReplyReason.DirectResponse })
+            exchange.RecordCause(RequestOutcomes.DescribeStatus(exchange, status));
         if (exchange.Reason == LocalReplyReason.IdleTimeout
             && exchange is { EndpointAddress: not null, HasEndpointResponse: false, IsUploading: false })
-            exchange.Failure ??= new Failure(FailureCause.ReadTimeout, "The endpoint sent no response for an hour.");
-        exchange.Failure ??= exchange.Upgrade?.Failure;
+            exchange.RecordCause(new Failure(FailureCause.ReadTimeout, "The endpoint sent no response for an hour."));
+        exchange.RecordCause(exchange.Upgrade?.Failure);
         if (exchange.Failure is { } failure)
             failures.Record(logger, CreateKey(exchange, failure), exchange.EndpointAddress, failure.Detail);
     }

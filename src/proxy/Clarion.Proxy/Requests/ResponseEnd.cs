@@ -51,7 +51,7 @@ internal static class ResponseEnd
         }
 
         context.Response.Clear();
-        exchange.SetLocalReply(StatusCodes.Status500InternalServerError, LocalReplyReason.Failure);
+        exchange.Fail(Failure.InternalError);
     }
 
     public static void RecordException(Exchange exchange, Exception exception)
@@ -60,7 +60,7 @@ internal static class ResponseEnd
         if (exchange.IsAborted)
             return;
         var cause = exception.GetBaseException();
-        exchange.Reason ??= LocalReplyReason.Failure;
-        exchange.Failure ??= new Failure(exchange.Reason, $"{cause.GetType().Name}: {cause.Message}");
+        exchange.LocalReply ??= Failure.InternalError;
+        exchange.RecordCause(exchange.LocalReply.WithDetail($"{cause.GetType().Name}: {cause.Message}"));
     }
 }

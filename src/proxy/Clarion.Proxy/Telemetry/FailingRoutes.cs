@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Numerics;
 using Clarion.Api.Views;
+using Clarion.Api.Vocabulary;
 
 namespace Clarion.Proxy.Telemetry;
 

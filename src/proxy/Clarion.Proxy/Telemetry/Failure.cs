@@ -1,16 +1,71 @@
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
+using Clarion.Api.Vocabulary;
 
 namespace Clarion.Proxy.Telemetry;
 
-/// <summary>Describes why a request or a connection to a backend failed.</summary>
-/// <param name="Cause">A <see cref="FailureCause"/>.</param>
-/// <param name="Detail">A sentence for operators. It can quote text that an endpoint sent.</param>
-internal sealed record Failure(string Cause, string Detail)
+/// <summary>
+/// Describes why a request or a connection to a backend failed: the reply for the client, the side at fault, and
+/// whether another attempt is allowed.
+/// </summary>
+/// <remarks>
+/// There is one instance for each <see cref="LocalReplyReason"/>. A failure that an operator must investigate is a copy
+/// of that instance with a <see cref="FailureCause"/> and a detail.
+/// </remarks>
+internal sealed record Failure
 {
     /// <summary>The HTTP/2 error code <c>HTTP_1_1_REQUIRED</c> (RFC 9113, section 7).</summary>
     private const int Http11Required = 0xd;
+
+    /// <summary>The status of a failure that always resets the request.</summary>
+    private const int NoStatus = 0;
+
+    public static readonly Failure DirectResponse = new(200, LocalReplyReason.DirectResponse, FaultSide.None);
+    public static readonly Failure HttpsRedirect = new(308, LocalReplyReason.HttpsRedirect, FaultSide.None);
+    public static readonly Failure AccessRevoked = new(403, LocalReplyReason.AccessRevoked, FaultSide.None);
+    public static readonly Failure RouteRemoved = new(NoStatus, LocalReplyReason.RouteRemoved, FaultSide.None);
+
+    public static readonly Failure BadRequest = new(400, LocalReplyReason.BadRequest, FaultSide.Client);
+    public static readonly Failure AmbiguousRequest = new(400, LocalReplyReason.AmbiguousRequest, FaultSide.Client);
+    public static readonly Failure MatchTooExpensive = new(400, LocalReplyReason.MatchTooExpensive, FaultSide.Client);
+    public static readonly Failure Unauthenticated = new(401, LocalReplyReason.Unauthenticated, FaultSide.Client);
+    public static readonly Failure SourceNotAllowed = new(403, LocalReplyReason.SourceNotAllowed, FaultSide.Client);
+    public static readonly Failure UserAgentBlocked = new(403, LocalReplyReason.UserAgentBlocked, FaultSide.Client);
+    public static readonly Failure ClientCertificateRejected =
+        new(403, LocalReplyReason.ClientCertificateRejected, FaultSide.Client);
+    public static readonly Failure UpgradeNotAllowed = new(403, LocalReplyReason.UpgradeNotAllowed, FaultSide.Client);
+    public static readonly Failure NoRoute = new(404, LocalReplyReason.NoRoute, FaultSide.Client);
+    public static readonly Failure BodyTimeout = new(408, LocalReplyReason.BodyTimeout, FaultSide.Client);
+    public static readonly Failure BodyTooLarge = new(413, LocalReplyReason.BodyTooLarge, FaultSide.Client);
+    public static readonly Failure Misdirected = new(421, LocalReplyReason.Misdirected, FaultSide.Client);
+    public static readonly Failure RateLimited = new(429, LocalReplyReason.RateLimited, FaultSide.Client);
+    public static readonly Failure ConnectionLimited = new(429, LocalReplyReason.ConnectionLimited, FaultSide.Client);
+    public static readonly Failure TooManyFailedLogins =
+        new(429, LocalReplyReason.TooManyFailedLogins, FaultSide.Client);
+    public static readonly Failure MatchQueueFull = new(503, LocalReplyReason.MatchQueueFull, FaultSide.Client);
+    public static readonly Failure PasswordQueueFull = new(503, LocalReplyReason.PasswordQueueFull, FaultSide.Client);
+    public static readonly Failure Overloaded = new(503, LocalReplyReason.Overloaded, FaultSide.Client);
+    public static readonly Failure BodyBufferFull = new(507, LocalReplyReason.BodyBufferFull, FaultSide.Client);
+    public static readonly Failure LoopDetected = new(508, LocalReplyReason.LoopDetected, FaultSide.Client);
+    public static readonly Failure Evicted = new(NoStatus, LocalReplyReason.Evicted, FaultSide.Client);
+    public static readonly Failure SendTimeout = new(NoStatus, LocalReplyReason.SendTimeout, FaultSide.Client);
+
+    public static readonly Failure NoBackend = new(500, LocalReplyReason.NoBackend, FaultSide.Configuration);
+    public static readonly Failure InvalidPolicy = new(500, LocalReplyReason.InvalidPolicy, FaultSide.Configuration);
+    public static readonly Failure InternalError = new(500, LocalReplyReason.Failure, FaultSide.Proxy);
+
+    public static readonly Failure Denied = new(403, LocalReplyReason.Denied, FaultSide.Upstream);
+    public static readonly Failure AuthFailed = new(503, LocalReplyReason.AuthFailed, FaultSide.Upstream);
+    public static readonly Failure JwksUnavailable = new(503, LocalReplyReason.JwksUnavailable, FaultSide.Upstream);
+    public static readonly Failure NoReadyPod = new(503, LocalReplyReason.NoReadyPod, FaultSide.Upstream);
+    public static readonly Failure IdleTimeout = new(NoStatus, LocalReplyReason.IdleTimeout, FaultSide.Upstream);
+
+    public static readonly Failure PodFailed =
+        new(502, LocalReplyReason.PodFailed, FaultSide.Upstream) { Retry = RetryPermission.IfConfigured };
+
+    public static readonly Failure TimedOut =
+        new(504, LocalReplyReason.TimedOut, FaultSide.Upstream) { Retry = RetryPermission.IfConfigured };
 
     public static readonly Failure Silent = new(
         FailureCause.EndpointSilent, "The endpoint stopped acknowledging packets on an established connection.");
@@ -26,6 +81,45 @@ internal sealed record Failure(string Cause, string Detail)
 
     public static readonly Failure RetriableStatus = new(
         FailureCause.UpstreamStatus, "The endpoint responded with a status that the rule retries.");
+
+    /// <summary>Creates the failure of a backend. The cause determines the reply, the side and the retries.</summary>
+    /// <param name="cause">A <see cref="FailureCause"/>.</param>
+    public Failure(string cause, string detail)
+        : this(Classify(cause))
+    {
+        Cause = cause;
+        Detail = detail;
+        HasCause = true;
+    }
+
+    private Failure(int status, string reason, FaultSide side)
+    {
+        Status = status;
+        Reason = reason;
+        Side = side;
+        Cause = reason;
+    }
+
+    /// <summary>The HTTP status code of the local reply, unless the configuration chooses another one.</summary>
+    public int Status { get; }
+
+    /// <summary>The <see cref="LocalReplyReason"/> of the local reply or the reset.</summary>
+    public string Reason { get; }
+
+    public FaultSide Side { get; private init; }
+
+    public RetryPermission Retry { get; init; }
+
+    /// <summary>The <see cref="FailureCause"/>, or the <see cref="Reason"/> if that is specific enough.</summary>
+    public string Cause { get; private init; }
+
+    /// <summary>A sentence for operators. It can quote text that an endpoint sent.</summary>
+    public string Detail { get; init; } = "";
+
+    /// <summary>Whether the logs report <see cref="Cause"/> and <see cref="Detail"/>, and not only a reason.</summary>
+    public bool HasCause { get; private init; }
+
+    public bool IsTimeout => Reason == LocalReplyReason.TimedOut;
 
     public static Failure CreateNoEndpoints(string backend) =>
         new Failure(FailureCause.NoEndpoints, $"Backend {backend} has no ready endpoints.");
@@ -61,6 +155,26 @@ internal sealed record Failure(string Cause, string Detail)
 
         return new Failure(FailureCause.InvalidResponse, exception.GetBaseException().Message);
     }
+
+    /// <summary>Returns a copy with the same reply that is logged with the given cause and detail.</summary>
+    public Failure WithCause(string cause, string detail) =>
+        this with { Cause = cause, Detail = detail, HasCause = true };
+
+    /// <summary>Returns a copy that is logged with the given detail.</summary>
+    public Failure WithDetail(string detail) => WithCause(Cause, detail);
+
+    private static Failure Classify(string cause) => cause switch
+    {
+        FailureCause.NoEndpoints or FailureCause.DnsNameNotFound or FailureCause.DnsError
+            or FailureCause.ForbiddenAddress => NoReadyPod,
+        FailureCause.BackendRemoved => NoReadyPod with { Side = FaultSide.Client },
+        FailureCause.InvalidBackend => NoBackend,
+        FailureCause.RequestLoop => LoopDetected,
+        FailureCause.RouteTimeout or FailureCause.ReadTimeout or FailureCause.SendTimeout => TimedOut,
+        FailureCause.OutOfSockets => PodFailed with { Side = FaultSide.Proxy },
+        FailureCause.EndpointSilent => PodFailed with { Retry = RetryPermission.IfIdempotent },
+        _ => PodFailed,
+    };
 
     private static string? FindCause(Exception exception) => exception switch
     {

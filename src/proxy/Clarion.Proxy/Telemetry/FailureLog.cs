@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Clarion.Api.Views;
+using Clarion.Api.Vocabulary;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 

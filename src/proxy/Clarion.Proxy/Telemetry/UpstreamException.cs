@@ -1,3 +1,5 @@
+using Clarion.Api.Vocabulary;
+
 namespace Clarion.Proxy.Telemetry;
 
 /// <summary>An error in the communication with an endpoint whose cause is known.</summary>
@@ -5,11 +7,9 @@ internal sealed class UpstreamException(Failure failure) : IOException(failure.D
 {
     public Failure Failure => failure;
 
-    /// <summary>Whether the TCP or TLS handshake failed, which means that the endpoint received no request.</summary>
-    public bool IsConnectFailure { get; private init; }
-
+    /// <summary>Reports that the TCP or TLS handshake failed, so that the endpoint received no request.</summary>
     public static UpstreamException CreateConnectFailure(Failure failure) =>
-        new UpstreamException(failure) { IsConnectFailure = true };
+        new UpstreamException(failure with { Retry = RetryPermission.Always });
 
     public static UpstreamException CreateClosed() => new UpstreamException(new Failure(
         FailureCause.ConnectionClosed, "The endpoint closed the connection before the response was complete."));

@@ -2,6 +2,7 @@ using System.Formats.Asn1;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Clarion.Api.Vocabulary;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 

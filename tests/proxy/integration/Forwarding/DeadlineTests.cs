@@ -1,9 +1,9 @@
 using System.IO.Pipelines;
 using System.Net;
 using System.Net.WebSockets;
+using Clarion.Api.Vocabulary;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Exchanges;
-using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Waiting;
 

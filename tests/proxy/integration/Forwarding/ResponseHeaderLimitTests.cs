@@ -1,5 +1,5 @@
 using System.Net;
-using Clarion.Proxy.Telemetry;
+using Clarion.Api.Vocabulary;
 using Clarion.Testing.Waiting;
 
 namespace Clarion.Tests.Integration.Proxy.Forwarding;

@@ -1,6 +1,6 @@
 using System.Net;
 using Clarion.Api.Gateways;
-using Clarion.Proxy.Telemetry;
+using Clarion.Api.Vocabulary;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Tests.Integration.Proxy.Requests;

@@ -1,3 +1,4 @@
+using Clarion.Api.Vocabulary;
 using Clarion.Proxy.Telemetry;
 using Clarion.Testing.Clocks;
 

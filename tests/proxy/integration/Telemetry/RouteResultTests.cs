@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Clarion.Api.Vocabulary;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Waiting;

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using Clarion.Api.Vocabulary;
 using Clarion.Proxy.Telemetry;
 
 namespace Clarion.Proxy.Backends.Connections;
@@ -55,7 +56,7 @@ internal static class EndpointConnector
 
         // Other routes share the endpoint, so a timeout that a healthy endpoint can miss must not eject it.
         var wasTooShort = failure.Cause == FailureCause.ConnectTimeout && timeout < FailoverTimeout;
-        if (failure.Cause != FailureCause.OutOfSockets && !wasTooShort)
+        if (failure.Side != FaultSide.Proxy && !wasTooShort)
             endpoint.MarkUnreachable(failure, isLastResort && timeout is null);
         throw UpstreamException.CreateConnectFailure(failure);
     }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
+using Clarion.Api.Vocabulary;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 

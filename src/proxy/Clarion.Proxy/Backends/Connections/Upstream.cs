@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Text;
+using Clarion.Api.Vocabulary;
 using Clarion.Hosting.Loops;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Telemetry;

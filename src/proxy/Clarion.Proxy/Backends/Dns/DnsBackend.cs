@@ -1,4 +1,5 @@
 using System.Net;
+using Clarion.Api.Vocabulary;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;

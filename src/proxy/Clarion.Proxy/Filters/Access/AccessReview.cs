@@ -141,7 +141,7 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
     private void ReviewRequest(Exchange exchange)
     {
         if (!IsAllowed(exchange))
-            exchange.Abort(LocalReplyReason.AccessRevoked);
+            exchange.Abort(Failure.AccessRevoked);
     }
 
     /// <summary>

@@ -1,7 +1,6 @@
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
-using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Filters.Access;
 
@@ -21,7 +20,7 @@ internal sealed class BodyLimitFilter(long maxBytes) : IFilter
     {
         exchange.MaxBodyLength = maxBytes;
         return exchange.Framing.Length > maxBytes
-            ? exchange.RejectAsync(StatusCodes.Status413PayloadTooLarge, LocalReplyReason.BodyTooLarge)
+            ? exchange.FailAsync(Failure.BodyTooLarge)
             : next.RunAsync(exchange);
     }
 }

@@ -33,11 +33,12 @@ internal sealed class ClientCertificateFilter(GatewayListener listener) : IFilte
         if (!ClientIdentity.IsAccepted(identity, validation) && options?.ErrorPageUrl is { } url)
         {
             exchange.Context.Response.Headers.Location = url;
-            return exchange.RejectAsync(StatusCodes.Status302Found, LocalReplyReason.ClientCertificateRejected);
+            exchange.SetLocalReply(Failure.ClientCertificateRejected, StatusCodes.Status302Found);
+            return Task.CompletedTask;
         }
 
         if (!ClientIdentity.IsAllowed(identity, validation))
-            return exchange.RejectAsync(StatusCodes.Status403Forbidden, LocalReplyReason.ClientCertificateRejected);
+            return exchange.FailAsync(Failure.ClientCertificateRejected);
         if (options is { Headers: not SslClientHeaders.None })
             SetHeaders(headers, identity, options.Headers);
         return next.RunAsync(exchange);

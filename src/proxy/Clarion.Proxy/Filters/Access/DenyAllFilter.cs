@@ -1,7 +1,6 @@
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
-using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Filters.Access;
 
@@ -10,6 +9,5 @@ internal sealed class DenyAllFilter : IFilter
 {
     public static DenyAllFilter? Create(EffectivePolicy policy) => policy.DeniesAll ? new DenyAllFilter() : null;
 
-    public Task InvokeAsync(Exchange exchange, FilterChain next) =>
-        exchange.RejectAsync(StatusCodes.Status500InternalServerError, LocalReplyReason.InvalidPolicy);
+    public Task InvokeAsync(Exchange exchange, FilterChain next) => exchange.FailAsync(Failure.InvalidPolicy);
 }

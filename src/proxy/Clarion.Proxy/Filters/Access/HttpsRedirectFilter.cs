@@ -2,7 +2,6 @@ using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
-using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Filters.Access;
 
@@ -25,9 +24,10 @@ internal sealed class HttpsRedirectFilter : IFilter
         // An HTTP/1.0 request can lack the host.
         var host = exchange.RoutableRequest.Host.ToString();
         if (host.Length == 0)
-            return exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest);
+            return exchange.FailAsync(Failure.BadRequest);
         exchange.Context.Response.Headers.Location =
             $"https://{host}{RequestTarget.EscapeNonAscii(exchange.ForwardedTarget)}";
-        return exchange.RejectAsync(StatusCodes.Status308PermanentRedirect, LocalReplyReason.HttpsRedirect);
+        exchange.SetLocalReply(Failure.HttpsRedirect, Failure.HttpsRedirect.Status);
+        return Task.CompletedTask;
     }
 }

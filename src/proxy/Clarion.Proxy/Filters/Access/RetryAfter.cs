@@ -1,5 +1,6 @@
 using System.Globalization;
 using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Telemetry;
 
 namespace Clarion.Proxy.Filters.Access;
 
@@ -7,10 +8,12 @@ namespace Clarion.Proxy.Filters.Access;
 internal static class RetryAfter
 {
     /// <param name="delay">The time to wait. It is rounded up to whole seconds, and is at least one second.</param>
-    public static Task RejectAsync(Exchange exchange, int status, string reason, TimeSpan delay = default)
+    /// <param name="status">The status code that a policy configures, or null for that of the failure.</param>
+    public static Task RejectAsync(Exchange exchange, Failure failure, TimeSpan delay = default, int? status = null)
     {
         var seconds = Math.Max(1, (long)Math.Ceiling(delay.TotalSeconds));
         exchange.Context.Response.Headers.RetryAfter = seconds.ToString(CultureInfo.InvariantCulture);
-        return exchange.RejectAsync(status, reason);
+        exchange.SetLocalReply(failure, status ?? failure.Status);
+        return Task.CompletedTask;
     }
 }

@@ -1,7 +1,6 @@
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
-using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Filters.Access;
 
@@ -19,7 +18,7 @@ internal sealed class SourceRangeFilter(List<SourceRangeRule> rules) : IFilter
         foreach (var rule in rules)
         {
             if (!rule.Allows(exchange.Client.Value))
-                return exchange.RejectAsync(StatusCodes.Status403Forbidden, LocalReplyReason.SourceNotAllowed);
+                return exchange.FailAsync(Failure.SourceNotAllowed);
         }
 
         return next.RunAsync(exchange);

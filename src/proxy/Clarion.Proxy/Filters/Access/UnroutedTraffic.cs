@@ -49,7 +49,7 @@ internal sealed class UnroutedTraffic : IDisposable
             {
                 if (request is Exchange { EndpointAddress: not null, IsAborted: false } exchange
                     && !RouteReview.IsServed(exchange, snapshot) && HasExpired(exchange))
-                    exchange.Abort(LocalReplyReason.RouteRemoved);
+                    exchange.Abort(Failure.RouteRemoved);
             };
             foreach (var connection in connections.All)
             {

@@ -5,7 +5,6 @@ using Clarion.Proxy.Matching;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
-using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Filters.Access;
 
@@ -37,11 +36,11 @@ internal sealed class UserAgentFilter(List<PatternList> lists, string owner, Nam
         }
 
         if (isBlocked is null)
-            exchange.SetLocalReply(StatusCodes.Status503ServiceUnavailable, LocalReplyReason.MatchQueueFull);
+            exchange.Fail(Failure.MatchQueueFull);
         else if (exchange.MatchMeter.IsExhausted)
-            exchange.SetLocalReply(StatusCodes.Status400BadRequest, LocalReplyReason.MatchTooExpensive);
+            exchange.Fail(Failure.MatchTooExpensive);
         else if (isBlocked.Value)
-            exchange.SetLocalReply(StatusCodes.Status403Forbidden, LocalReplyReason.UserAgentBlocked);
+            exchange.Fail(Failure.UserAgentBlocked);
         else
             await next.RunAsync(exchange);
     }

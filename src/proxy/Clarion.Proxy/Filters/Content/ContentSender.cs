@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text;
+using Clarion.Api.Vocabulary;
 using Clarion.Hosting.Loops;
 using Clarion.Proxy.Backends;
 using Clarion.Proxy.Backends.Connections;

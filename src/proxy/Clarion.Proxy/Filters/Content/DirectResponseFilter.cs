@@ -16,7 +16,7 @@ internal sealed class DirectResponseFilter(DirectResponseRule rule, string owner
 
     public Task InvokeAsync(Exchange exchange, FilterChain next)
     {
-        exchange.SetLocalReply(rule.StatusCode, LocalReplyReason.DirectResponse);
+        exchange.SetLocalReply(Failure.DirectResponse, rule.StatusCode);
         return rule.Content is not null && ContentRules.AllowsBody(rule.StatusCode)
             ? sender.SendAsync(exchange, owner, rule.Content)
             : Task.CompletedTask;

@@ -3,7 +3,6 @@ using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Matching;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Matching;
-using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Filters.Rewriting;
 
@@ -18,7 +17,7 @@ internal abstract class RegexFilter(RegexSubstitution? substitution, string owne
     public Task InvokeAsync(Exchange exchange, FilterChain next)
     {
         if (substitution is null)
-            return exchange.RejectAsync(StatusCodes.Status500InternalServerError, LocalReplyReason.InvalidPolicy);
+            return exchange.FailAsync(Failure.InvalidPolicy);
         var result = Substitute(exchange, RuleSelector.MaxInlineSteps);
         return result.Status == SubstitutionStatus.TooExpensive
             ? SubstituteOnThreadPoolAsync(exchange, next)
@@ -48,7 +47,7 @@ internal abstract class RegexFilter(RegexSubstitution? substitution, string owne
             Quota.GetNamespace(owner).ToString(), () => Task.Run(() => Substitute(exchange, RuleSelector.MaxSteps)),
             exchange.Context.RequestAborted);
         if (result is null)
-            exchange.SetLocalReply(StatusCodes.Status503ServiceUnavailable, LocalReplyReason.MatchQueueFull);
+            exchange.Fail(Failure.MatchQueueFull);
         else
             await ContinueAsync(exchange, result.Value, next);
     }
@@ -57,8 +56,7 @@ internal abstract class RegexFilter(RegexSubstitution? substitution, string owne
     {
         SubstitutionStatus.NoMatch => next.RunAsync(exchange),
         SubstitutionStatus.Replaced => OnMatchAsync(exchange, result.Text, next),
-        SubstitutionStatus.TooExpensive =>
-            exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.MatchTooExpensive),
-        _ => exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest),
+        SubstitutionStatus.TooExpensive => exchange.FailAsync(Failure.MatchTooExpensive),
+        _ => exchange.FailAsync(Failure.BadRequest),
     };
 }

@@ -2,7 +2,6 @@ using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
-using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Filters.Rewriting;
 
@@ -24,7 +23,7 @@ internal sealed class RequestHeaderFilter(List<ProxyPolicy> policies) : IFilter
                 ? RequestVariables.Expand(policy.RequestHeaders!, exchange)
                 : policy.RequestHeaders;
             if (modifier is null)
-                return exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest);
+                return exchange.FailAsync(Failure.BadRequest);
             HeaderRules.Apply(modifier, exchange.Context.Request.Headers);
         }
 

@@ -1,9 +1,9 @@
 using Clarion.Api.Gateways;
+using Clarion.Api.Vocabulary;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
-using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Filters.Rewriting;
 
@@ -53,7 +53,7 @@ internal sealed class ResponseHeaderFilter : IFilter
         {
             var changes = entry.HasVariables ? RequestVariables.Expand(entry.Changes, exchange) : entry.Changes;
             if (changes is null)
-                return exchange.RejectAsync(StatusCodes.Status400BadRequest, LocalReplyReason.BadRequest);
+                return exchange.FailAsync(Failure.BadRequest);
             expanded.Add(entry with { Changes = changes });
         }
 

@@ -36,10 +36,9 @@ internal sealed class BackendSelectionFilter(FilterScope scope, ServedSnapshot s
         if (backend?.Name is null)
         {
             // gRPC clients map 503 to UNAVAILABLE.
-            var status = rule.IsGrpc
-                ? StatusCodes.Status503ServiceUnavailable
-                : StatusCodes.Status500InternalServerError;
-            return exchange.RejectAsync(status, LocalReplyReason.NoBackend);
+            var status = rule.IsGrpc ? StatusCodes.Status503ServiceUnavailable : Failure.NoBackend.Status;
+            exchange.SetLocalReply(Failure.NoBackend, status);
+            return Task.CompletedTask;
         }
 
         exchange.SelectedBackend = backend;

@@ -2,7 +2,6 @@ using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
-using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Filters.Selection;
 
@@ -76,7 +75,7 @@ internal sealed class BodyBufferFilter(ProxyCapacity capacity, bool buffersAll) 
         }
         catch (OperationCanceledException) when (deadline is { IsCancellationRequested: true })
         {
-            exchange.SetFailure(StatusCodes.Status504GatewayTimeout, LocalReplyReason.TimedOut, Failure.RouteTimeout);
+            exchange.Fail(Failure.RouteTimeout);
             return;
         }
         catch (Exception exception) when (exception is IOException or OperationCanceledException)
@@ -92,7 +91,7 @@ internal sealed class BodyBufferFilter(ProxyCapacity capacity, bool buffersAll) 
 
         // The rest of a body with a declared length can be streamed. An application could take a chunked one for empty.
         if (failure is not null && exchange.Framing.IsChunked)
-            exchange.SetFailure(StatusCodes.Status507InsufficientStorage, LocalReplyReason.BodyBufferFull, failure);
+            exchange.Fail(failure);
         else
             await next.RunAsync(exchange);
     }

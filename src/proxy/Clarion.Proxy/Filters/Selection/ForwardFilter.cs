@@ -3,7 +3,6 @@ using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Filters.Access;
 using Clarion.Proxy.Forwarding;
 using Clarion.Proxy.Telemetry;
-using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Filters.Selection;
 
@@ -22,14 +21,13 @@ internal sealed class ForwardFilter(RetryingForwarder forwarder, Func<ServedSnap
     /// </summary>
     private async Task ReviewAndSendAsync(Exchange exchange)
     {
-        const int Unavailable = StatusCodes.Status503ServiceUnavailable;
         var pool = exchange.Endpoints;
         if (!pool.TryCatchUp(getSnapshot().GetEndpoints(exchange.Backend!), exchange.Time))
-            exchange.SetFailure(Unavailable, LocalReplyReason.NoReadyPod, Failure.BackendRemoved);
+            exchange.Fail(Failure.BackendRemoved);
         else if (await Task.Run(() => new AccessReview(getSnapshot()).IsAllowed(exchange)))
             await SendAsync(exchange);
         else
-            exchange.SetLocalReply(StatusCodes.Status403Forbidden, LocalReplyReason.AccessRevoked);
+            exchange.Fail(Failure.AccessRevoked);
     }
 
     private Task SendAsync(Exchange exchange)

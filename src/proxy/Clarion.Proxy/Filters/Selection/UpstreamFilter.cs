@@ -2,7 +2,6 @@ using Clarion.Proxy.Backends;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
-using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Filters.Selection;
 
@@ -18,7 +17,7 @@ internal sealed class UpstreamFilter(UpstreamRule settings, FilterScope scope) :
     public Task InvokeAsync(Exchange exchange, FilterChain next)
     {
         if (settings.AllowedUpgrades is { } allowed && exchange.Upgrade?.TryRestrictTo(allowed) == false)
-            return exchange.RejectAsync(StatusCodes.Status403Forbidden, LocalReplyReason.UpgradeNotAllowed);
+            return exchange.FailAsync(Failure.UpgradeNotAllowed);
         exchange.UpstreamSettings = settings;
         var backend = exchange.SelectedBackend!;
         var health = settings.HealthCheck is { } check

@@ -48,7 +48,7 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
         catch (Exception exception) when (exception is UpstreamException or OperationCanceledException)
         {
             var failure = (exception as UpstreamException)?.Failure ?? Failure.RouteTimeout;
-            return attempt.Fail(failure, body: null, isConnectFailure: true);
+            return attempt.Fail(failure, body: null);
         }
 
         reaper.Add(connection);
@@ -154,9 +154,11 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
         }
 
         var result = attempt.Fail(connection.Classify(exception), body);
+        var isBroken = result == AttemptResult.Failed
+            && attempt.Failure is { Retry: RetryPermission.IfConfigured, IsTimeout: false };
         var isSafeToResend = !connection.HasReceivedData
             && HttpClientForwarder.IsIdempotent(attempt.Context.Request.Method);
-        return result == AttemptResult.Failed && isSafeToResend ? AttemptResult.StaleConnection : result;
+        return isBroken && isSafeToResend ? AttemptResult.StaleConnection : result;
     }
 
     private static async Task<AttemptResult> RelayUpgradeAsync(ProtocolUpgrade upgrade, Http1Connection connection)

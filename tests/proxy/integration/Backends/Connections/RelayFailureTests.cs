@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Clarion.Api.Vocabulary;
 using Clarion.Proxy.Backends;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Streams;

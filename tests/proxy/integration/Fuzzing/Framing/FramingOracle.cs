@@ -1,4 +1,4 @@
-using Clarion.Proxy.Telemetry;
+using Clarion.Api.Vocabulary;
 using Clarion.Testing.Fuzzing;
 
 namespace Clarion.Tests.Integration.Proxy.Fuzzing.Framing;

@@ -2,7 +2,6 @@ using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
-using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Filters.Access.BasicAuth;
 
@@ -29,17 +28,15 @@ internal sealed class BasicAuthFilter(
     {
         exchange.Context.Response.Headers.WWWAuthenticate =
             $"{AuthHeaders.CreateChallenge(Scheme, rule.Realm)}, charset=\"UTF-8\"";
-        return exchange.RejectAsync(StatusCodes.Status401Unauthorized, LocalReplyReason.Unauthenticated);
+        return exchange.FailAsync(Failure.Unauthenticated);
     }
 
     private static Task RejectAsync(Exchange exchange, BasicAuthRule rule, PasswordResult result) =>
         result.Outcome switch
         {
             PasswordOutcome.TooManyFailures => RetryAfter.RejectAsync(
-                exchange, StatusCodes.Status429TooManyRequests, LocalReplyReason.TooManyFailedLogins,
-                TimeSpan.FromMinutes(1) / PasswordVerifier.MaxFailuresPerMinute),
-            PasswordOutcome.QueueFull => RetryAfter.RejectAsync(
-                exchange, StatusCodes.Status503ServiceUnavailable, LocalReplyReason.PasswordQueueFull),
+                exchange, Failure.TooManyFailedLogins, TimeSpan.FromMinutes(1) / PasswordVerifier.MaxFailuresPerMinute),
+            PasswordOutcome.QueueFull => RetryAfter.RejectAsync(exchange, Failure.PasswordQueueFull),
             _ => ChallengeAsync(exchange, rule),
         };
 

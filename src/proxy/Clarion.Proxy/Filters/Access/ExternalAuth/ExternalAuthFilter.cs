@@ -1,4 +1,5 @@
 using System.Buffers;
+using Clarion.Api.Vocabulary;
 using Clarion.Hosting.Loops;
 using Clarion.Proxy.Backends;
 using Clarion.Proxy.Backends.Connections;
@@ -84,7 +85,7 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
         foreach (var name in settings?.AllowedHeaders ?? [])
             exchange.Headers.Respell(name);
         if (server.Name is null)
-            return Reject(exchange, StatusCodes.Status500InternalServerError, LocalReplyReason.NoBackend);
+            return Reject(exchange, Failure.NoBackend);
         IAuthProtocol protocol = server.Settings.Protocol == "GRPC" ? GrpcProtocol : HttpProtocol;
         if (await ReadBodyAsync(exchange, server.Settings.ForwardBody?.MaxSize ?? 0) is not { } body)
             return false;
@@ -97,7 +98,7 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
                 timeoutSource.Token);
             if (await protocol.ApplyDecisionAsync(exchange, server, response, meter, timeoutSource.Token))
                 return true;
-            exchange.Reason = LocalReplyReason.Denied;
+            exchange.LocalReply = Failure.Denied;
             return false;
         }
         catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException or IOException
@@ -112,13 +113,13 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
 
             context.Response.Clear();
             if (meter.IsExhausted)
-                return Reject(exchange, StatusCodes.Status503ServiceUnavailable, LocalReplyReason.Overloaded);
-            var failure = DescribeFailure(exception);
-            exchange.Failure = failure with { Detail = $"Authorization server {server.Name}: {failure.Detail}" };
-            var status = server.Subrequest is null
-                ? StatusCodes.Status503ServiceUnavailable
-                : StatusCodes.Status500InternalServerError;
-            return Reject(exchange, status, LocalReplyReason.AuthFailed);
+                return Reject(exchange, Failure.Overloaded);
+            var error = DescribeFailure(exception);
+            var failure =
+                Failure.AuthFailed.WithCause(error.Cause, $"Authorization server {server.Name}: {error.Detail}");
+            var status = server.Subrequest is null ? failure.Status : StatusCodes.Status500InternalServerError;
+            exchange.SetLocalReply(failure, status);
+            return false;
         }
     }
 
@@ -126,9 +127,9 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
         ? new Failure(FailureCause.AuthTimeout, $"No response arrived within {ResponseTimeout.TotalSeconds}s.")
         : Failure.FromException(exception);
 
-    private static bool Reject(Exchange exchange, int status, string reason)
+    private static bool Reject(Exchange exchange, Failure failure)
     {
-        exchange.SetLocalReply(status, reason);
+        exchange.Fail(failure);
         return false;
     }
 
@@ -191,7 +192,7 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
                     return copy;
             }
 
-            exchange.SetLocalReply(StatusCodes.Status413PayloadTooLarge, LocalReplyReason.BodyTooLarge);
+            exchange.Fail(Failure.BodyTooLarge);
         }
         catch (Exception exception) when (exception is IOException or OperationCanceledException)
         {

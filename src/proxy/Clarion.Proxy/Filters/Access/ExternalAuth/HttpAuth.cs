@@ -111,7 +111,7 @@ internal sealed class HttpAuth : IAuthProtocol
 
         if (status is not (StatusCodes.Status401Unauthorized or StatusCodes.Status403Forbidden))
             throw new IOException($"The authorization server responded with {status} instead of 2xx, 401 or 403.");
-        exchange.SetLocalReply(status, LocalReplyReason.Denied);
+        exchange.SetLocalReply(Failure.Denied, status);
         context.Response.Headers.WWWAuthenticate = GetValues(response, "WWW-Authenticate");
         return false;
     }

@@ -53,8 +53,7 @@ internal sealed partial class JwksSource(
         : "its ConfigMap";
 
     /// <summary>Describes why <see cref="Keys"/> is null after <see cref="LoadAsync"/>.</summary>
-    public Failure DescribeFailure() => new Failure(
-        LocalReplyReason.JwksUnavailable,
+    public Failure DescribeFailure() => Failure.JwksUnavailable.WithDetail(
         $"Cannot load the JWKS of policy {policy} from {Source}: {lastError ?? "The keys have expired."}");
 
     /// <summary>Loads the keys, unless that is in progress or the last attempt is too recent.</summary>

@@ -3,7 +3,6 @@ using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
-using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Filters.Access.Jwt;
 
@@ -47,16 +46,11 @@ internal sealed class JwtFilter(List<(JwtRule Rule, TokenVerifier Verifier)> pol
         exchange.Context.Response.Headers.WWWAuthenticate = error is null
             ? challenge
             : $"{challenge}, error=\"invalid_token\", error_description=\"{error}\"";
-        return exchange.RejectAsync(StatusCodes.Status401Unauthorized, LocalReplyReason.Unauthenticated);
+        return exchange.FailAsync(Failure.Unauthenticated);
     }
 
-    private static Task RejectAsync(Exchange exchange, JwtRule rule, TokenResult result)
-    {
-        if (result.Failure is null)
-            return ChallengeAsync(exchange, rule, result.Error);
-        exchange.Failure = result.Failure;
-        return exchange.RejectAsync(StatusCodes.Status503ServiceUnavailable, LocalReplyReason.JwksUnavailable);
-    }
+    private static Task RejectAsync(Exchange exchange, JwtRule rule, TokenResult result) =>
+        result.Failure is { } failure ? exchange.FailAsync(failure) : ChallengeAsync(exchange, rule, result.Error);
 
     private async Task AuthenticateAsync(Exchange exchange, string text, FilterChain next)
     {

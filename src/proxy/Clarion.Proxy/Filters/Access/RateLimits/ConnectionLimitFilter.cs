@@ -14,7 +14,7 @@ internal sealed class ConnectionLimitFilter(ConnectionLimits limits) : IFilter
     {
         using var reservation = limits.Reserve(exchange.Client, exchange.Context.Request.Headers);
         if (reservation.ReachedLimit is { } limit)
-            await RetryAfter.RejectAsync(exchange, limit.Key.StatusCode, LocalReplyReason.ConnectionLimited);
+            await RetryAfter.RejectAsync(exchange, Failure.ConnectionLimited, status: limit.Key.StatusCode);
         else
             await next.RunAsync(exchange);
     }

@@ -26,7 +26,7 @@ internal sealed class RateLimitFilter(List<(LimitKey Key, TokenBuckets Buckets)>
             if (Identify(key, exchange) is not { } client || buckets.TryTake(client, out var retryAfter))
                 continue;
             Refund(exchange, i);
-            return RetryAfter.RejectAsync(exchange, key.StatusCode, LocalReplyReason.RateLimited, retryAfter);
+            return RetryAfter.RejectAsync(exchange, Failure.RateLimited, retryAfter, key.StatusCode);
         }
 
         return next.RunAsync(exchange);
