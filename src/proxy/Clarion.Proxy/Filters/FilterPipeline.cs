@@ -27,7 +27,7 @@ namespace Clarion.Proxy.Filters;
 internal sealed class FilterPipeline : IDisposable
 {
     /// <summary>The chains, at most one per listener and rule. They are collected with their snapshot.</summary>
-    private readonly ConditionalWeakTable<ServedSnapshot, ConcurrentDictionary<FilterScope, FilterChain>> chains = [];
+    private readonly ConditionalWeakTable<ServedSnapshot, ConcurrentDictionary<RequestRoute, FilterChain>> chains = [];
 
     private readonly AccessState access;
     private readonly NamespaceQueue matchQueue;
@@ -54,60 +54,60 @@ internal sealed class FilterPipeline : IDisposable
     /// <summary>Runs a request after its listener and its rule, if any, have been selected.</summary>
     public Task RunAsync(Exchange exchange)
     {
-        var scope = new FilterScope(exchange.Port, exchange.Listener!, exchange.Rule);
+        var route = new RequestRoute(exchange.Port, exchange.Listener!, exchange.Rule);
         var compiled = GetChains(exchange.Snapshot);
-        if (!compiled.TryGetValue(scope, out var chain))
-            chain = compiled.GetOrAdd(scope, Compile(scope, exchange.Snapshot));
+        if (!compiled.TryGetValue(route, out var chain))
+            chain = compiled.GetOrAdd(route, Compile(route, exchange.Snapshot));
         return chain.RunAsync(exchange);
     }
 
     /// <summary>Returns the chains that have been compiled for a snapshot so far.</summary>
-    public ConcurrentDictionary<FilterScope, FilterChain> GetChains(ServedSnapshot snapshot) =>
+    public ConcurrentDictionary<RequestRoute, FilterChain> GetChains(ServedSnapshot snapshot) =>
         chains.GetValue(snapshot, static _ => []);
 
     public void Dispose() => forwarder.Dispose();
 
-    private FilterChain Compile(FilterScope scope, ServedSnapshot snapshot)
+    private FilterChain Compile(RequestRoute route, ServedSnapshot snapshot)
     {
-        var policy = snapshot.GetPolicy(scope.Port, scope.Listener, scope.Rule?.Policies);
+        var policy = snapshot.GetPolicy(route.Port, route.Listener, route.Rule?.Policies);
         return FilterChain.Create(
         [
-            .. CreateResponseFilters(scope, policy),
-            NginxHeaderFilter.Create(scope.Rule),
-            .. CreateAccessFilters(scope, policy),
-            RegexRedirectFilter.Create(policy, scope, matchQueue),
-            .. scope.Rule is null ? CreateNoRouteFilters(scope, policy) : CreateRuleFilters(scope, snapshot, policy),
+            .. CreateResponseFilters(route, policy),
+            NginxHeaderFilter.Create(route.Rule),
+            .. CreateAccessFilters(route, policy),
+            RegexRedirectFilter.Create(policy, route, matchQueue),
+            .. route.Rule is null ? CreateNoRouteFilters(route, policy) : CreateRuleFilters(route, snapshot, policy),
         ]);
     }
 
     /// <summary>
     /// The filters that see every response, including local replies. A response passes them in reverse.
     /// </summary>
-    private IFilter?[] CreateResponseFilters(FilterScope scope, EffectivePolicy policy) =>
+    private IFilter?[] CreateResponseFilters(RequestRoute route, EffectivePolicy policy) =>
     [
-        CompressionFilter.Create(policy, scope, capacity.Encoders),
-        ResponseHeaderFilter.Create(policy, scope.Rule),
-        ErrorPageFilter.Create(policy, scope, content),
+        CompressionFilter.Create(policy, route, capacity.Encoders),
+        ResponseHeaderFilter.Create(policy, route.Rule),
+        ErrorPageFilter.Create(policy, route, content),
     ];
 
-    private IFilter?[] CreateNoRouteFilters(FilterScope scope, EffectivePolicy policy) =>
+    private IFilter?[] CreateNoRouteFilters(RequestRoute route, EffectivePolicy policy) =>
     [
-        DirectResponseFilter.Create(policy, scope, content),
+        DirectResponseFilter.Create(policy, route, content),
         new NoRouteFilter(),
     ];
 
-    private IFilter?[] CreateAccessFilters(FilterScope scope, EffectivePolicy policy) =>
+    private IFilter?[] CreateAccessFilters(RequestRoute route, EffectivePolicy policy) =>
     [
         DenyAllFilter.Create(policy),
-        scope.Port.Protocol == PortProtocol.Tls ? ClientCertificateFilter.Create(scope) : null,
+        route.Port.Protocol == PortProtocol.Tls ? ClientCertificateFilter.Create(route) : null,
         SourceRangeFilter.Create(policy),
-        UserAgentFilter.Create(policy, scope, matchQueue),
+        UserAgentFilter.Create(policy, route, matchQueue),
         RateLimitFilter.Create(policy, access),
         ConnectionLimitFilter.Create(policy, access),
-        HttpsRedirectFilter.Create(policy, scope.Port),
+        HttpsRedirectFilter.Create(policy, route.Port),
         // A cleartext client is first sent to HTTPS, where it can present a certificate.
-        scope.Port.Protocol == PortProtocol.Tls ? null : ClientCertificateFilter.Create(scope),
-        scope.Rule is null ? null : CorsFilter.Create(scope.Rule),
+        route.Port.Protocol == PortProtocol.Tls ? null : ClientCertificateFilter.Create(route),
+        route.Rule is null ? null : CorsFilter.Create(route.Rule),
         BasicAuthFilter.Create(policy, access, admission),
         JwtFilter.Create(policy, access, admission),
         ClientTimeoutFilter.Create(policy),
@@ -115,26 +115,26 @@ internal sealed class FilterPipeline : IDisposable
         BodyLimitFilter.Create(policy),
     ];
 
-    private IFilter?[] CreateRuleFilters(FilterScope scope, ServedSnapshot snapshot, EffectivePolicy policy)
+    private IFilter?[] CreateRuleFilters(RequestRoute route, ServedSnapshot snapshot, EffectivePolicy policy)
     {
-        var rule = scope.Rule!;
+        var rule = route.Rule!;
         // A route's ExternalAuth depends on the selected backend, and a direct response must not bypass it.
         var routeAuth = ExternalAuthFilter.Create(rule, admission);
-        var directResponse = DirectResponseFilter.Create(policy, scope, content);
+        var directResponse = DirectResponseFilter.Create(policy, route, content);
         return
         [
             RedirectFilter.Create(rule),
             routeAuth is null ? directResponse : null,
-            new BackendSelectionFilter(scope, snapshot, admission),
+            new BackendSelectionFilter(route, snapshot, admission),
             routeAuth,
             routeAuth is null ? null : directResponse,
-            ForwardedHostFilter.Create(scope.Port),
-            PreservedHeaderFilter.Create(policy, scope.Listener, rule),
+            ForwardedHostFilter.Create(route.Port),
+            PreservedHeaderFilter.Create(policy, route.Listener, rule),
             RequestHeaderFilter.Create(policy),
             RouteRequestFilter.Create(rule),
-            RegexRewriteFilter.Create(policy, scope, matchQueue),
+            RegexRewriteFilter.Create(policy, route, matchQueue),
             RouteResponseHeaderFilter.Create(rule),
-            UpstreamFilter.Create(policy, scope),
+            UpstreamFilter.Create(policy, route),
             BodyBufferFilter.Create(rule, policy, capacity),
             forward,
         ];

@@ -91,8 +91,8 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
         if (!IsSubset(listener.AuthServers, oldListener.AuthServers))
             return false;
         return exchange.Rule is { } oldRule
-            ? IsAllowedByRoute(exchange, new FilterScope(port, listener, oldRule), table)
-            : IsAllowedByPolicies(exchange, new FilterScope(port, listener, null), null);
+            ? IsAllowedByRoute(exchange, new RequestRoute(port, listener, oldRule), table)
+            : IsAllowedByPolicies(exchange, new RequestRoute(port, listener, null), null);
     }
 
     private static bool IsSubset(IEnumerable<AuthServer>? required, IEnumerable<AuthServer>? passed) =>
@@ -148,35 +148,35 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
     /// Checks a request against the current version of its route. A request outlives its rule and its route, so that
     /// replacing them does not interrupt traffic. <see cref="UnroutedTraffic"/> limits that time.
     /// </summary>
-    /// <param name="scope">The current port and listener, and the rule that the request started with.</param>
-    private bool IsAllowedByRoute(Exchange exchange, FilterScope scope, RouteTable table)
+    /// <param name="route">The current port and listener, and the rule that the request started with.</param>
+    private bool IsAllowedByRoute(Exchange exchange, RequestRoute route, RouteTable table)
     {
-        var oldRule = scope.Rule!;
+        var oldRule = route.Rule!;
         var rules = FindRouteRules(table, exchange, oldRule);
         if (rules.Count == 0)
         {
-            return IsAllowedByPolicies(exchange, scope, GetRemainingPolicies(oldRule))
-                && IsAllowedByReplacement(exchange, scope, table);
+            return IsAllowedByPolicies(exchange, route, GetRemainingPolicies(oldRule))
+                && IsAllowedByReplacement(exchange, route, table);
         }
 
         if (rules.Exists(rule => ReferenceEquals(rule, oldRule)))
-            return IsAllowedByPolicies(exchange, scope, oldRule.Policies);
+            return IsAllowedByPolicies(exchange, route, oldRule.Policies);
         var successors = FindSuccessors(exchange, oldRule, rules).ToList();
         var ruleServers = successors.SelectMany(rule => GetAuthServers(rule, exchange.Backend));
         List<string> policies = successors.Count > 0
             ? [.. successors.SelectMany(rule => rule.Policies ?? [])]
             : [.. GetRemainingPolicies(oldRule), .. FindRoutePolicies(exchange, oldRule, rules)];
-        return IsAllowedByPolicies(exchange, scope, policies)
+        return IsAllowedByPolicies(exchange, route, policies)
             && IsSubset(ruleServers, GetAuthServers(oldRule, exchange.Backend));
     }
 
     /// <summary>Checks a request against the current policies of its port, its listener and its rule.</summary>
-    private bool IsAllowedByPolicies(Exchange exchange, FilterScope scope, IReadOnlyList<string>? rulePolicies)
+    private bool IsAllowedByPolicies(Exchange exchange, RequestRoute route, IReadOnlyList<string>? rulePolicies)
     {
-        var current = snapshot.GetPolicy(scope.Port, scope.Listener, rulePolicies);
+        var current = snapshot.GetPolicy(route.Port, route.Listener, rulePolicies);
         if (current.Policies.IsEmpty)
             return true;
-        var original = exchange.Snapshot.GetPolicy(exchange.Port, exchange.Listener, scope.Rule?.Policies);
+        var original = exchange.Snapshot.GetPolicy(exchange.Port, exchange.Listener, route.Rule?.Policies);
         return current.AllowsClient(exchange.Client.Value)
             && policyReview.IsAuthenticated(exchange, original, current)
             && PolicyReview.AllowsUpgrade(exchange.Upgrade, original, current)
@@ -191,9 +191,9 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
     /// Checks a request of a removed route against the route that now serves its path, if that route is newer than the
     /// request. Otherwise, renaming a route would exempt its clients from stricter access controls.
     /// </summary>
-    private bool IsAllowedByReplacement(Exchange exchange, FilterScope scope, RouteTable table)
+    private bool IsAllowedByReplacement(Exchange exchange, RequestRoute route, RouteTable table)
     {
-        var oldRule = scope.Rule!;
+        var oldRule = route.Rule!;
 
         // The headers are left out, because filters may have changed them.
         var routed = exchange.RoutableRequest;
@@ -206,7 +206,7 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
             return !meter.IsExhausted;
         if (FindRouteRules(GetOldTable(exchange), exchange, replacement).Count > 0)
             return true;
-        return IsAllowedByPolicies(exchange, scope, replacement.Policies)
+        return IsAllowedByPolicies(exchange, route, replacement.Policies)
             && IsSubset(GetAuthServers(replacement, exchange.Backend), GetAuthServers(oldRule, exchange.Backend));
     }
 

@@ -16,8 +16,8 @@ namespace Clarion.Proxy.Filters.Access;
 /// </remarks>
 internal sealed class ClientCertificateFilter(GatewayListener listener) : IFilter
 {
-    public static ClientCertificateFilter? Create(FilterScope scope) =>
-        scope.Listener.ClientValidation is null ? null : new ClientCertificateFilter(scope.Listener);
+    public static ClientCertificateFilter? Create(RequestRoute route) =>
+        route.Listener.ClientValidation is null ? null : new ClientCertificateFilter(route.Listener);
 
     public Task InvokeAsync(Exchange exchange, FilterChain next)
     {

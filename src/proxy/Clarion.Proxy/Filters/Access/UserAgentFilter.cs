@@ -9,7 +9,7 @@ using Clarion.Routing.Snapshots;
 namespace Clarion.Proxy.Filters.Access;
 
 /// <summary>Implements a policy's <c>blockedUserAgents</c>, within the limits of <see cref="RuleSelector"/>.</summary>
-/// <param name="owner">See <see cref="FilterScope.Owner"/>.</param>
+/// <param name="owner">See <see cref="RequestRoute.Owner"/>.</param>
 internal sealed class UserAgentFilter(List<PatternList> lists, string owner, NamespaceQueue queue) : IFilter
 {
     /// <summary>The number of characters that are matched. A client that pads its name could also change it.</summary>
@@ -18,11 +18,11 @@ internal sealed class UserAgentFilter(List<PatternList> lists, string owner, Nam
     /// <summary>Shares each compiled list between chains and snapshots for as long as its policy is alive.</summary>
     private static readonly ConditionalWeakTable<IReadOnlyList<string>, PatternList> Cache = [];
 
-    public static UserAgentFilter? Create(EffectivePolicy policy, FilterScope scope, NamespaceQueue queue)
+    public static UserAgentFilter? Create(EffectivePolicy policy, RequestRoute route, NamespaceQueue queue)
     {
         var lists = policy.GetAll(entry => entry.BlockedUserAgents)
             .ConvertAll(entry => Cache.GetValue(entry.Value, patterns => new PatternList(patterns)));
-        return lists.Count > 0 ? new UserAgentFilter(lists, scope.Owner, queue) : null;
+        return lists.Count > 0 ? new UserAgentFilter(lists, route.Owner, queue) : null;
     }
 
     public async Task InvokeAsync(Exchange exchange, FilterChain next)

@@ -11,11 +11,11 @@ namespace Clarion.Proxy.Filters.Content;
 /// Implements a policy's <c>compression</c>. It is the first filter of a chain, so its <c>OnStarting</c> callback runs
 /// last and decides on the final headers.
 /// </summary>
-/// <param name="owner">See <see cref="FilterScope.Owner"/>.</param>
+/// <param name="owner">See <see cref="RequestRoute.Owner"/>.</param>
 internal sealed class CompressionFilter(CompressionRule rule, string owner, Quota encoders) : IFilter
 {
-    public static CompressionFilter? Create(EffectivePolicy policy, FilterScope scope, Quota encoders) =>
-        policy.Find(entry => entry.Compression) is { } rule ? new CompressionFilter(rule, scope.Owner, encoders) : null;
+    public static CompressionFilter? Create(EffectivePolicy policy, RequestRoute route, Quota encoders) =>
+        policy.Find(entry => entry.Compression) is { } rule ? new CompressionFilter(rule, route.Owner, encoders) : null;
 
     public Task InvokeAsync(Exchange exchange, FilterChain next)
     {

@@ -6,12 +6,12 @@ using Clarion.Routing.Snapshots;
 namespace Clarion.Proxy.Filters.Content;
 
 /// <summary>Implements a policy's <c>directResponse</c>, which ends the chain.</summary>
-/// <param name="owner">See <see cref="FilterScope.Owner"/>.</param>
+/// <param name="owner">See <see cref="RequestRoute.Owner"/>.</param>
 internal sealed class DirectResponseFilter(DirectResponseRule rule, string owner, ContentSender sender) : IFilter
 {
-    public static DirectResponseFilter? Create(EffectivePolicy policy, FilterScope scope, ContentSender sender) =>
+    public static DirectResponseFilter? Create(EffectivePolicy policy, RequestRoute route, ContentSender sender) =>
         policy.Find(entry => entry.DirectResponse) is { } rule
-            ? new DirectResponseFilter(rule, scope.Owner, sender)
+            ? new DirectResponseFilter(rule, route.Owner, sender)
             : null;
 
     public Task InvokeAsync(Exchange exchange, FilterChain next)

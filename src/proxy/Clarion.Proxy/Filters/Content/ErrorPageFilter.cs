@@ -10,14 +10,14 @@ namespace Clarion.Proxy.Filters.Content;
 /// <see cref="Exchange.HasErrorPage"/> and omits the body, so the response is still unsent when the rest of the chain
 /// completes, just like a local reply.
 /// </summary>
-/// <param name="owner">See <see cref="FilterScope.Owner"/>.</param>
+/// <param name="owner">See <see cref="RequestRoute.Owner"/>.</param>
 internal sealed class ErrorPageFilter(IReadOnlyList<ErrorPageRule> pages, string owner, ContentSender sender) : IFilter
 {
     private Predicate<HttpResponse>? matcher;
 
-    public static ErrorPageFilter? Create(EffectivePolicy policy, FilterScope scope, ContentSender sender) =>
+    public static ErrorPageFilter? Create(EffectivePolicy policy, RequestRoute route, ContentSender sender) =>
         policy.Find(entry => entry.ErrorPages) is { Count: > 0 } pages
-            ? new ErrorPageFilter(pages, scope.Owner, sender)
+            ? new ErrorPageFilter(pages, route.Owner, sender)
             : null;
 
     public async Task InvokeAsync(Exchange exchange, FilterChain next)

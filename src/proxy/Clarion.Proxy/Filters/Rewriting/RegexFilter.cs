@@ -11,7 +11,7 @@ namespace Clarion.Proxy.Filters.Rewriting;
 /// rejects a request whose result would be unsafe.
 /// </summary>
 /// <param name="substitution">The compiled rule, or null if it is invalid. Every request then fails with 500.</param>
-/// <param name="owner">See <see cref="FilterScope.Owner"/>.</param>
+/// <param name="owner">See <see cref="RequestRoute.Owner"/>.</param>
 internal abstract class RegexFilter(RegexSubstitution? substitution, string owner, NamespaceQueue queue) : IFilter
 {
     public Task InvokeAsync(Exchange exchange, FilterChain next)

@@ -10,9 +10,9 @@ internal sealed class RegexRedirectFilter(
     RegexSubstitution? substitution, int status, string owner, NamespaceQueue queue)
     : RegexFilter(substitution, owner, queue)
 {
-    public static RegexRedirectFilter? Create(EffectivePolicy policy, FilterScope scope, NamespaceQueue queue) =>
+    public static RegexRedirectFilter? Create(EffectivePolicy policy, RequestRoute route, NamespaceQueue queue) =>
         policy.Find(entry => entry.RegexRedirect) is { } rule
-            ? new RegexRedirectFilter(RegexSubstitution.Get(rule), rule.StatusCode, scope.Owner, queue)
+            ? new RegexRedirectFilter(RegexSubstitution.Get(rule), rule.StatusCode, route.Owner, queue)
             : null;
 
     protected override string GetTarget(Exchange exchange) => exchange.RoutableRequest.MatchedTarget;

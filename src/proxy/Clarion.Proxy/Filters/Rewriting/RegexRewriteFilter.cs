@@ -9,9 +9,9 @@ namespace Clarion.Proxy.Filters.Rewriting;
 internal sealed class RegexRewriteFilter(RegexSubstitution? substitution, string owner, NamespaceQueue queue)
     : RegexFilter(substitution, owner, queue)
 {
-    public static RegexRewriteFilter? Create(EffectivePolicy policy, FilterScope scope, NamespaceQueue queue) =>
+    public static RegexRewriteFilter? Create(EffectivePolicy policy, RequestRoute route, NamespaceQueue queue) =>
         policy.Find(entry => entry.RegexRewrite) is { } rule
-            ? new RegexRewriteFilter(RegexSubstitution.Get(rule), scope.Owner, queue)
+            ? new RegexRewriteFilter(RegexSubstitution.Get(rule), route.Owner, queue)
             : null;
 
     protected override string GetTarget(Exchange exchange) => exchange.UpstreamTarget;

@@ -12,17 +12,17 @@ namespace Clarion.Proxy.Filters.Selection;
 /// Selects one of the rule's backends by session or by weight, and acquires capacity for it. Later filters find the
 /// result in <see cref="Exchange.SelectedBackend"/>.
 /// </summary>
-internal sealed class BackendSelectionFilter(FilterScope scope, ServedSnapshot snapshot, RequestAdmission admission)
+internal sealed class BackendSelectionFilter(RequestRoute route, ServedSnapshot snapshot, RequestAdmission admission)
     : IFilter
 {
-    private readonly HttpRule rule = scope.Rule!;
+    private readonly HttpRule rule = route.Rule!;
 
     /// <summary>The rule's backends, which are looked up once for the snapshot.</summary>
     private readonly (WeightedBackend Backend, EndpointPool Endpoints, Upstream Upstream)[] resolved =
     [
-        .. from backend in scope.Rule!.Backends.Append(scope.Rule.FallbackBackend)
+        .. from backend in route.Rule!.Backends.Append(route.Rule.FallbackBackend)
            where backend?.Name is not null
-           select (backend, snapshot.GetEndpoints(backend.Name!), snapshot.GetUpstream(backend.Name!, scope.Port)),
+           select (backend, snapshot.GetEndpoints(backend.Name!), snapshot.GetUpstream(backend.Name!, route.Port)),
     ];
 
     public Task InvokeAsync(Exchange exchange, FilterChain next)

@@ -9,10 +9,10 @@ namespace Clarion.Proxy.Filters.Selection;
 /// Applies <see cref="ProxyPolicy.Upstream"/>. It rejects upgrades that are not allowed, and passes the other settings
 /// to the forwarder.
 /// </summary>
-internal sealed class UpstreamFilter(UpstreamRule settings, FilterScope scope) : IFilter
+internal sealed class UpstreamFilter(UpstreamRule settings, RequestRoute route) : IFilter
 {
-    public static UpstreamFilter? Create(EffectivePolicy policy, FilterScope scope) =>
-        UpstreamRule.Merge(policy) is { } settings ? new UpstreamFilter(settings, scope) : null;
+    public static UpstreamFilter? Create(EffectivePolicy policy, RequestRoute route) =>
+        UpstreamRule.Merge(policy) is { } settings ? new UpstreamFilter(settings, route) : null;
 
     public Task InvokeAsync(Exchange exchange, FilterChain next)
     {
@@ -22,7 +22,7 @@ internal sealed class UpstreamFilter(UpstreamRule settings, FilterScope scope) :
         var backend = exchange.SelectedBackend!;
         var health = settings.HealthCheck is { } check
             ? exchange.Snapshot.FindHealth(
-                HealthCheckTarget.Create(scope.Port, scope.Listener, scope.Rule!.Route, backend, check))
+                HealthCheckTarget.Create(route.Port, route.Listener, route.Rule!.Route, backend, check))
             : null;
         var hashKey = ComputeHashKey(exchange);
         if (health is not null || hashKey is not null)

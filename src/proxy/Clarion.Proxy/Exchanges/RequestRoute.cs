@@ -1,17 +1,17 @@
 using Clarion.Routing.Snapshots;
 
-namespace Clarion.Proxy.Filters;
+namespace Clarion.Proxy.Exchanges;
 
 /// <summary>
 /// The configuration that determines a request's filters. Scopes are equal if they refer to the same objects.
 /// </summary>
-internal readonly record struct FilterScope
+internal readonly record struct RequestRoute
 {
     private readonly ByReference<GatewayPort> port;
     private readonly ByReference<GatewayListener> listener;
     private readonly ByReference<HttpRule?> rule;
 
-    public FilterScope(GatewayPort port, GatewayListener listener, HttpRule? rule)
+    public RequestRoute(GatewayPort port, GatewayListener listener, HttpRule? rule)
     {
         this.port = new ByReference<GatewayPort>(port);
         this.listener = new ByReference<GatewayListener>(listener);
