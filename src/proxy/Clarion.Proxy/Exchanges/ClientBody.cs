@@ -34,7 +34,7 @@ internal sealed class ClientBody(Exchange exchange)
     /// because any client can claim to send gRPC.
     /// </summary>
     private bool IsStream => exchange.HasEndpointResponse
-        || (exchange is { SelectedBackend.UsesHttp2: true, EndpointAddress: not null, RoutableRequest.IsGrpc: true });
+        || exchange is { Backend.Reference.UsesHttp2: true, EndpointAddress: not null, RoutableRequest.IsGrpc: true };
 
     /// <summary>Returns the failure for an exception from a read, or null if the client has aborted.</summary>
     public static Failure? Classify(Exception exception) => exception switch

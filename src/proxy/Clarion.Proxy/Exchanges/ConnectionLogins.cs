@@ -54,7 +54,7 @@ internal sealed class ConnectionLogins
     private ConnectionLogin? Find(Exchange exchange, string backend, bool createIfMissing)
     {
         // A trusted proxy can send the requests of several clients over one connection.
-        var key = new LoginKey(exchange.Client.Text, backend, exchange.Snapshot.GetUpstream(backend, exchange.Port));
+        var key = new LoginKey(exchange.Client.Text, backend, exchange.Route.GetUpstream(backend));
         ConnectionLogin login;
         ConnectionLogin? oldest = null;
         lock (logins)

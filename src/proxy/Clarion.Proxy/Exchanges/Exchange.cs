@@ -2,10 +2,8 @@ using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Clarion.Api.Vocabulary;
 using Clarion.Proxy.Backends;
-using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Capacity.Memory;
-using Clarion.Proxy.Configuration;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
 using Clarion.Proxy.Tls;
@@ -27,6 +25,7 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
 
     private Quota.Permit permit;
     private ClientBody? body;
+    private volatile bool isRouted;
 
     public DefaultHttpContext Context { get; } = channel.Context;
 
@@ -45,7 +44,7 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     public RequestHeaders Headers
     {
         get;
-        set
+        init
         {
             field = value;
             channel.Request.Headers = value;
@@ -56,7 +55,7 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     public StringValues ProxyAuthorization => ReceivedHeaders.ProxyAuthorization;
 
     /// <summary>The received headers that depend on <see cref="HeaderNamePolicies"/>, or null.</summary>
-    public List<RequestHeader>? UnderscoreHeaders { get; set; }
+    public List<RequestHeader>? UnderscoreHeaders { get; init; }
 
     /// <summary>The framing of the request's body. Later changes to the headers do not affect it.</summary>
     public RequestFraming Framing { get; set; } = RequestFraming.Read(channel.Context, channel.BodyDetection);
@@ -79,7 +78,7 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// <summary>The start of the body, which has already been read from the client, or null.</summary>
     public BufferedBody? BufferedBody { get; set; }
 
-    /// <summary>The client's certificate under the validation settings of <see cref="Listener"/>, or null.</summary>
+    /// <summary>The client's certificate under the validation settings of its listener, or null.</summary>
     public ClientIdentity? ClientIdentity { get; set; }
 
     /// <summary>The request as rules, policies and filters see it. It is empty until it has been validated.</summary>
@@ -96,20 +95,30 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     public ClientAddress Client { get => field ?? Downstream.Peer; set; }
 
     /// <summary>
-    /// The snapshot that serves the request. Later configuration changes do not affect a request in flight.
+    /// The configuration that serves the request. It is set when the listener has been selected, and again with the
+    /// rule. Use it only if <see cref="IsRouted"/> is true, as it is for every filter.
     /// </summary>
-    public ServedSnapshot Snapshot { get; set; } = null!;
+    public RequestRoute Route
+    {
+        get;
+        set
+        {
+            field = value;
+            isRouted = true;
+        }
+    }
 
-    public GatewayPort Port { get; set; } = null!;
+    /// <summary>Whether <see cref="Route"/> has been set. If so, another thread also sees all of its parts.</summary>
+    public bool IsRouted => isRouted;
 
-    /// <summary>The listener that serves the request, or null if none has been selected.</summary>
-    public GatewayListener? Listener { get; set; }
+    /// <summary>The matched rule, or null if there is none so far.</summary>
+    public HttpRule? Rule => Route.Rule;
 
     /// <summary>The <c>Host</c> value that selected the listener, before any rewrite.</summary>
     public string Host { get; set; } = "";
 
     /// <summary>The memory that the request line and the headers occupied on arrival, in bytes.</summary>
-    public long HeaderBytes { get; set; }
+    public long HeaderBytes { get; init; }
 
     /// <summary>The memory that the trailers of the response occupy, in bytes.</summary>
     public long TrailerBytes { get; private set; }
@@ -152,7 +161,7 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     public HashSet<string>? TrustedHeaders { get; set; }
 
     /// <summary>The values of the <c>CDN-Loop</c> header on arrival, before any filter has changed them.</summary>
-    public StringValues LoopEntries { get; set; }
+    public StringValues LoopEntries { get; init; }
 
     /// <summary>The user whose password all policies have accepted, or null.</summary>
     public string? BasicAuthUser { get; set; }
@@ -177,27 +186,15 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
 
     /// <summary>
     /// The path and query for the backend, before any rewrite. It is the client's spelling unless
-    /// <c>RuleSelector</c> replaces it with <see cref="Target"/>.
+    /// <c>RuleSelection</c> replaces it with <see cref="Target"/>.
     /// </summary>
     public string ForwardedTarget { get; set; } = "";
 
     /// <summary>The path and query for the backend. It is <see cref="ForwardedTarget"/> until a rewrite.</summary>
     public string UpstreamTarget { get => field ?? ForwardedTarget; set; }
 
-    /// <summary>The matched rule, or null if no rule matches.</summary>
-    public HttpRule? Rule { get; set; }
-
     /// <summary>The selected backend of the rule, or null if none was selected.</summary>
-    public WeightedBackend? SelectedBackend { get; set; }
-
-    /// <summary>The key of the selected backend, or null if none was selected.</summary>
-    public string? Backend { get; set; }
-
-    /// <summary>The endpoints of the selected backend.</summary>
-    public EndpointPool Endpoints { get; set; } = EndpointPool.Empty;
-
-    /// <summary>The shared client of the selected backend. It is set together with <see cref="Backend"/>.</summary>
-    public Upstream Upstream { get; set; } = null!;
+    public ResolvedBackend? Backend { get; set; }
 
     /// <summary>The upstream settings of the request's policies, or null if there are none.</summary>
     public UpstreamRule? UpstreamSettings { get; set; }
@@ -272,7 +269,7 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     public bool AllowsWait(TimeSpan duration)
     {
         // A gRPC client keeps a quiet watch open with HTTP/2 pings.
-        if (RoutableRequest.IsGrpc && SelectedBackend is { UsesHttp2: true } && State == HolderState.Established
+        if (RoutableRequest.IsGrpc && Backend is { Reference.UsesHttp2: true } && State == HolderState.Established
             && Downstream.Connection.GetIdleTime() < ClientConnections.IdleTimeout)
             return true;
         TimeSpan?[] timeouts =

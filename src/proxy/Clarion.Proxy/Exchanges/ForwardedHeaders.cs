@@ -4,6 +4,7 @@ using Clarion.Api.Policies;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Routing.Addresses;
+using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Exchanges;
@@ -31,8 +32,8 @@ internal static class ForwardedHeaders
         || name.Equals(ClientCertificateHeader, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Returns whether the connection's peer is a proxy whose headers are trusted.</summary>
-    public static bool AreTrusted(Exchange exchange) => exchange.Port.TrustedProxies is { } trustedProxies
-        && !ClientIPPolicy.NoHeader.Equals(exchange.Port.ClientIPHeader, StringComparison.OrdinalIgnoreCase)
+    public static bool AreTrusted(Exchange exchange, GatewayPort port) => port.TrustedProxies is { } trustedProxies
+        && !ClientIPPolicy.NoHeader.Equals(port.ClientIPHeader, StringComparison.OrdinalIgnoreCase)
         && SourceRanges.IsAllowed(trustedProxies, exchange.Downstream.Peer.Value);
 
     /// <summary>Adds the headers that describe the connection's peer. The client's own copies are reserved.</summary>
@@ -53,12 +54,12 @@ internal static class ForwardedHeaders
     /// </summary>
     /// <param name="chain">The reported addresses in the format of <c>X-Forwarded-For</c>, or an empty string.</param>
     /// <param name="scheme">The reported scheme, or an empty string.</param>
-    public static void AppendToChain(Exchange exchange, string chain, string scheme)
+    public static void AppendToChain(Exchange exchange, GatewayPort port, string chain, string scheme)
     {
         var headers = exchange.Headers;
         if (chain.Length > 0)
         {
-            exchange.Client = FindClient(chain, exchange.Port.TrustedProxies ?? []);
+            exchange.Client = FindClient(chain, port.TrustedProxies ?? []);
             headers[For] = $"{chain}, {exchange.Downstream.Peer.Text}";
             headers[RealIP] = exchange.Client.Text;
         }

@@ -31,8 +31,9 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
 
     /// <summary>Admits a request to its backend, and to the authorization servers of its rule and backend.</summary>
     /// <returns>True if the request is admitted. Otherwise a local reply has been set.</returns>
-    public bool TryAdmit(Exchange exchange, HttpRule rule, WeightedBackend backend)
+    public bool TryAdmit(Exchange exchange, HttpRule rule, ResolvedBackend selected)
     {
+        var backend = selected.Reference;
         // The upstream connection copies the headers, with one byte per character, to a buffer that grows by doubling.
         var copyBytes = BitOperations.RoundUpToPowerOf2((uint)exchange.HeaderBytes / sizeof(char));
         var bytes = (exchange.Upgrade is null ? MemoryCosts.Request : MemoryCosts.UpgradedRequest)
@@ -40,7 +41,7 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
             + GetAuthBytes(exchange, rule.AuthServers) + GetAuthBytes(exchange, backend.AuthServers);
         if (backend.UsesHttp2)
             bytes += MemoryCosts.Http2Response;
-        else if (exchange.Upstream.Scheme == Uri.UriSchemeHttps)
+        else if (selected.Upstream.Scheme == Uri.UriSchemeHttps)
             bytes += MemoryCosts.BackendTls;
         var recordsBody = rule.Retry is not null || rule.Mirrors.Count + backend.Mirrors.Count > 0;
         if (recordsBody && exchange.Framing.HasBody)

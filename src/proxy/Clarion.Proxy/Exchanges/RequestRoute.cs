@@ -1,30 +1,34 @@
+using System.Runtime.CompilerServices;
+using Clarion.Proxy.Backends.Connections;
+using Clarion.Proxy.Configuration;
+using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Proxy.Exchanges;
 
 /// <summary>
-/// The configuration that determines a request's filters. Scopes are equal if they refer to the same objects.
+/// The result of routing: the configuration that serves a request. It holds nothing of the request itself, so it also
+/// identifies the filters that requests share. Values are equal if they refer to the same objects.
 /// </summary>
-internal readonly record struct RequestRoute
+/// <param name="Snapshot">The snapshot. Later configuration changes do not affect a request in flight.</param>
+/// <param name="Table">The listeners and rules of the port.</param>
+/// <param name="Rule">The matched rule, or null if no rule matches or matching has not finished.</param>
+internal readonly record struct RequestRoute(
+    ServedSnapshot Snapshot, GatewayPort Port, RouteTable Table, GatewayListener Listener, HttpRule? Rule = null)
 {
-    private readonly ByReference<GatewayPort> port;
-    private readonly ByReference<GatewayListener> listener;
-    private readonly ByReference<HttpRule?> rule;
-
-    public RequestRoute(GatewayPort port, GatewayListener listener, HttpRule? rule)
-    {
-        this.port = new ByReference<GatewayPort>(port);
-        this.listener = new ByReference<GatewayListener>(listener);
-        this.rule = new ByReference<HttpRule?>(rule);
-    }
-
-    public GatewayPort Port => port.Value;
-
-    public GatewayListener Listener => listener.Value;
-
-    /// <summary>The matched rule, or null if no rule matches.</summary>
-    public HttpRule? Rule => rule.Value;
-
     /// <summary>The NAMESPACE/NAME of the route or Gateway that the work of the filters counts toward.</summary>
     public string Owner => Rule?.Route ?? Port.Gateway;
+
+    /// <summary>Returns the policies of the port, the listener and the rule.</summary>
+    public EffectivePolicy GetPolicy() => Snapshot.GetPolicy(Port, Listener, Rule?.Policies);
+
+    /// <summary>Returns the shared client for a backend, which depends on the Gateway's client certificate.</summary>
+    public Upstream GetUpstream(string backend) => Snapshot.GetUpstream(backend, Port);
+
+    public bool Equals(RequestRoute other) => ReferenceEquals(Snapshot, other.Snapshot)
+        && ReferenceEquals(Port, other.Port) && ReferenceEquals(Listener, other.Listener)
+        && ReferenceEquals(Rule, other.Rule);
+
+    public override int GetHashCode() => HashCode.Combine(
+        RuntimeHelpers.GetHashCode(Port), RuntimeHelpers.GetHashCode(Listener), RuntimeHelpers.GetHashCode(Rule));
 }

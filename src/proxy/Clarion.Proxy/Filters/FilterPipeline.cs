@@ -54,10 +54,10 @@ internal sealed class FilterPipeline : IDisposable
     /// <summary>Runs a request after its listener and its rule, if any, have been selected.</summary>
     public Task RunAsync(Exchange exchange)
     {
-        var route = new RequestRoute(exchange.Port, exchange.Listener!, exchange.Rule);
-        var compiled = GetChains(exchange.Snapshot);
+        var route = exchange.Route;
+        var compiled = GetChains(route.Snapshot);
         if (!compiled.TryGetValue(route, out var chain))
-            chain = compiled.GetOrAdd(route, Compile(route, exchange.Snapshot));
+            chain = compiled.GetOrAdd(route, Compile(route));
         return chain.RunAsync(exchange);
     }
 
@@ -67,16 +67,16 @@ internal sealed class FilterPipeline : IDisposable
 
     public void Dispose() => forwarder.Dispose();
 
-    private FilterChain Compile(RequestRoute route, ServedSnapshot snapshot)
+    private FilterChain Compile(RequestRoute route)
     {
-        var policy = snapshot.GetPolicy(route.Port, route.Listener, route.Rule?.Policies);
+        var policy = route.GetPolicy();
         return FilterChain.Create(
         [
             .. CreateResponseFilters(route, policy),
             NginxHeaderFilter.Create(route.Rule),
             .. CreateAccessFilters(route, policy),
             RegexRedirectFilter.Create(policy, route, matchQueue),
-            .. route.Rule is null ? CreateNoRouteFilters(route, policy) : CreateRuleFilters(route, snapshot, policy),
+            .. route.Rule is null ? CreateNoRouteFilters(route, policy) : CreateRuleFilters(route, policy),
         ]);
     }
 
@@ -115,7 +115,7 @@ internal sealed class FilterPipeline : IDisposable
         BodyLimitFilter.Create(policy),
     ];
 
-    private IFilter?[] CreateRuleFilters(RequestRoute route, ServedSnapshot snapshot, EffectivePolicy policy)
+    private IFilter?[] CreateRuleFilters(RequestRoute route, EffectivePolicy policy)
     {
         var rule = route.Rule!;
         // A route's ExternalAuth depends on the selected backend, and a direct response must not bypass it.
@@ -125,7 +125,7 @@ internal sealed class FilterPipeline : IDisposable
         [
             RedirectFilter.Create(rule),
             routeAuth is null ? directResponse : null,
-            new BackendSelectionFilter(route, snapshot, admission),
+            new BackendSelectionFilter(route, admission),
             routeAuth,
             routeAuth is null ? null : directResponse,
             ForwardedHostFilter.Create(route.Port),

@@ -21,6 +21,8 @@ internal sealed class Attempt(Exchange exchange)
 
     public RequestFraming Framing => exchange.Framing;
 
+    public ResolvedBackend Backend => exchange.Backend!;
+
     public BackendEndpoint Endpoint { get; set; } = null!;
 
     /// <summary>The TLS settings and the HTTP/2 client for the endpoint.</summary>
@@ -60,7 +62,7 @@ internal sealed class Attempt(Exchange exchange)
     };
 
     /// <summary>The path and query to send to the endpoint.</summary>
-    public string Target { get; set; } = "";
+    public string Target => exchange.UpstreamTarget;
 
     /// <summary>
     /// The buffer that records the request body for retries and mirrors, or null if neither is needed.

@@ -45,7 +45,7 @@ internal sealed class RequestMirrors(ProxyCapacity capacity, FailureLog failures
     {
         var exchange = attempt.Exchange;
         var replay = attempt.Replay;
-        var pool = exchange.Snapshot.GetEndpoints(mirror.Name);
+        var pool = exchange.Route.Snapshot.GetEndpoints(mirror.Name);
         if (pool.IsExpired(time))
         {
             Report(exchange.Rule!, mirror, null, Failure.BackendRemoved);
@@ -61,7 +61,7 @@ internal sealed class RequestMirrors(ProxyCapacity capacity, FailureLog failures
         }
 
         var upstream = ConnectionLogins.Resolve(exchange, mirror.Name)?.Upstream
-            ?? exchange.Snapshot.GetUpstream(mirror.Name, exchange.Port);
+            ?? exchange.Route.GetUpstream(mirror.Name);
         var bytes = MemoryCosts.Request + exchange.HeaderBytes + (replay?.Bytes.Length ?? 0)
             + (upstream.Scheme == Uri.UriSchemeHttps ? MemoryCosts.BackendTls : 0);
         var message = HttpClientForwarder.CreateRequest(

@@ -52,16 +52,15 @@ internal sealed class RetryingForwarder : IDisposable
 
     public void Dispose() => reaper.Dispose();
 
-    /// <param name="target">The path and query to send to the endpoint.</param>
-    public Task ForwardAsync(Exchange exchange, HttpRule rule, WeightedBackend backend, string target)
+    public Task ForwardAsync(Exchange exchange, HttpRule rule, ResolvedBackend backend)
     {
-        var attempt = new Attempt(exchange) { Target = target };
-        attempt.Login = ConnectionLogins.Resolve(exchange, backend.Name!);
-        attempt.Upstream = attempt.Login?.Upstream ?? exchange.Upstream;
-        var pool = exchange.Endpoints;
+        var attempt = new Attempt(exchange);
+        attempt.Login = ConnectionLogins.Resolve(exchange, backend.Name);
+        attempt.Upstream = attempt.Login?.Upstream ?? backend.Upstream;
+        var pool = backend.Endpoints;
         return pool.Dns is null && exchange.EndpointSelector is null
-            ? RunAttemptsAsync(attempt, rule, backend, pool)
-            : PrepareAndRunAttemptsAsync(attempt, rule, backend, pool);
+            ? RunAttemptsAsync(attempt, rule, backend.Reference, pool)
+            : PrepareAndRunAttemptsAsync(attempt, rule, backend.Reference, pool);
     }
 
     /// <summary>
@@ -156,7 +155,7 @@ internal sealed class RetryingForwarder : IDisposable
         var endpoint = usesPreferred ? preferred : endpoints.Choose(previous);
         if (endpoint is null)
         {
-            exchange.Fail(exchange.Endpoints.DescribeEmpty(exchange.Backend!));
+            exchange.Fail(attempt.Backend.Endpoints.DescribeEmpty(attempt.Backend.Name));
             return false;
         }
 

@@ -1,5 +1,6 @@
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Patterns;
 
@@ -26,62 +27,33 @@ internal sealed class RuleSelector(NamespaceQueue queue)
     public static NamespaceQueue CreateQueue() =>
         new NamespaceQueue(slotsPerNamespace: 1, totalSlots: int.MaxValue, maxWaiting: 128);
 
-    /// <summary>Sets <see cref="Exchange.Rule"/> and <see cref="Exchange.ForwardedTarget"/>.</summary>
+    /// <summary>Matches a request against the rules of its listener.</summary>
     /// <returns>A completed task, unless matching is expensive.</returns>
-    public ValueTask<RuleSelection> SelectAsync(Exchange exchange, RouteTable table)
+    public ValueTask<RuleSelection> SelectAsync(Exchange exchange)
     {
-        var selection = Select(exchange, table, MaxInlineSteps);
-        return selection == RuleSelection.TooExpensive
-            ? SelectOnThreadPoolAsync(exchange, table)
+        var selection = Select(exchange, MaxInlineSteps);
+        return selection.Failure == Failure.MatchTooExpensive
+            ? SelectOnThreadPoolAsync(exchange)
             : ValueTask.FromResult(selection);
     }
 
-    private static RuleSelection Select(Exchange exchange, RouteTable table, int steps)
+    private static RuleSelection Select(Exchange exchange, int steps)
     {
-        exchange.MatchMeter.Reset(steps);
-        var selection = table.Select(exchange.RoutableRequest, exchange.Snapshot.Policies, exchange.MatchMeter);
-        var (rule, spelling) = selection;
-        exchange.Rule = rule;
-        if (rule is null)
-            return exchange.MatchMeter.IsExhausted ? RuleSelection.TooExpensive : RuleSelection.NoRoute;
-        if (selection.Rewritten is { } rewritten)
-        {
-            // As in nginx, redirects and authorization servers still get the URL that the client requested.
-            exchange.Target = exchange.RoutableRequest.MatchedTarget;
-            exchange.RoutableRequest = rewritten;
-            exchange.UpstreamTarget = spelling == SafeSpelling.Matched ? rewritten.MatchedTarget : rewritten.Target;
-        }
-        else if (spelling is SafeSpelling.Normalized or SafeSpelling.Matched)
-        {
-            if (spelling == SafeSpelling.Matched)
-                exchange.Target = exchange.RoutableRequest.MatchedTarget;
-            exchange.ForwardedTarget = exchange.Target;
-        }
-
-        return spelling == SafeSpelling.None ? RuleSelection.Ambiguous : RuleSelection.Selected;
+        var route = exchange.Route;
+        var meter = exchange.MatchMeter;
+        meter.Reset(steps);
+        var match = route.Table.Select(exchange.RoutableRequest, route.Snapshot.Policies, meter);
+        if (match.Rule is null)
+            return new RuleSelection(route, meter.IsExhausted ? Failure.MatchTooExpensive : null);
+        var failure = match.Spelling == SafeSpelling.None ? Failure.AmbiguousRequest : null;
+        return new RuleSelection(route with { Rule = match.Rule }, failure, match.Spelling, match.Rewritten);
     }
 
-    private async ValueTask<RuleSelection> SelectOnThreadPoolAsync(Exchange exchange, RouteTable table)
+    private async ValueTask<RuleSelection> SelectOnThreadPoolAsync(Exchange exchange)
     {
-        var ns = Quota.GetNamespace(exchange.MatchMeter.ExhaustingRoute ?? exchange.Port.Gateway).ToString();
+        var ns = Quota.GetNamespace(exchange.MatchMeter.ExhaustingRoute ?? exchange.Route.Port.Gateway).ToString();
         var selection = await queue.RunAsync(
-            ns, () => Task.Run(() => Select(exchange, table, MaxSteps)), exchange.Context.RequestAborted);
-        return selection ?? RuleSelection.QueueFull;
+            ns, () => Task.Run(() => Select(exchange, MaxSteps)), exchange.Context.RequestAborted);
+        return selection ?? new RuleSelection(exchange.Route, Failure.MatchQueueFull);
     }
-}
-
-/// <summary>The result of <see cref="RuleSelector.SelectAsync"/>.</summary>
-internal enum RuleSelection
-{
-    Selected,
-    NoRoute,
-
-    /// <summary>No spelling of the request is safe to forward.</summary>
-    Ambiguous,
-
-    /// <summary>Matching exceeded its limit.</summary>
-    TooExpensive,
-
-    /// <summary>Too many expensive requests were waiting, or the client stopped waiting.</summary>
-    QueueFull,
 }

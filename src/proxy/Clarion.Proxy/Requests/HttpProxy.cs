@@ -32,7 +32,7 @@ namespace Clarion.Proxy.Requests;
 /// <item>Remove hop-by-hop and spoofed headers, and determine the client address.</item>
 /// <item>Compute the <see cref="CanonicalRequest"/>.</item>
 /// <item>Find the listener by host name, and run its external authorization.</item>
-/// <item>Find the rule.</item>
+/// <item>Find the rule, which completes the <see cref="RequestRoute"/>.</item>
 /// <item>Run the rule's filters, the last of which forwards the request (<see cref="FilterPipeline"/>).</item>
 /// </list>
 /// Every request then passes through <see cref="ResponseEnd"/>, and <see cref="DisposeContext"/> records it.
@@ -79,8 +79,7 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
             container.HostContext = channel;
         if (isNewStream && channel.IsHttp2)
             KestrelThreads.StartStreamsInline(contextFeatures);
-        channel.Exchange = new Exchange(channel, time);
-        RequestSanitizer.ReadHeaders(channel.Exchange);
+        channel.Exchange = RequestSanitizer.CreateExchange(channel, time);
         RequestAdmission.Begin(channel.Exchange, isNewStream);
         return channel;
     }
@@ -159,9 +158,9 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         if (!RequestTarget.IsValid(rawTarget) || !RequestSanitizer.HasUnambiguousFraming(exchange))
             return exchange.FailAsync(Failure.BadRequest);
         exchange.ForwardedTarget = RequestTarget.ToOriginForm(rawTarget);
-        exchange.Snapshot = getSnapshot();
-        return exchange.Downstream.Connection.ReviewedGeneration == exchange.Snapshot.Generation
-            ? ServeAsync(exchange)
+        var snapshot = getSnapshot();
+        return exchange.Downstream.Connection.ReviewedGeneration == snapshot.Generation
+            ? ServeAsync(exchange, snapshot)
             : ReviewAndServeAsync(exchange);
     }
 
@@ -171,27 +170,26 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         // The review may verify the certificate again, which must not block the loop.
         if (connection.Grant!.Handshake is { HasClientCertificate: true })
             await FairScheduler.Shared.WaitForTurn(connection);
-        exchange.Snapshot = getSnapshot();
-        if (AccessReview.ReviewConnection(connection, exchange.Snapshot))
-            await ServeAsync(exchange);
+        var snapshot = getSnapshot();
+        if (AccessReview.ReviewConnection(connection, snapshot))
+            await ServeAsync(exchange, snapshot);
         else
             exchange.Fail(Failure.AccessRevoked);
     }
 
     /// <summary>Serves a request whose snapshot allows its connection, and therefore has its port.</summary>
-    private Task ServeAsync(Exchange exchange)
+    private Task ServeAsync(Exchange exchange, ServedSnapshot snapshot)
     {
         var grant = exchange.Downstream.Connection.Grant!;
-        var (port, table) = exchange.Snapshot.FindPort(grant.ProxyPort)!.Value;
-        exchange.Port = port;
-        RequestSanitizer.Sanitize(exchange);
+        var (port, table) = snapshot.FindPort(grant.ProxyPort)!.Value;
+        RequestSanitizer.Sanitize(exchange, port);
         if (!TryCanonicalize(exchange))
             return exchange.FailAsync(Failure.BadRequest);
         if (table.FindListener(exchange.RoutableRequest.Host) is not { } listener)
             return exchange.FailAsync(Failure.NoRoute);
         if (port.Protocol == PortProtocol.Tls && IsMisdirected(grant, port, table, listener))
             return exchange.FailAsync(Failure.Misdirected);
-        RequestSanitizer.AddUnderscoreHeaders(exchange, listener);
+        RequestSanitizer.AddUnderscoreHeaders(exchange, port, listener);
         exchange.RoutableRequest = exchange.RoutableRequest.ForListener(listener);
         if (exchange.RoutableRequest.LeavesNginxRoot)
             return exchange.FailAsync(Failure.BadRequest);
@@ -201,20 +199,20 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         if (exchange.ClientIdentity?.ClientCertHeader is { } certificate)
             exchange.Headers[ForwardedHeaders.ClientCertificateHeader] = certificate;
         exchange.Host = exchange.Context.Request.Headers.Host.ToString();
-        exchange.Listener = listener;
-        return listener.AuthServers is null ? RouteAsync(exchange, table) : AuthorizeAndRouteAsync(exchange, table);
+        exchange.Route = new RequestRoute(snapshot, port, table, listener);
+        return listener.AuthServers is { } servers ? AuthorizeAndRouteAsync(exchange, servers) : RouteAsync(exchange);
     }
 
     /// <summary>Runs the listener's authorization before matching, because its headers can select the rule.</summary>
-    private async Task AuthorizeAndRouteAsync(Exchange exchange, RouteTable table)
+    private async Task AuthorizeAndRouteAsync(Exchange exchange, IReadOnlyList<AuthServer> servers)
     {
-        var policy = exchange.Snapshot.GetPolicy(exchange.Port, exchange.Listener, null);
+        var policy = exchange.Route.GetPolicy();
         exchange.BodyTimeout = policy.Find(entry => entry.BodyTimeout) ?? exchange.BodyTimeout;
         // A denied client must not reach the authorization servers. The filters of the listener reject it.
         if (!policy.AllowsClient(exchange.Client.Value))
             await Filters.RunAsync(exchange);
-        else if (await new ExternalAuthFilter(exchange.Listener!.AuthServers!, admission).AuthorizeAsync(exchange))
-            await RouteAsync(exchange, table);
+        else if (await new ExternalAuthFilter(servers, admission).AuthorizeAsync(exchange))
+            await RouteAsync(exchange);
     }
 
     /// <summary>
@@ -243,9 +241,9 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         return true;
     }
 
-    private Task RouteAsync(Exchange exchange, RouteTable table)
+    private Task RouteAsync(Exchange exchange)
     {
-        var selection = ruleSelector.SelectAsync(exchange, table);
+        var selection = ruleSelector.SelectAsync(exchange);
         return selection.IsCompletedSuccessfully
             ? ApplySelectionAsync(exchange, selection.Result)
             : AwaitSelectionAsync(exchange, selection);
@@ -254,13 +252,11 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
     private async Task AwaitSelectionAsync(Exchange exchange, ValueTask<RuleSelection> selection) =>
         await ApplySelectionAsync(exchange, await selection);
 
-    private Task ApplySelectionAsync(Exchange exchange, RuleSelection selection) => selection switch
+    private Task ApplySelectionAsync(Exchange exchange, RuleSelection selection)
     {
-        RuleSelection.Selected or RuleSelection.NoRoute => Filters.RunAsync(exchange),
-        RuleSelection.Ambiguous => exchange.FailAsync(Failure.AmbiguousRequest),
-        RuleSelection.TooExpensive => exchange.FailAsync(Failure.MatchTooExpensive),
-        _ => exchange.FailAsync(Failure.MatchQueueFull),
-    };
+        selection.ApplyTo(exchange);
+        return selection.Failure is { } failure ? exchange.FailAsync(failure) : Filters.RunAsync(exchange);
+    }
 
     /// <summary>
     /// Detects HTTP/2 connection coalescing across listeners. Browsers reuse a connection for all names in its

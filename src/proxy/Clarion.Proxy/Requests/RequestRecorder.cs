@@ -20,8 +20,8 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
         statistics.RecordRequest(exchange.Rule?.Route ?? "", exchange.Context.Response.StatusCode, exchange.Elapsed);
         RecordFailures(exchange);
         var failure = RequestOutcomes.FindFailure(exchange);
-        if (exchange.Listener is { } listener)
-            RecordResult(exchange, FindSite(exchange, listener, failure), failure);
+        if (exchange.IsRouted)
+            RecordResult(exchange, FindSite(exchange, exchange.Route.Listener, failure), failure);
         RecordCheck(exchange, failure ?? exchange.Failure);
         RecordDroppedHeader(exchange);
         if (accessLog is not null && exchange.Rule is not { IsUnlogged: true })
@@ -51,11 +51,12 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
     /// <summary>Counts a request whose backend would get another header with <c>allowUnderscores</c>.</summary>
     private void RecordDroppedHeader(Exchange exchange)
     {
-        if (exchange is not { UnderscoreHeaders: { } headers, Rule: { } rule, Listener: { } listener })
+        if (exchange is not { UnderscoreHeaders: { } headers, Rule: { } rule })
             return;
+        var route = exchange.Route;
         foreach (var (name, _, _) in headers)
         {
-            if (exchange.Headers[name].Count > 0 || HeaderNamePolicies.Accepts(exchange.Port, listener, name.Text))
+            if (exchange.Headers[name].Count > 0 || HeaderNamePolicies.Accepts(route.Port, route.Listener, name.Text))
                 continue;
             var key = new FailureKey(FailureKey.GetKind(rule), rule.Route, Reason: "", Cause: "");
             var shortName = name.Text[..Math.Min(name.Text.Length, MaxHeaderNameLength)];
@@ -109,8 +110,8 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
             id, RequestOutcomes.Describe(exchange, failure), exchange.Client.Text,
             failure is null ? null : FailureLog.ToPrintable(failure.Detail))
         {
-            Backend = exchange.Backend,
-            UsesBackendTls = hasEndpoint && exchange.Upstream.Scheme == "https",
+            Backend = exchange.Backend?.Name,
+            UsesBackendTls = hasEndpoint && exchange.Backend?.Upstream.Scheme == "https",
             IsAuthorized = hasEndpoint && exchange.AuthMeters.Length > 0,
         });
     }

@@ -32,21 +32,23 @@ internal static class RequestSanitizer
     };
 
     /// <summary>
-    /// Measures the received headers and copies them to <see cref="Exchange.Headers"/>, in one pass. It leaves out
-    /// hop-by-hop, invalid and reserved headers, and names that are not canonical.
+    /// Creates the state of a new request. One pass measures the received headers and copies them to
+    /// <see cref="Exchange.Headers"/>, without hop-by-hop, invalid and reserved headers or non-canonical names.
     /// </summary>
-    public static void ReadHeaders(Exchange exchange)
+    public static Exchange CreateExchange(RequestChannel channel, TimeProvider time)
     {
-        var received = CopyToBuffer(exchange.ReceivedHeaders);
-        var connectionOptions = ReadConnectionOptions(exchange);
+        var received = CopyToBuffer(channel.Request.Headers);
+        var connectionOptions = ReadConnectionOptions(channel.Request.Headers.Connection);
         var headers = new RequestHeaders(received.Length + AddedHeaderCount);
-        var bytes = HeaderMeter.MeasureRequestLine(exchange.RawTarget);
+        var bytes = HeaderMeter.MeasureRequestLine(channel.Request.RawTarget);
+        var loopEntries = StringValues.Empty;
+        List<RequestHeader>? underscoreHeaders = null;
         foreach (var (text, values) in received)
         {
             bytes += HeaderMeter.MeasureHeader(text, values);
             // The entries count even if the Connection header lists them, which a filter of the previous hop can cause.
             if (text.Equals(LoopDetection.HeaderName, StringComparison.OrdinalIgnoreCase))
-                exchange.LoopEntries = values;
+                loopEntries = values;
             var name = HeaderName.Get(text);
             if (!name.IsAcceptedFromClients || connectionOptions?.Contains(text) == true)
                 continue;
@@ -54,28 +56,32 @@ internal static class RequestSanitizer
             if (name.IsCanonical)
                 headers.AddNew(new RequestHeader(name, TrimValues(values)));
             else if (!name.IsHandledByProxy)
-                (exchange.UnderscoreHeaders ??= []).Add(new RequestHeader(name, TrimValues(values)));
+                (underscoreHeaders ??= []).Add(new RequestHeader(name, TrimValues(values)));
         }
 
-        exchange.HeaderBytes = bytes;
-        exchange.Headers = headers;
+        return new Exchange(channel, time)
+        {
+            Headers = headers,
+            HeaderBytes = bytes,
+            LoopEntries = loopEntries,
+            UnderscoreHeaders = underscoreHeaders,
+        };
     }
 
     /// <summary>Applies the settings of the request's port, and adds the <see cref="ForwardedHeaders"/>.</summary>
-    public static void Sanitize(Exchange exchange)
+    public static void Sanitize(Exchange exchange, GatewayPort port)
     {
-        var port = exchange.Port;
         var headers = exchange.Headers;
         exchange.Upgrade = ProtocolUpgrade.Read(exchange);
         exchange.Upgrade?.SetRequestHeaders();
-        var isTrusted = ForwardedHeaders.AreTrusted(exchange);
+        var isTrusted = ForwardedHeaders.AreTrusted(exchange, port);
         if (port.ClientIPHeader is { } name && HeaderName.Get(name).IsAcceptedFromClients)
             headers[name] = isTrusted ? exchange.ReceivedHeaders[name] : default;
         ForwardedHeaders.Add(exchange);
         if (isTrusted)
         {
             var (chain, scheme) = ClientIPHeader.Read(exchange.ReceivedHeaders, port);
-            ForwardedHeaders.AppendToChain(exchange, chain, scheme);
+            ForwardedHeaders.AppendToChain(exchange, port, chain, scheme);
         }
     }
 
@@ -83,11 +89,10 @@ internal static class RequestSanitizer
     /// Adds the <see cref="Exchange.UnderscoreHeaders"/> that a listener accepts. None replaces another spelling, and
     /// the filters that set or remove a header run later.
     /// </summary>
-    public static void AddUnderscoreHeaders(Exchange exchange, GatewayListener listener)
+    public static void AddUnderscoreHeaders(Exchange exchange, GatewayPort port, GatewayListener listener)
     {
         if (exchange.UnderscoreHeaders is not { } headers)
             return;
-        var port = exchange.Port;
         foreach (var (name, values, _) in headers)
         {
             // A trusted proxy overwrites only the exact spelling, and passes its client's other spellings through.
@@ -112,11 +117,8 @@ internal static class RequestSanitizer
     }
 
     /// <summary>Returns the names that the <c>Connection</c> header lists, or null if it lists no header.</summary>
-    private static IReadOnlySet<string>? ReadConnectionOptions(Exchange exchange)
-    {
-        var values = exchange.ReceivedHeaders.Connection;
-        return values is [] or ["keep-alive"] ? null : HeaderRules.ParseConnectionOptions(values);
-    }
+    private static IReadOnlySet<string>? ReadConnectionOptions(StringValues values) =>
+        values is [] or ["keep-alive"] ? null : HeaderRules.ParseConnectionOptions(values);
 
     /// <summary>
     /// Copies the headers into a thread-local buffer, which avoids allocating an enumerator. The result is valid until

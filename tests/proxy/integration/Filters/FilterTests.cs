@@ -3,6 +3,7 @@ using System.Net.WebSockets;
 using System.Text;
 using Clarion.Api.Gateways;
 using Clarion.Primitives;
+using Clarion.Routing.Snapshots;
 
 namespace Clarion.Tests.Integration.Proxy.Filters;
 
@@ -21,6 +22,19 @@ public sealed class FilterTests : ManualTimeProxyTest
         });
         using var response = await GetAsync("/");
         Assert.Equal(["a=1", "b=2"], response.Headers.GetValues("Set-Cookie"));
+    }
+
+    [Fact]
+    public async Task Backend_that_a_rule_lists_twice_uses_the_authorization_of_the_selected_entry()
+    {
+        var invalidServer = new AuthServer(null, new HttpExternalAuth("HTTP", new BackendReference("")));
+        var open = new WeightedBackend("pod", 0, []);
+        await ServeAsync(CreateRule() with
+        {
+            Backends = [open, open with { Weight = 1, AuthServers = [invalidServer] }],
+        });
+        using var response = await GetAsync("/");
+        Assert.Equal(HttpStatusCode.InternalServerError, response.StatusCode);
     }
 
     [Fact]

@@ -15,6 +15,8 @@ namespace Clarion.Tests.Integration.Proxy.Matching;
 /// <summary>Tests the limits on the work of matching one request against the rules.</summary>
 public sealed class MatchCostTests : ProxyTest
 {
+    private const string Selected = "Selected";
+
     [Theory]
     [InlineData(10, 403)]
     [InlineData(1_000, 403)]
@@ -105,18 +107,18 @@ public sealed class MatchCostTests : ProxyTest
     public async Task Expensive_match_leaves_the_calling_thread_and_a_cheap_match_does_not()
     {
         var selector = new RuleSelector(RuleSelector.CreateQueue());
-        var table = new RouteTable(CreatePort(CreateExpensiveRule()));
-        var cheap = CreateExchange("/a");
+        var route = CreateRoute(CreateExpensiveRule());
+        var cheap = CreateExchange(route, "/a");
         using var release = new ManualResetEventSlim();
-        var expensive = CreateExchange($"/{new string('a', 1_000)}", release);
+        var expensive = CreateExchange(route, $"/{new string('a', 1_000)}", release);
 
-        var cheapSelection = selector.SelectAsync(cheap, table).AsTask();
-        var expensiveSelection = selector.SelectAsync(expensive, table).AsTask();
+        var cheapSelection = selector.SelectAsync(cheap).AsTask();
+        var expensiveSelection = selector.SelectAsync(expensive).AsTask();
         var completed = (cheapSelection.IsCompleted, expensiveSelection.IsCompleted);
         release.Set();
 
         Assert.Equal((true, false), completed);
-        Assert.Equal(RuleSelection.Selected, await expensiveSelection);
+        Assert.Equal(Selected, Describe(await expensiveSelection));
     }
 
     [Fact]
@@ -125,19 +127,19 @@ public sealed class MatchCostTests : ProxyTest
         var selector = new RuleSelector(RuleSelector.CreateQueue());
         using var release = new ManualResetEventSlim();
         var path = $"/{new string('a', 1_000)}";
-        var table = new RouteTable(CreatePort(CreateExpensiveRule()));
-        var neighborTable = new RouteTable(CreatePort(CreateExpensiveRule() with { Route = "b/www" }));
-        var running = CreateExchange(path, release);
+        var route = CreateRoute(CreateExpensiveRule());
+        var neighborRoute = CreateRoute(CreateExpensiveRule() with { Route = "b/www" });
+        var running = CreateExchange(route, path, release);
 
-        var selections = Enumerable.Range(0, 129).Select(_ => CreateExchange(path)).Prepend(running)
-            .Select(exchange => selector.SelectAsync(exchange, table).AsTask()).ToList();
-        var neighborSelection = selector.SelectAsync(CreateExchange(path), neighborTable).AsTask();
+        var selections = Enumerable.Range(0, 129).Select(_ => CreateExchange(route, path)).Prepend(running)
+            .Select(exchange => selector.SelectAsync(exchange).AsTask()).ToList();
+        var neighborSelection = selector.SelectAsync(CreateExchange(neighborRoute, path)).AsTask();
         release.Set();
 
-        Assert.Equal(RuleSelection.Selected, await neighborSelection);
+        Assert.Equal(Selected, Describe(await neighborSelection));
         Assert.Equal(
-            [.. Enumerable.Repeat(RuleSelection.Selected, 129), RuleSelection.QueueFull],
-            await Task.WhenAll(selections));
+            [.. Enumerable.Repeat(Selected, 129), "MatchQueueFull"],
+            (await Task.WhenAll(selections)).Select(Describe));
     }
 
     [Fact]
@@ -203,12 +205,22 @@ public sealed class MatchCostTests : ProxyTest
         ],
     };
 
-    private Exchange CreateExchange(string target, ManualResetEventSlim? release = null) =>
+    private static string Describe(RuleSelection selection) =>
+        selection.Failure?.Reason ?? (selection.Route.Rule is null ? "NoRoute" : Selected);
+
+    private RequestRoute CreateRoute(HttpRule rule)
+    {
+        var port = CreatePort(rule);
+        var table = new RouteTable(port);
+        return new RequestRoute(Proxy.GetSnapshot(), port, table, table.FindListener("a.example")!);
+    }
+
+    private static Exchange CreateExchange(RequestRoute route, string target, ManualResetEventSlim? release = null) =>
         new Exchange(new RequestChannel(new DefaultHttpContext().Features), TimeProvider.System)
         {
             RoutableRequest = new BlockingRequest(target, Environment.CurrentManagedThreadId, release),
             ForwardedTarget = target,
-            Snapshot = Proxy.GetSnapshot(),
+            Route = route,
         };
 
     /// <summary>Makes other threads wait when they read a header, so that they cannot finish early.</summary>

@@ -74,32 +74,29 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
     /// </summary>
     public bool IsAllowed(Exchange exchange)
     {
-        if (exchange.Listener is not { } oldListener || exchange.Snapshot == snapshot)
+        if (!exchange.IsRouted || exchange.Route.Snapshot == snapshot)
             return true;
+        var old = exchange.Route;
         if (snapshot.FindPort(exchange.Downstream.ProxyPort) is not var (port, table)
             || table.FindListener(exchange.RoutableRequest.Host) is not { Streams: null } listener
             || listener.IsGuard)
             return false;
         var grant = exchange.Downstream.Connection.Grant!;
-        if (!grant.SatisfiesListener(port, table, listener, oldListener.ClientValidation))
+        if (!grant.SatisfiesListener(port, table, listener, old.Listener.ClientValidation))
             return false;
         var peer = exchange.Downstream.Peer;
-        if (exchange.Client != peer && port.ClientIPHeader != exchange.Port.ClientIPHeader)
+        if (exchange.Client != peer && port.ClientIPHeader != old.Port.ClientIPHeader)
             return false;
         if (exchange.Client != peer && !SourceRanges.IsAllowed(port.TrustedProxies ?? [], peer.Value))
             return false;
-        if (!IsSubset(listener.AuthServers, oldListener.AuthServers))
+        if (!IsSubset(listener.AuthServers, old.Listener.AuthServers))
             return false;
-        return exchange.Rule is { } oldRule
-            ? IsAllowedByRoute(exchange, new RequestRoute(port, listener, oldRule), table)
-            : IsAllowedByPolicies(exchange, new RequestRoute(port, listener, null), null);
+        var route = new RequestRoute(snapshot, port, table, listener, exchange.Rule);
+        return route.Rule is null ? IsAllowedByPolicies(exchange, route, null) : IsAllowedByRoute(exchange, route);
     }
 
     private static bool IsSubset(IEnumerable<AuthServer>? required, IEnumerable<AuthServer>? passed) =>
         Protection.CreateForServers(passed).Covers(Protection.CreateForServers(required));
-
-    private static RouteTable GetOldTable(Exchange exchange) =>
-        exchange.Snapshot.FindPort(exchange.Downstream.ProxyPort)!.Value.Table;
 
     private static List<HttpRule> FindRouteRules(RouteTable table, Exchange exchange, HttpRule rule) =>
     [
@@ -136,7 +133,7 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
     private static IEnumerable<string> FindRoutePolicies(Exchange exchange, HttpRule oldRule, List<HttpRule> rules) =>
         (rules[0].Policies ?? [])
             .Where(name => rules.TrueForAll(rule => rule.Policies?.Contains(name) == true))
-            .Except(FindRouteRules(GetOldTable(exchange), exchange, oldRule).SelectMany(rule => rule.Policies ?? []));
+            .Except(FindRouteRules(exchange.Route.Table, exchange, oldRule).SelectMany(rule => rule.Policies ?? []));
 
     private void ReviewRequest(Exchange exchange)
     {
@@ -149,25 +146,25 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
     /// replacing them does not interrupt traffic. <see cref="UnroutedTraffic"/> limits that time.
     /// </summary>
     /// <param name="route">The current port and listener, and the rule that the request started with.</param>
-    private bool IsAllowedByRoute(Exchange exchange, RequestRoute route, RouteTable table)
+    private bool IsAllowedByRoute(Exchange exchange, RequestRoute route)
     {
         var oldRule = route.Rule!;
-        var rules = FindRouteRules(table, exchange, oldRule);
+        var rules = FindRouteRules(route.Table, exchange, oldRule);
         if (rules.Count == 0)
         {
             return IsAllowedByPolicies(exchange, route, GetRemainingPolicies(oldRule))
-                && IsAllowedByReplacement(exchange, route, table);
+                && IsAllowedByReplacement(exchange, route);
         }
 
         if (rules.Exists(rule => ReferenceEquals(rule, oldRule)))
             return IsAllowedByPolicies(exchange, route, oldRule.Policies);
         var successors = FindSuccessors(exchange, oldRule, rules).ToList();
-        var ruleServers = successors.SelectMany(rule => GetAuthServers(rule, exchange.Backend));
+        var ruleServers = successors.SelectMany(rule => GetAuthServers(rule, exchange.Backend?.Name));
         List<string> policies = successors.Count > 0
             ? [.. successors.SelectMany(rule => rule.Policies ?? [])]
             : [.. GetRemainingPolicies(oldRule), .. FindRoutePolicies(exchange, oldRule, rules)];
         return IsAllowedByPolicies(exchange, route, policies)
-            && IsSubset(ruleServers, GetAuthServers(oldRule, exchange.Backend));
+            && IsSubset(ruleServers, GetAuthServers(oldRule, exchange.Backend?.Name));
     }
 
     /// <summary>Checks a request against the current policies of its port, its listener and its rule.</summary>
@@ -176,7 +173,7 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
         var current = snapshot.GetPolicy(route.Port, route.Listener, rulePolicies);
         if (current.Policies.IsEmpty)
             return true;
-        var original = exchange.Snapshot.GetPolicy(exchange.Port, exchange.Listener, route.Rule?.Policies);
+        var original = (exchange.Route with { Rule = route.Rule }).GetPolicy();
         return current.AllowsClient(exchange.Client.Value)
             && policyReview.IsAuthenticated(exchange, original, current)
             && PolicyReview.AllowsUpgrade(exchange.Upgrade, original, current)
@@ -191,7 +188,7 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
     /// Checks a request of a removed route against the route that now serves its path, if that route is newer than the
     /// request. Otherwise, renaming a route would exempt its clients from stricter access controls.
     /// </summary>
-    private bool IsAllowedByReplacement(Exchange exchange, RequestRoute route, RouteTable table)
+    private bool IsAllowedByReplacement(Exchange exchange, RequestRoute route)
     {
         var oldRule = route.Rule!;
 
@@ -202,12 +199,13 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
             IsGrpc = oldRule.IsGrpc,
         };
         var meter = new MatchMeter(RuleSelector.MaxInlineSteps);
-        if (table.Find(request, meter) is not { } replacement)
+        if (route.Table.Find(request, meter) is not { } replacement)
             return !meter.IsExhausted;
-        if (FindRouteRules(GetOldTable(exchange), exchange, replacement).Count > 0)
+        if (FindRouteRules(exchange.Route.Table, exchange, replacement).Count > 0)
             return true;
+        var backend = exchange.Backend?.Name;
         return IsAllowedByPolicies(exchange, route, replacement.Policies)
-            && IsSubset(GetAuthServers(replacement, exchange.Backend), GetAuthServers(oldRule, exchange.Backend));
+            && IsSubset(GetAuthServers(replacement, backend), GetAuthServers(oldRule, backend));
     }
 
     /// <summary>
@@ -219,7 +217,7 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
     {
         if (rules.Find(rule => SerializeMatches(rule) == SerializeMatches(oldRule)) is { } successor)
             return [successor];
-        var oldMatches = FindRouteRules(GetOldTable(exchange), exchange, oldRule).Select(SerializeMatches).ToHashSet();
+        var oldMatches = FindRouteRules(exchange.Route.Table, exchange, oldRule).Select(SerializeMatches).ToHashSet();
         return rules.Where(rule => !oldMatches.Contains(SerializeMatches(rule))
             && rule.Matches.Any(match => CanMatchPath(match, exchange.RoutableRequest.Path)));
     }

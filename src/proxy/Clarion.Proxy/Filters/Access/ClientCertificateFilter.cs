@@ -24,7 +24,7 @@ internal sealed class ClientCertificateFilter(GatewayListener listener) : IFilte
         var headers = exchange.Context.Request.Headers;
         if (listener.Tls?.ForwardsClientCertificate == false)
             headers.Remove(ForwardedHeaders.ClientCertificateHeader);
-        if (exchange.Port.Protocol != PortProtocol.Tls && AcmeChallenges.IsRoutedToSolver(exchange))
+        if (exchange.Route.Port.Protocol != PortProtocol.Tls && AcmeChallenges.IsRoutedToSolver(exchange))
             return next.RunAsync(exchange);
 
         var validation = listener.ClientValidation!;

@@ -21,10 +21,9 @@ internal static class RouteReview
     {
         var oldRule = exchange.Rule!;
         var host = exchange.RoutableRequest.Host;
-        var proxyPort = exchange.Downstream.ProxyPort;
-        if (snapshot.FindPort(proxyPort) is not (_, var table))
+        if (snapshot.FindPort(exchange.Downstream.ProxyPort) is not (_, var table))
             return false;
-        var oldTable = exchange.Snapshot.FindPort(proxyPort)!.Value.Table;
+        var oldTable = exchange.Route.Table;
         if (table == oldTable || table.FindRouteRules(host, oldRule.Route).Any(rule => ReferenceEquals(rule, oldRule)))
             return true;
 
@@ -34,7 +33,7 @@ internal static class RouteReview
         // A host of an Ingress has its own listener, which hides the catch-all listener until the host is deleted.
         var isNewRoute = !oldTable.FindRouteRules(host, match.Route).Any()
             && !oldTable.FindRouteRules(table.FindListener(host)!.Hostname, match.Route).Any();
-        return IsSuccessor(oldRule.Route, exchange.Backend!, match.Route, match.Backends, isNewRoute);
+        return IsSuccessor(oldRule.Route, exchange.Backend!.Name, match.Route, match.Backends, isNewRoute);
     }
 
     /// <summary>Checks a TCP or TLS connection.</summary>

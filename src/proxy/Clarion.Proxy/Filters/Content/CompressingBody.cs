@@ -56,7 +56,8 @@ internal sealed class CompressingBody(
     {
         if (state != State.Undecided)
             return false;
-        if (!encoders.TryAcquire(owner, exchange.Backend, exchange.Client.Key, BodyEncoder.MemoryBytes, out var permit))
+        var backend = exchange.Backend?.Name;
+        if (!encoders.TryAcquire(owner, backend, exchange.Client.Key, BodyEncoder.MemoryBytes, out var permit))
             return false;
         reservation = permit.ChargeTo(exchange.Downstream.Connection, BodyEncoder.MemoryBytes);
         remainingBytes = exchange.Context.Response.ContentLength;

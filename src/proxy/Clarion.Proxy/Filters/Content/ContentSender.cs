@@ -89,7 +89,7 @@ internal sealed class ContentSender(Quota pages)
             Add("X-Ingress-Name", IngressNames.RemoveKind(routeName));
         }
 
-        if (exchange.Backend?.Split(' ')[0].Split('/', ':') is [_, var service, var port])
+        if (exchange.Backend?.Name.Split(' ')[0].Split('/', ':') is [_, var service, var port])
         {
             Add("X-Service-Name", service);
             Add("X-Service-Port", port);
@@ -122,14 +122,14 @@ internal sealed class ContentSender(Quota pages)
     private async Task FetchAndSendAsync(Exchange exchange, string owner, string backend, ResponseContent content)
     {
         var context = exchange.Context;
-        var pool = exchange.Snapshot.GetEndpoints(backend);
+        var pool = exchange.Route.Snapshot.GetEndpoints(backend);
         if (LoopDetection.IsLoop(pool, exchange))
         {
             RecordFailure(exchange, backend, null, LoopDetection.Failure);
             return;
         }
 
-        var upstream = exchange.Snapshot.GetUpstream(backend, exchange.Port);
+        var upstream = exchange.Route.GetUpstream(backend);
         var requestBytes = MemoryCosts.Request + exchange.HeaderBytes
             + (upstream.Scheme == Uri.UriSchemeHttps ? MemoryCosts.BackendTls : 0)
             + (content.UsesHttp2 ? MemoryCosts.Http2Response : 0);

@@ -16,7 +16,7 @@ internal sealed class ForwardedHostFilter : IFilter
 
     public Task InvokeAsync(Exchange exchange, FilterChain next)
     {
-        if (!ForwardedHeaders.AreTrusted(exchange))
+        if (!ForwardedHeaders.AreTrusted(exchange, exchange.Route.Port))
             return next.RunAsync(exchange);
         var authority = exchange.ReceivedHeaders[ForwardedHeaders.Host.Text].ToString().Split(',', 2)[0].Trim();
         if (IsAllowed(exchange, authority))
@@ -40,8 +40,7 @@ internal sealed class ForwardedHostFilter : IFilter
         var host = parts[0].ToLowerInvariant().AsSpan().TrimEnd('.');
         if (!DnsName.HasValidCharacters(host) || (parts is [_, var port] && !IsPort(port)))
             return false;
-        var table = exchange.Snapshot.FindPort(exchange.Downstream.ProxyPort)!.Value.Table;
         return host.SequenceEqual(exchange.RoutableRequest.Host)
-            || table.FindListener(host) is null or { Hostname: "", Rules.Count: 0, Policies: null };
+            || exchange.Route.Table.FindListener(host) is null or { Hostname: "", Rules.Count: 0, Policies: null };
     }
 }

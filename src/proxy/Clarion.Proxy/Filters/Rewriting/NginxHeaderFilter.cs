@@ -25,7 +25,7 @@ internal sealed class NginxHeaderFilter : IFilter
         var headers = exchange.Headers;
         // Applications behind ingress-nginx can trust the first entry, which a client could forge in a longer chain.
         headers[ForwardedHeaders.For] = exchange.Client.Text;
-        headers[OriginalFor] = exchange.ReceivedHeaders[GetClientIPHeader(exchange.Port)];
+        headers[OriginalFor] = exchange.ReceivedHeaders[GetClientIPHeader(exchange.Route.Port)];
         headers[OriginalHost] = exchange.ReceivedHeaders[ForwardedHeaders.Host.Text];
         headers[Scheme] = headers[ForwardedHeaders.Proto];
         headers[ForwardedScheme] = headers[ForwardedHeaders.Proto];

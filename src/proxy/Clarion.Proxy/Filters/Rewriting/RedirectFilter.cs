@@ -18,7 +18,7 @@ internal sealed class RedirectFilter(HttpRule rule, HttpRequestRedirect redirect
     public Task InvokeAsync(Exchange exchange, FilterChain next)
     {
         var context = exchange.Context;
-        var listener = exchange.Port;
+        var listener = exchange.Route.Port;
         var target = PathModifiers.Apply(redirect.Path, rule, exchange.Target);
         var scheme = redirect.Scheme ?? context.Request.Scheme;
         var port = redirect.Port ?? (redirect.Scheme switch

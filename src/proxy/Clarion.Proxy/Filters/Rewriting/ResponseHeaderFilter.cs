@@ -69,7 +69,7 @@ internal sealed class ResponseHeaderFilter : IFilter
 
         // A redirect to a sign-in page is not a success, because the headers can be meant only for users.
         var isIntended = redirects || exchange.Reason == LocalReplyReason.DirectResponse;
-        var isSuccess = (isIntended || exchange.SelectedBackend is not null)
+        var isSuccess = (isIntended || exchange.Backend is not null)
             && context.Response.StatusCode is 200 or 201 or 204 or 206 or (>= 301 and <= 304) or 307 or 308;
         foreach (var modifier in expanded)
         {

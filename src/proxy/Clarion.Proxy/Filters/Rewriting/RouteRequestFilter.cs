@@ -21,7 +21,7 @@ internal sealed class RouteRequestFilter(HttpRule rule) : IFilter
     public Task InvokeAsync(Exchange exchange, FilterChain next)
     {
         Apply(rule.Filters, exchange);
-        Apply(exchange.SelectedBackend!.Filters, exchange);
+        Apply(exchange.Backend!.Reference.Filters, exchange);
         return next.RunAsync(exchange);
     }
 

@@ -18,7 +18,7 @@ internal sealed class RouteResponseHeaderFilter(HttpRule rule) : IFilter
     public Task InvokeAsync(Exchange exchange, FilterChain next)
     {
         var response = exchange.Context.Response;
-        var filters = rule.Filters.Concat(exchange.SelectedBackend!.Filters);
+        var filters = rule.Filters.Concat(exchange.Backend!.Reference.Filters);
         response.OnStarting(() =>
         {
             foreach (var filter in filters)

@@ -1,6 +1,4 @@
 using Clarion.Proxy.Backends;
-using Clarion.Proxy.Backends.Connections;
-using Clarion.Proxy.Configuration;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
@@ -10,28 +8,28 @@ namespace Clarion.Proxy.Filters.Selection;
 
 /// <summary>
 /// Selects one of the rule's backends by session or by weight, and acquires capacity for it. Later filters find the
-/// result in <see cref="Exchange.SelectedBackend"/>.
+/// result in <see cref="Exchange.Backend"/>.
 /// </summary>
-internal sealed class BackendSelectionFilter(RequestRoute route, ServedSnapshot snapshot, RequestAdmission admission)
-    : IFilter
+internal sealed class BackendSelectionFilter(RequestRoute route, RequestAdmission admission) : IFilter
 {
     private readonly HttpRule rule = route.Rule!;
 
     /// <summary>The rule's backends, which are looked up once for the snapshot.</summary>
-    private readonly (WeightedBackend Backend, EndpointPool Endpoints, Upstream Upstream)[] resolved =
+    private readonly ResolvedBackend[] resolved =
     [
         .. from backend in route.Rule!.Backends.Append(route.Rule.FallbackBackend)
            where backend?.Name is not null
-           select (backend, snapshot.GetEndpoints(backend.Name!), snapshot.GetUpstream(backend.Name!, route.Port)),
+           select new ResolvedBackend(
+               backend, route.Snapshot.GetEndpoints(backend.Name!), route.GetUpstream(backend.Name!)),
     ];
 
     public Task InvokeAsync(Exchange exchange, FilterChain next)
     {
         var sessionBackend = rule.Session is null ? null
-            : StickySessions.Resume(exchange, exchange.Snapshot, rule, rule.Session);
+            : StickySessions.Resume(exchange, route.Snapshot, rule, rule.Session);
         var loginBackend = exchange.Downstream.Logins?.FindBackend(exchange, rule);
         var backend = sessionBackend ?? loginBackend ?? WeightedPicker.Choose(rule.Backends);
-        if (rule.FallbackBackend is { } fallback && backend is not null && HasNoEndpoints(exchange, backend))
+        if (rule.FallbackBackend is { } fallback && backend is not null && HasNoEndpoints(backend))
             backend = fallback;
         if (backend?.Name is null)
         {
@@ -41,16 +39,15 @@ internal sealed class BackendSelectionFilter(RequestRoute route, ServedSnapshot 
             return Task.CompletedTask;
         }
 
-        exchange.SelectedBackend = backend;
-        exchange.Backend = backend.Name;
+        // Two entries of a rule can name the same backend, with different filters and authorization servers.
         var index = 0;
-        while (resolved[index].Backend.Name != backend.Name)
+        while (!ReferenceEquals(resolved[index].Reference, backend))
             index++;
-        (_, exchange.Endpoints, exchange.Upstream) = resolved[index];
-        return admission.TryAdmit(exchange, rule, backend) ? next.RunAsync(exchange) : Task.CompletedTask;
+        exchange.Backend = resolved[index];
+        return admission.TryAdmit(exchange, rule, resolved[index]) ? next.RunAsync(exchange) : Task.CompletedTask;
     }
 
     /// <summary>A backend that is given by DNS name may still be waiting for its addresses.</summary>
-    private static bool HasNoEndpoints(Exchange exchange, WeightedBackend backend) =>
-        backend.Name is null || exchange.Snapshot.GetEndpoints(backend.Name) is { Dns: null, Endpoints: [] };
+    private bool HasNoEndpoints(WeightedBackend backend) =>
+        backend.Name is null || route.Snapshot.GetEndpoints(backend.Name) is { Dns: null, Endpoints: [] };
 }

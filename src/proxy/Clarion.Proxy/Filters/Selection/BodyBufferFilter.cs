@@ -30,7 +30,7 @@ internal sealed class BodyBufferFilter(ProxyCapacity capacity, bool buffersAll) 
     {
         var isWanted = buffersAll ? exchange.Framing.HasBody : exchange.Framing.IsChunked;
         // The client of a bidirectional stream waits for responses before it ends its body. An upgrade has no body.
-        var canBuffer = isWanted && !exchange.SelectedBackend!.UsesHttp2;
+        var canBuffer = isWanted && !exchange.Backend!.Reference.UsesHttp2;
         return canBuffer ? BufferAndRunAsync(exchange, next) : next.RunAsync(exchange);
     }
 

@@ -13,7 +13,7 @@ namespace Clarion.Proxy.Filters.Selection;
 internal sealed class ForwardFilter(RetryingForwarder forwarder, Func<ServedSnapshot> getSnapshot) : IFilter
 {
     public Task InvokeAsync(Exchange exchange, FilterChain next) =>
-        getSnapshot() == exchange.Snapshot ? SendAsync(exchange) : ReviewAndSendAsync(exchange);
+        getSnapshot() == exchange.Route.Snapshot ? SendAsync(exchange) : ReviewAndSendAsync(exchange);
 
     /// <summary>
     /// Repeats the review of a change on the thread pool, because the change may have arrived before the request had a
@@ -21,8 +21,8 @@ internal sealed class ForwardFilter(RetryingForwarder forwarder, Func<ServedSnap
     /// </summary>
     private async Task ReviewAndSendAsync(Exchange exchange)
     {
-        var pool = exchange.Endpoints;
-        if (!pool.TryCatchUp(getSnapshot().GetEndpoints(exchange.Backend!), exchange.Time))
+        var backend = exchange.Backend!;
+        if (!backend.Endpoints.TryCatchUp(getSnapshot().GetEndpoints(backend.Name), exchange.Time))
             exchange.Fail(Failure.BackendRemoved);
         else if (await Task.Run(() => new AccessReview(getSnapshot()).IsAllowed(exchange)))
             await SendAsync(exchange);
@@ -33,6 +33,6 @@ internal sealed class ForwardFilter(RetryingForwarder forwarder, Func<ServedSnap
     private Task SendAsync(Exchange exchange)
     {
         LoopDetection.RestoreEntries(exchange);
-        return forwarder.ForwardAsync(exchange, exchange.Rule!, exchange.SelectedBackend!, exchange.UpstreamTarget);
+        return forwarder.ForwardAsync(exchange, exchange.Rule!, exchange.Backend!);
     }
 }

@@ -19,14 +19,14 @@ internal sealed class UpstreamFilter(UpstreamRule settings, RequestRoute route) 
         if (settings.AllowedUpgrades is { } allowed && exchange.Upgrade?.TryRestrictTo(allowed) == false)
             return exchange.FailAsync(Failure.UpgradeNotAllowed);
         exchange.UpstreamSettings = settings;
-        var backend = exchange.SelectedBackend!;
+        var backend = exchange.Backend!;
         var health = settings.HealthCheck is { } check
-            ? exchange.Snapshot.FindHealth(
-                HealthCheckTarget.Create(route.Port, route.Listener, route.Rule!.Route, backend, check))
+            ? route.Snapshot.FindHealth(
+                HealthCheckTarget.Create(route.Port, route.Listener, route.Rule!.Route, backend.Reference, check))
             : null;
         var hashKey = ComputeHashKey(exchange);
         if (health is not null || hashKey is not null)
-            exchange.EndpointSelector = new PolicySelector(exchange.Endpoints, health, hashKey);
+            exchange.EndpointSelector = new PolicySelector(backend.Endpoints, health, hashKey);
         return next.RunAsync(exchange);
     }
 

@@ -33,8 +33,7 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
     {
         attempt.Failure = null;
         // An upgrade can bring HTTP/1.1 to an HTTP/2 endpoint. A failed ALPN negotiation would eject that endpoint.
-        SslApplicationProtocol? protocol =
-            attempt.Exchange.SelectedBackend!.UsesHttp2 ? null : SslApplicationProtocol.Http11;
+        SslApplicationProtocol? protocol = attempt.Backend.Reference.UsesHttp2 ? null : SslApplicationProtocol.Http11;
         Http1Connection connection;
         try
         {

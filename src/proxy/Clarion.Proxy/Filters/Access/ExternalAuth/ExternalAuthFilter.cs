@@ -51,9 +51,9 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
     public async Task<bool> AuthorizeAsync(Exchange exchange)
     {
         // The admission to a backend includes the capacity for the servers that follow its selection.
-        if (exchange.SelectedBackend is null && !admission.TryAdmit(exchange, ownServers))
+        if (exchange.Backend is null && !admission.TryAdmit(exchange, ownServers))
             return false;
-        AuthServer[] servers = [.. ownServers, .. exchange.SelectedBackend?.AuthServers ?? []];
+        AuthServer[] servers = [.. ownServers, .. exchange.Backend?.Reference.AuthServers ?? []];
         // The request keeps the headers that the servers return, so they stay charged until it ends.
         var meter = admission.CreateMeter(exchange, servers.FirstOrDefault()?.Name);
         exchange.AuthMeters = [.. exchange.AuthMeters, meter];
@@ -140,12 +140,12 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
         Func<Upstream, BackendEndpoint, EndpointRequest> createRequest,
         CancellationToken cancellationToken)
     {
-        var endpoints = exchange.Snapshot.GetEndpoints(backend);
+        var endpoints = exchange.Route.Snapshot.GetEndpoints(backend);
         if (LoopDetection.IsLoop(endpoints, exchange))
             throw new UpstreamException(LoopDetection.Failure);
         await endpoints.Resolution.WaitAsync(cancellationToken);
         var login = ConnectionLogins.Resolve(exchange, backend);
-        var upstream = login?.Upstream ?? exchange.Snapshot.GetUpstream(backend, exchange.Port);
+        var upstream = login?.Upstream ?? exchange.Route.GetUpstream(backend);
         var endpoint = login?.Endpoint is { IsUnreachable: false, IsRemoved: false } loginEndpoint
             ? loginEndpoint
             : endpoints.Choose();
