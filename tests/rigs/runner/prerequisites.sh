@@ -7,7 +7,7 @@ uses_external_cluster() { [ -n "${CLARION_KUBECONFIG:-}" ]; }
 list_package_groups() {
     ! is_basic_only "$1" || return 0
     case $1 in
-    docs | scripts | tooling | bench) ;;
+    docs | bench) ;;
     faults | comparison | platforms) echo "$1" cluster ;;
     e2e)
         if ! uses_external_cluster; then
@@ -59,7 +59,7 @@ can_run_guest() {
 
 has_docs_tools() { [ -x "$CLARION_TOOLS/mkdocs" ] && [ -x "$CLARION_TOOLS/vale" ]; }
 
-has_linters() { [ -x "$CLARION_TOOLS/shellcheck" ] && [ -x "$CLARION_TOOLS/ruff" ]; }
+has_linters() { ls -L "$CLARION_TOOLS"/{shellcheck,ruff,mypy,javascript} >/dev/null 2>&1; }
 
 has_applications() { ls -L "$CLARION_TOOLS"/{etcd,kube-apiserver,kubectl,rclone,weed,jupyter-lab} >/dev/null 2>&1; }
 
@@ -105,7 +105,8 @@ find_missing_prerequisite() {
     elif [ "$1" = comparison ] && ! has_metallb; then
         echo "MetalLB is missing. Run tests/rigs/runner/install with access to quay.io and github.com."
     elif [ "$1" = scripts ] && ! has_linters; then
-        echo "ShellCheck or Ruff is missing. Put micromamba on the PATH and run tests/rigs/runner/install."
+        echo "ShellCheck, Ruff, mypy or ESLint is missing. Put micromamba on the PATH and run" \
+            "tests/rigs/runner/install."
     elif [ "$1" = docs ] && ! has_docs_tools; then
         echo "MkDocs or Vale is missing. Put micromamba on the PATH and run tests/rigs/runner/install."
     fi

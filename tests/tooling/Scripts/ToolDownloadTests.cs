@@ -14,7 +14,7 @@ public sealed class ToolDownloadTests
         install = sys.modules["install"] = types.ModuleType("install")
         install.__file__ = sys.argv[1]
         exec(pathlib.Path(sys.argv[1]).read_text(), vars(install))
-        # Tools that are built with pip, Git, Go or APT are not downloaded by URL.
+        # Tools that are built with pip, npm, Git, Go or APT are not downloaded by URL.
         install.run = install.run_go = install.install_with_pip = lambda *_: sys.exit()
         for install.ARCH, machine in [("amd64", "x86_64"), ("arm64", "aarch64")]:
             install.platform.machine = lambda: machine
