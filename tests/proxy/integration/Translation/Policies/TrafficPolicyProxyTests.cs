@@ -15,7 +15,7 @@ using Clarion.Translation.Inputs;
 namespace Clarion.Tests.Integration.Proxy.Translation.Policies;
 
 /// <summary>
-/// Translates the examples in docs/reference/traffic-policy.md and serves the result with a real proxy. Only the
+/// Translates the examples in docs/reference/policies.md and serves the result with a real proxy. Only the
 /// example for <c>service</c> is missing, because it does not affect the proxy.
 /// </summary>
 public sealed class TrafficPolicyProxyTests : TlsProxyTest
