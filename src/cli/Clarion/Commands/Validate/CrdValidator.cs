@@ -10,16 +10,49 @@ namespace Clarion.Commands.Validate;
 /// Validates the name, API version and schema of individual metallb.io objects and TrafficPolicies. The schemas come
 /// from the same CRDs that are installed in a cluster. <c>deploy/generator</c> generates these CRDs from Clarion.Api.
 /// </summary>
-internal sealed class CrdValidator
+internal static class CrdValidator
 {
     private const string Group = "metallb.io";
     private const string CrdResourceName = "clarion-crds.yaml";
 
-    private readonly Dictionary<(string ApiVersion, string Kind), SchemaNode> schemas = [];
+    private static readonly Dictionary<(string ApiVersion, string Kind), SchemaNode> Schemas = LoadSchemas();
+
+    /// <summary>Returns whether the object is in the metallb.io API group, even if its kind is unknown.</summary>
+    public static bool IsInMetalLbGroup(ManifestObject manifest) =>
+        manifest.ApiVersion.StartsWith(Group + "/", StringComparison.Ordinal);
+
+    public static bool IsTrafficPolicy(ManifestObject manifest) =>
+        manifest.Kind == Kinds.TrafficPolicy.Kind && manifest.Group == Kinds.TrafficPolicy.Group;
+
+    /// <summary>Validates one object without considering any other objects.</summary>
+    public static IEnumerable<ManifestDiagnostic> Validate(ManifestObject manifest)
+    {
+        if (Schemas.TryGetValue((manifest.ApiVersion, manifest.Kind), out var schema))
+            return ValidateName(manifest).Concat(SchemaFindings.Validate(manifest, schema));
+        if (IsTrafficPolicy(manifest))
+        {
+            return [manifest.CreateError("apiVersion", ValidationReason.OutOfRange,
+                $"{manifest.Kind} does not exist in \"{manifest.ApiVersion}\"",
+                $"Use {Kinds.TrafficPolicy.ApiVersion}.")];
+        }
+
+        var kinds = Schemas.Keys.Where(key => key.ApiVersion.StartsWith(Group + "/", StringComparison.Ordinal))
+            .Select(key => key.Kind).Distinct().Order(StringComparer.Ordinal).ToList();
+        return
+        [
+            kinds.Contains(manifest.Kind)
+                ? manifest.CreateError("apiVersion", ValidationReason.OutOfRange,
+                    $"{manifest.Kind} does not exist in \"{manifest.ApiVersion}\"",
+                    "Use metallb.io/v1beta1 (v1beta2 for BGPPeer).")
+                : manifest.CreateError("kind", ValidationReason.OutOfRange,
+                    $"unknown kind \"{manifest.Kind}\" in {Group}", $"Use one of {string.Join(", ", kinds)}."),
+        ];
+    }
 
     /// <summary>Loads the schemas from the embedded CRDs, which takes about 20 ms.</summary>
-    public CrdValidator()
+    private static Dictionary<(string ApiVersion, string Kind), SchemaNode> LoadSchemas()
     {
+        var schemas = new Dictionary<(string, string), SchemaNode>();
         using var stream = typeof(CrdValidator).Assembly.GetManifestResourceStream(CrdResourceName)!;
         var documents = YamlText.ParseAll(new StreamReader(stream).ReadToEnd(), out var error);
         Invariant.Check(error is null, $"Cannot parse the embedded CRDs: {error}");
@@ -33,38 +66,8 @@ internal sealed class CrdValidator
                     SchemaReader.Read(version["schema"]!["openAPIV3Schema"]!.AsObject()));
             }
         }
-    }
 
-    /// <summary>Returns whether the object is in the metallb.io API group, even if its kind is unknown.</summary>
-    public static bool IsInMetalLbGroup(ManifestObject manifest) =>
-        manifest.ApiVersion.StartsWith(Group + "/", StringComparison.Ordinal);
-
-    public static bool IsTrafficPolicy(ManifestObject manifest) =>
-        manifest.Kind == Kinds.TrafficPolicy.Kind && manifest.Group == Kinds.TrafficPolicy.Group;
-
-    /// <summary>Validates one object without considering any other objects.</summary>
-    public IEnumerable<ManifestDiagnostic> Validate(ManifestObject manifest)
-    {
-        if (schemas.TryGetValue((manifest.ApiVersion, manifest.Kind), out var schema))
-            return ValidateName(manifest).Concat(SchemaFindings.Validate(manifest, schema));
-        if (IsTrafficPolicy(manifest))
-        {
-            return [manifest.CreateError("apiVersion", ValidationReason.OutOfRange,
-                $"{manifest.Kind} does not exist in \"{manifest.ApiVersion}\"",
-                $"Use {Kinds.TrafficPolicy.ApiVersion}.")];
-        }
-
-        var kinds = schemas.Keys.Where(key => key.ApiVersion.StartsWith(Group + "/", StringComparison.Ordinal))
-            .Select(key => key.Kind).Distinct().Order(StringComparer.Ordinal).ToList();
-        return
-        [
-            kinds.Contains(manifest.Kind)
-                ? manifest.CreateError("apiVersion", ValidationReason.OutOfRange,
-                    $"{manifest.Kind} does not exist in \"{manifest.ApiVersion}\"",
-                    "Use metallb.io/v1beta1 (v1beta2 for BGPPeer).")
-                : manifest.CreateError("kind", ValidationReason.OutOfRange,
-                    $"unknown kind \"{manifest.Kind}\" in {Group}", $"Use one of {string.Join(", ", kinds)}."),
-        ];
+        return schemas;
     }
 
     private static IEnumerable<ManifestDiagnostic> ValidateName(ManifestObject manifest)

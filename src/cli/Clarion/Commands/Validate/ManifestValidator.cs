@@ -15,7 +15,6 @@ namespace Clarion.Commands.Validate;
 /// <param name="clarionNamespace">The namespace from which Clarion reads its configuration.</param>
 internal sealed class ManifestValidator(string clarionNamespace)
 {
-    private readonly CrdValidator crdValidator = new();
     private readonly List<ManifestDiagnostic> findings = [];
 
     /// <summary>The TrafficPolicies that the API server would reject. <see cref="Validate"/> finds them.</summary>
@@ -61,14 +60,14 @@ internal sealed class ManifestValidator(string clarionNamespace)
     /// </summary>
     private bool ValidateSchema(ManifestObject manifest)
     {
-        var schemaFindings = crdValidator.Validate(manifest).ToList();
+        var schemaFindings = CrdValidator.Validate(manifest).ToList();
         findings.AddRange(schemaFindings);
         return !schemaFindings.Any(finding => finding.Diagnostic.IsError && !finding.IsFromCelRule);
     }
 
     private void ValidatePolicySchema(ManifestObject policy)
     {
-        var schemaFindings = crdValidator.Validate(policy).ToList();
+        var schemaFindings = CrdValidator.Validate(policy).ToList();
         findings.AddRange(schemaFindings);
         if (schemaFindings.Exists(finding => finding.Diagnostic.IsError))
             RejectedPolicies.Add(policy);
