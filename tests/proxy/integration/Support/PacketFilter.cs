@@ -1,11 +1,12 @@
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using Clarion.Testing.Sources;
 
 namespace Clarion.Tests.Integration.Proxy.Support;
 
 /// <summary>
-/// Drops the packets for one socket with a classic BPF filter, which needs no privileges. TCP does not acknowledge the
-/// dropped packets. See socket(7).
+/// Drops the packets for one socket with a classic BPF filter. TCP does not acknowledge the dropped packets. See
+/// socket(7).
 /// </summary>
 internal static class PacketFilter
 {
@@ -18,6 +19,7 @@ internal static class PacketFilter
 
     public static void DropAll(Socket socket)
     {
+        TestTools.RequireRoot("a filter on a TCP socket, which some kernels refuse to other users");
         var instructions = GC.AllocateArray<long>(1, pinned: true);
         instructions[0] = ReturnZero;
         // This array has the layout of struct sock_fprog on a 64-bit system.

@@ -5,6 +5,7 @@ using Clarion.Placement.Bgp;
 using Clarion.Primitives;
 using Clarion.Testing.Clocks;
 using Clarion.Testing.Logging;
+using Clarion.Testing.Sources;
 
 namespace Clarion.Tests.Integration.Speaker.Bgp;
 
@@ -64,8 +65,10 @@ public sealed class MisbehavingRouterTests
     }
 
     [Fact]
+    [NeedsTools]
     public async Task Router_that_pauses_reading_receives_only_the_latest_routes_when_it_resumes()
     {
+        TestTools.RequireRoot("a raw socket, without which the session reports a problem");
         var log = new CapturingLogger();
         await using var session = new LoopbackSession(log);
         using var socket = await session.AcceptAsync(Cancellation);

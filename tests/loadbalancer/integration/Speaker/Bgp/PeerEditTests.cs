@@ -6,6 +6,7 @@ using Clarion.Api.Meta;
 using Clarion.Api.Reports;
 using Clarion.Bgp.Messages;
 using Clarion.Kubernetes.Client;
+using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.Integration.Kubernetes;
 
@@ -74,8 +75,10 @@ public sealed class PeerEditTests(EmbeddedApiServerFixture api) : IAsyncLifetime
     }
 
     [Fact]
+    [NeedsTools]
     public async Task BFD_profile_changes_the_default_of_graceful_restart_only_for_the_next_session()
     {
+        TestTools.RequireRoot("a raw socket, without which the session reports a problem");
         await StartSpeakerAsync();
         using var first = await AcceptAsync(holdSeconds: 90, restartSeconds: 15);
 

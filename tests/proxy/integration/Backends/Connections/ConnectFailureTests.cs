@@ -49,6 +49,7 @@ public sealed class ConnectFailureTests : IDisposable
 
     /// <summary>The connector relies on this difference if its timeout expires while the proxy is stalled.</summary>
     [Fact]
+    [NeedsTools]
     public async Task Completed_TCP_handshake_is_distinguished_from_a_dropped_SYN()
     {
         using var connected = UpstreamSocket.BeginConnect(endpoint);

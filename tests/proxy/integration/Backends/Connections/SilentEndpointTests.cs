@@ -24,17 +24,18 @@ public sealed class SilentEndpointTests
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    [Slow]
+    [NeedsTools]
     public Task Request_to_a_silent_endpoint_ends() => UpstreamRig.RunForAllProtocolsAsync(
         UnacknowledgedRequestFailsAsync, AcknowledgedRequestFailsAsync, NewConnectionsFailTogetherAsync,
         IdempotentRequestMovesAsync, RequestToARemovedEndpointFailsAsync);
 
     [Fact]
-    [Slow]
+    [NeedsTools]
     public Task Slow_or_busy_endpoint_is_not_cut_off() => UpstreamRig.RunForAllProtocolsAsync(
         RemovedEndpointFinishesAsync, EndpointThatDoesNotReadFinishesAsync, FullAcceptQueuesDelayRequestsAsync);
 
     [Fact]
+    [NeedsTools]
     public async Task Data_that_an_endpoint_sent_before_it_went_silent_is_still_delivered()
     {
         using var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);

@@ -15,6 +15,7 @@ public sealed class SilentStreamTests
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
+    [NeedsTools]
     public Task Idle_stream_survives_an_outage() => RunForAllStreamsAsync(async (rig, endpoint, client) =>
     {
         await endpoint.GoSilentAsync(Outage);
@@ -22,6 +23,7 @@ public sealed class SilentStreamTests
     });
 
     [Fact]
+    [NeedsTools]
     public Task Idle_stream_to_a_silent_endpoint_ends_when_the_endpoint_is_removed() =>
         RunForAllStreamsAsync(async (rig, endpoint, client) =>
         {
@@ -31,7 +33,7 @@ public sealed class SilentStreamTests
         });
 
     [Fact]
-    [Slow]
+    [NeedsTools]
     public Task Stream_with_unacknowledged_data_ends() => RunForAllStreamsAsync(async (rig, endpoint, client) =>
     {
         endpoint.GoSilent();

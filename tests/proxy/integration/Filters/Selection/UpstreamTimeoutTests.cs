@@ -154,6 +154,7 @@ public sealed class UpstreamTimeoutTests : ManualTimeProxyTest
     }
 
     [Theory]
+    [NeedsTools]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Unanswered_SYN_causes_504(bool usesHttp2)
@@ -170,6 +171,7 @@ public sealed class UpstreamTimeoutTests : ManualTimeProxyTest
     }
 
     [Theory]
+    [NeedsTools]
     [InlineData(1, false)]
     [InlineData(250, true)]
     public async Task Tiny_connect_timeout_does_not_eject_the_endpoint_for_other_routes(int millis, bool isEjected)
@@ -186,6 +188,7 @@ public sealed class UpstreamTimeoutTests : ManualTimeProxyTest
     }
 
     [Fact]
+    [NeedsTools]
     public async Task Connect_timeout_applies_to_a_TCP_route()
     {
         using var silent = CreateSilentListener();
