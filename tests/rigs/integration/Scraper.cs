@@ -3,6 +3,7 @@ using System.Net;
 using System.Text.Json.Nodes;
 using Clarion.Hosting.Http;
 using Clarion.Kubernetes.Client;
+using Clarion.Testing.Clocks;
 using Clarion.Testing.Kubernetes;
 using Clarion.Testing.Network;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -33,8 +34,9 @@ internal sealed class Scraper : IAsyncDisposable
         this.ns = ns;
         var port = FreePorts.Take(1)[0];
         address = new Uri($"https://127.0.0.1:{port}{MetricsServer.Path}");
-        client = KubernetesClient.Connect(
-            server.CreateConfiguration(), TimeProvider.System, NullLoggerFactory.Instance);
+        // On a busy machine, the first review can exceed its timeout of three seconds.
+        var time = new PatientTime(TimeSpan.FromSeconds(2));
+        client = KubernetesClient.Connect(server.CreateConfiguration(), time, NullLoggerFactory.Instance);
         var authorizer = new MetricsAuthorizer(client.ReviewTokenAsync, TimeProvider.System);
         serverTask = new MetricsServer(IPAddress.Loopback, port, authorizer, meter, NullLogger.Instance)
             .RunAsync(stop.Token);
