@@ -1,4 +1,3 @@
-using Clarion.Routing.Paths;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 
@@ -25,12 +24,10 @@ public sealed record SimulatedMatch(GatewayListener? Listener, HttpRule? Rule)
             return new SimulatedMatch(listener, Rule: null);
 
         request = request.ForListener(listener);
-        var isRejectedByListener = request.LeavesNginxRoot
-            || (listener.AuthServers is not null && PathSteps.CanHaveDotSegments(request.NormalizedPath));
         var (rule, spelling) = table.Select(request, policies, meter);
         return new SimulatedMatch(listener, rule)
         {
-            IsAmbiguous = rule is not null && (isRejectedByListener || spelling == SafeSpelling.None),
+            IsAmbiguous = rule is not null && (request.LeavesNginxRoot || spelling == SafeSpelling.None),
         };
     }
 }
