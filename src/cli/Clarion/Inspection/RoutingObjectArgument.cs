@@ -35,17 +35,16 @@ internal sealed record RoutingObjectArgument(string Kind, string? Namespace, str
         return new RoutingObjectArgument(kind, parts.Length == 3 ? parts[1] : defaultNamespace, parts[^1]);
     }
 
+    /// <summary>Parses an argument that can also name a Service, in which case the result is null.</summary>
+    public static RoutingObjectArgument? Resolve(string text, string? defaultNamespace, ClusterView cluster) =>
+        Parse(text, defaultNamespace) is { } argument && !argument.YieldsToService(text, cluster) ? argument : null;
+
     /// <summary>
-    /// Parses an argument that can also name a Service. <c>ingress</c> is a common name for a namespace, so a load
+    /// Returns whether the argument names a Service instead. <c>ingress</c> is a common name for a namespace, so a load
     /// balancer Service with exactly this NAMESPACE/NAME takes precedence over an Ingress unless <c>-n</c> is set.
     /// </summary>
-    public static RoutingObjectArgument? Resolve(string text, string? defaultNamespace, ClusterView cluster)
-    {
-        var argument = Parse(text, defaultNamespace);
-        var isService = argument is { Kind: "Ingress", Namespace: null }
-            && cluster.Services.Any(service => service.Name.ToString() == text);
-        return isService ? null : argument;
-    }
+    public bool YieldsToService(string text, ClusterView cluster) =>
+        this is { Kind: "Ingress", Namespace: null } && cluster.Services.Any(service => $"{service.Name}" == text);
 
     /// <summary>Returns whether an object has this name and, if one was specified, this namespace.</summary>
     public bool Matches(ObjectMeta metadata) =>

@@ -28,7 +28,7 @@ internal abstract record CheckArgument
                 return new Service(service with { Namespace = service.Namespace ?? ns });
             case Route(var route, var namesake):
                 route = route with { Namespace = route.Namespace ?? ns };
-                return namesake is not null && RoutingObjectArgument.Resolve($"{namesake}", ns, cluster) is null
+                return namesake is not null && route.YieldsToService($"{namesake}", cluster)
                     ? new Service(namesake)
                     : new Route(route, Namesake: null);
             default:
