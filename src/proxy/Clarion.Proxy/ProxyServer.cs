@@ -11,6 +11,7 @@ using Clarion.Proxy.Listeners;
 using Clarion.Proxy.Requests;
 using Clarion.Proxy.Streams;
 using Clarion.Proxy.Telemetry;
+using Clarion.Proxy.Transport;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Clarion.Tls;
@@ -49,6 +50,7 @@ internal sealed class ProxyServer : IAsyncDisposable
     private readonly TimeProvider time;
     private readonly ILogger logger;
     private readonly KestrelErrorListener errorListener;
+    private readonly StepFailureListener stepFailures;
     private readonly AccessState access;
     private readonly UnroutedTraffic unrouted;
     private readonly HttpProxy proxy;
@@ -83,6 +85,8 @@ internal sealed class ProxyServer : IAsyncDisposable
         healthChecker = new HealthChecker(GetSnapshot, statistics, time, logger);
         errorListener = new KestrelErrorListener(statistics.CountError);
         Capacity = new ProxyCapacity(limits ?? ProxyLimits.CreateForProcess(), statistics, time, logger);
+        var loops = Capacity.Limits.Loop is { } onlyLoop ? [onlyLoop] : EventLoop.All;
+        stepFailures = new StepFailureListener(loops, statistics.CountError, time, logger);
         streams = new StreamProxy(Capacity, statistics, logger);
         tls = new TlsAcceptor(GetSnapshot, time, logger, statistics.CountError);
         currentSnapshot = new ServedSnapshot(RoutingSnapshot.Empty, certificates, backends);
@@ -193,6 +197,7 @@ internal sealed class ProxyServer : IAsyncDisposable
         tls.Dispose();
         Capacity.Dispose();
         errorListener.Dispose();
+        stepFailures.Dispose();
     }
 
     private void OpenMissingPorts()

@@ -43,7 +43,7 @@ internal sealed class PortListener : IAsyncDisposable
             throw;
         }
 
-        listener = new LoopSocket(socket, EventLoop.Next()) { Flow = HashCode.Combine(port) };
+        listener = new LoopSocket(socket, EventLoop.Next()) { Flow = HashCode.Combine(port), IsListener = true };
         acceptLoop = AcceptAsync();
     }
 

@@ -87,7 +87,7 @@ internal sealed class DatagramProxy : IAsyncDisposable
             throw;
         }
 
-        listener = new LoopSocket(socket, EventLoop.Next()) { Flow = HashCode.Combine(port) };
+        listener = new LoopSocket(socket, EventLoop.Next()) { Flow = HashCode.Combine(port), IsListener = true };
         loops = Task.WhenAll(ReceiveAsync(), SweepAsync());
     }
 

@@ -26,4 +26,7 @@ internal static class CloseReason
 
     /// <summary>No rule has served the relayed connection or the UDP session for five minutes.</summary>
     public const string RouteRemoved = "route_removed";
+
+    /// <summary>A step of the event loop has thrown an exception.</summary>
+    public const string InternalError = "internal_error";
 }

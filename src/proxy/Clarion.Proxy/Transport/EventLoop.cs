@@ -9,16 +9,17 @@ namespace Clarion.Proxy.Transport;
 /// <list type="number">
 /// <item>Fetch the kernel's events and the work that other threads have posted.</item>
 /// <item>
-/// Run steps in the order of a <see cref="FairQueue"/>. A step is one read, or the code that follows one. A read queues
-/// that code behind the other reads, so the kernel's code and the proxy's code each run in a batch.
+/// Run steps in the order of a <see cref="FairQueue{TStep}"/>. A step is one read, or the code that follows one. A read
+/// queues that code behind the other reads, so the kernel's code and the proxy's code each run in a batch.
 /// </item>
 /// <item>
 /// Perform the writes that the steps have queued, so that several responses can share a system call, and close sockets.
 /// The code that waits for a write runs here as well, and must do no more than start the next operation.
 /// </item>
 /// </list>
-/// A step must neither block nor throw. Expensive work runs on other threads, and returns to the loop with its next
-/// read or write. Any thread can call the public members. See decision 1430.
+/// A step must not block. Expensive work runs on other threads, and returns to the loop with its next read or write.
+/// Every step and write belongs to a socket, which is reset if the work throws. Any thread can call the public members,
+/// unless they state otherwise. See decision 1430.
 /// </remarks>
 internal sealed class EventLoop
 {
@@ -33,7 +34,7 @@ internal sealed class EventLoop
     /// <summary>The highest charge for a step: 1 ms. A garbage collection is not the fault of the flow.</summary>
     private static readonly long MaxChargedTicks = RealTime.Clock.TimestampFrequency / 1_000;
 
-    /// <summary>The loops of the process, one for each core. They run until the process ends.</summary>
+    /// <summary>The loops of the process, one for each core.</summary>
     private static readonly EventLoop[] Loops =
         [.. Enumerable.Range(0, Math.Min(Environment.ProcessorCount, MaxLoops)).Select(_ => new EventLoop())];
 
@@ -46,19 +47,27 @@ internal sealed class EventLoop
     private readonly ConcurrentDictionary<long, LoopSocket> sockets = new();
 
     // A socket or a request has only a few entries in these queues, so the limits on connections bound them.
-    private readonly FairQueue steps = new();
-    private readonly Queue<Action> writes = new();
+    private readonly FairQueue<Work> steps = new();
+    private readonly Queue<Work> writes = new();
 
     /// <summary>The work from other threads. An entry without a flow is a write.</summary>
-    private readonly ConcurrentQueue<(int? Flow, Action Work)> inbox = new();
+    private readonly ConcurrentQueue<(int? Flow, Work Work)> inbox = new();
 
     private long lastSocketId;
     private long stepStartedAt;
+    private LoopSocket? runningSocket;
 
     /// <summary>1 if the loop may be blocked in the kernel and no thread has interrupted it yet, otherwise 0.</summary>
     private int isAsleep;
 
-    private EventLoop() => new Thread(Run) { IsBackground = true, Name = "Event loop" }.UnsafeStart();
+    /// <summary>Starts a thread that runs until the process ends.</summary>
+    public EventLoop() => new Thread(Run) { IsBackground = true, Name = "Event loop" }.UnsafeStart();
+
+    /// <summary>Occurs on the loop's thread after a step or a write has thrown. A handler must not throw.</summary>
+    public event Action<Exception>? StepFailed;
+
+    /// <summary>The loops that <see cref="Next"/> returns.</summary>
+    public static IReadOnlyList<EventLoop> All => Loops;
 
     /// <summary>The loop that the calling thread runs, or null.</summary>
     public static EventLoop? Current => current;
@@ -67,9 +76,6 @@ internal sealed class EventLoop
 
     /// <summary>Whether the caller runs in a step of this loop that can do more work before it yields.</summary>
     public bool HasTimeLeft => IsCurrent && RealTime.Clock.GetTimestamp() - stepStartedAt < StepTicks;
-
-    /// <summary>The flow of the running step. Only the loop's thread can read it.</summary>
-    public int CurrentFlow => steps.CurrentFlow;
 
     /// <summary>Returns each of the loops in rotation.</summary>
     public static EventLoop Next() => Loops[Interlocked.Increment(ref assignmentCount) % Loops.Length];
@@ -94,25 +100,43 @@ internal sealed class EventLoop
 
     public void Remove(long id) => sockets.TryRemove(id, out _);
 
-    /// <summary>Queues a step behind the other steps of its flow.</summary>
-    public void Post(int flow, Action step)
+    /// <summary>Queues a step behind the other steps of the socket's flow.</summary>
+    public void Post(LoopSocket socket, Action step)
     {
         if (IsCurrent)
-            steps.Enqueue(flow, step);
+            steps.Enqueue(socket.Flow, new Work(socket, step));
         else
-            PostFromOtherThread(flow, step);
+            PostFromOtherThread(socket.Flow, new Work(socket, step));
     }
+
+    /// <summary>Queues a step for the running socket and flow. Only the loop's thread can call it.</summary>
+    public void PostFollowUp(Action step) => steps.Enqueue(steps.CurrentFlow, new Work(runningSocket!, step));
 
     /// <summary>Queues work for the end of a turn.</summary>
-    public void PostWrite(Action write)
+    public void PostWrite(LoopSocket socket, Action write)
     {
         if (IsCurrent)
-            writes.Enqueue(write);
+            writes.Enqueue(new Work(socket, write));
         else
-            PostFromOtherThread(null, write);
+            PostFromOtherThread(null, new Work(socket, write));
     }
 
-    private void PostFromOtherThread(int? flow, Action work)
+    /// <summary>Runs a socket's work now, and contains its exception. Only the loop's thread can call it.</summary>
+    public void Invoke(LoopSocket socket, Action work)
+    {
+        runningSocket = socket;
+        try
+        {
+            work();
+        }
+        catch (Exception exception)
+        {
+            socket.OnStepFailed();
+            StepFailed?.Invoke(exception);
+        }
+    }
+
+    private void PostFromOtherThread(int? flow, Work work)
     {
         inbox.Enqueue((flow, work));
         if (Interlocked.Exchange(ref isAsleep, 0) == 1)
@@ -128,7 +152,13 @@ internal sealed class EventLoop
             RunSteps();
             // A write that another write queues waits for the next turn.
             for (var count = writes.Count; count > 0; count--)
-                writes.Dequeue().Invoke();
+            {
+                var (socket, write) = writes.Dequeue();
+                Invoke(socket, write);
+            }
+
+            // An idle loop must not keep a closed connection in memory.
+            runningSocket = null;
         }
     }
 
@@ -160,21 +190,24 @@ internal sealed class EventLoop
         var deadline = stepStartedAt + TurnTicks;
         while (!steps.IsEmpty && stepStartedAt < deadline)
         {
-            steps.BeginStep().Invoke();
+            var (socket, step) = steps.BeginStep();
+            Invoke(socket, step);
             var now = RealTime.Clock.GetTimestamp();
             steps.EndStep(Math.Min(now - stepStartedAt, MaxChargedTicks));
             stepStartedAt = now;
         }
     }
 
-    /// <summary>An awaitable that continues in a new step of a loop.</summary>
-    internal readonly struct StepAwaitable(EventLoop loop, int flow) : INotifyCompletion
+    private readonly record struct Work(LoopSocket Socket, Action Action);
+
+    /// <summary>An awaitable that continues in a new step of a socket.</summary>
+    internal readonly struct StepAwaitable(LoopSocket socket) : INotifyCompletion
     {
         public bool IsCompleted => false;
 
         public StepAwaitable GetAwaiter() => this;
 
-        public void OnCompleted(Action continuation) => loop.Post(flow, continuation);
+        public void OnCompleted(Action continuation) => socket.Loop.Post(socket, continuation);
 
         public void GetResult()
         {

@@ -8,7 +8,7 @@ namespace Clarion.Proxy.Transport;
 /// A flow is usually all the work of one client in one namespace. A client therefore gains nothing from more
 /// connections or more expensive requests, and can use the whole loop while no other client needs it.
 /// </remarks>
-internal sealed class FairQueue
+internal sealed class FairQueue<TStep>
 {
     /// <summary>The number of queues. Flows are hashed into them, so that the table cannot grow.</summary>
     private const int BucketCount = 1 << 12;
@@ -29,7 +29,7 @@ internal sealed class FairQueue
     public int CurrentFlow => running?.Index ?? 0;
 
     /// <param name="flow">A hash code that identifies the flow.</param>
-    public void Enqueue(int flow, Action step)
+    public void Enqueue(int flow, TStep step)
     {
         var index = flow & (BucketCount - 1);
         var bucket = buckets[index] ??= new Bucket(index);
@@ -43,7 +43,7 @@ internal sealed class FairQueue
     }
 
     /// <summary>Removes the next step of the flow that has used the least time.</summary>
-    public Action BeginStep()
+    public TStep BeginStep()
     {
         running = waiting.Dequeue();
         virtualTime = running.UsedTicks;
@@ -66,7 +66,7 @@ internal sealed class FairQueue
     {
         public int Index => index;
 
-        public Queue<Action> Steps { get; } = new();
+        public Queue<TStep> Steps { get; } = new();
 
         public long UsedTicks { get; set; }
 

@@ -73,8 +73,11 @@ internal class LoopSocket : AsyncStream
     public EventLoop Loop { get; }
 
     /// <summary>The flow that is charged for the reads and for the code that follows them.</summary>
-    /// <seealso cref="FairQueue"/>
+    /// <seealso cref="FairQueue{TStep}"/>
     public int Flow { get; set; }
+
+    /// <summary>Whether the socket serves all clients of a port, so that a failed step must not close it.</summary>
+    public bool IsListener { get; init; }
 
     /// <summary>Whether the proxy has requested the close. The loop releases the file descriptor in its turn.</summary>
     public bool IsClosed => closeMode != CloseMode.None;
@@ -133,7 +136,7 @@ internal class LoopSocket : AsyncStream
     }
 
     /// <summary>Returns an awaitable that continues in a new step of the socket's flow.</summary>
-    public EventLoop.StepAwaitable NextStep() => new EventLoop.StepAwaitable(Loop, Flow);
+    public EventLoop.StepAwaitable NextStep() => new EventLoop.StepAwaitable(this);
 
     /// <summary>Half-closes the connection, as a write. The peer can continue to send.</summary>
     public ValueTask ShutdownSendAsync() => RunAsWriteAsync(TryShutdownSend, CancellationToken.None);
@@ -230,7 +233,7 @@ internal class LoopSocket : AsyncStream
             isReadQueued = true;
         }
 
-        Loop.Post(Flow, runRead);
+        Loop.Post(this, runRead);
     }
 
     /// <summary>Records an event. Only the loop calls this method.</summary>
@@ -249,6 +252,13 @@ internal class LoopSocket : AsyncStream
             if (pendingWrite is not null)
                 WakeWriter();
         }
+    }
+
+    /// <summary>Resets the socket, even if a graceful close is pending. Only the loop calls this method.</summary>
+    public void OnStepFailed()
+    {
+        if (!IsListener && Interlocked.Exchange(ref closeMode, CloseMode.Reset) == CloseMode.None)
+            Loop.PostWrite(this, Release);
     }
 
     /// <summary>Throws the exception for a socket that the proxy has closed.</summary>
@@ -348,7 +358,7 @@ internal class LoopSocket : AsyncStream
             isWriteQueued = true;
         }
 
-        Loop.PostWrite(runWrite);
+        Loop.PostWrite(this, runWrite);
     }
 
     private void RunRead()
@@ -362,10 +372,19 @@ internal class LoopSocket : AsyncStream
 
         // The field is cleared first, because another thread can start the next read as soon as this one has ended.
         pendingRead = null;
-        if (!tryRead())
-            pendingRead = tryRead;
-        else if ((seenEvents & SocketEvents.HungUp) != 0)
-            WakeReader();
+        try
+        {
+            if (!tryRead())
+                pendingRead = tryRead;
+            else if ((seenEvents & SocketEvents.HungUp) != 0)
+                WakeReader();
+        }
+        catch when (!isReleased)
+        {
+            // One more attempt after the release lets the operation report the close to the code that waits for it.
+            Interlocked.CompareExchange(ref pendingRead, tryRead, null);
+            throw;
+        }
     }
 
     private void RunWrite()
@@ -374,27 +393,37 @@ internal class LoopSocket : AsyncStream
         if (pendingWrite is not { } tryWrite)
             return;
         pendingWrite = null;
-        if (!tryWrite())
-            pendingWrite = tryWrite;
+        try
+        {
+            if (!tryWrite())
+                pendingWrite = tryWrite;
+        }
+        catch when (!isReleased)
+        {
+            // Like a read, the write gets one more attempt after the release.
+            Interlocked.CompareExchange(ref pendingWrite, tryWrite, null);
+            throw;
+        }
     }
 
     private void Close(CloseMode mode)
     {
         if (Interlocked.CompareExchange(ref closeMode, mode, CloseMode.None) == CloseMode.None)
-            Loop.PostWrite(Release);
+            Loop.PostWrite(this, Release);
     }
 
     private void Release()
     {
         // Data that was written before the close gets one attempt, as if it had not waited for the end of the turn.
-        RunWrite();
+        Loop.Invoke(this, runWrite);
         isReleased = true;
         Loop.Remove(id);
+        // The pending operations end after this method, even if the rest of it throws.
+        Wake();
         if (closeMode == CloseMode.Reset)
             Socket.Close(timeout: 0);
         else
             Socket.Dispose();
         OnReleased();
-        Wake();
     }
 }

@@ -79,6 +79,9 @@ internal sealed class SocketOperation<T> : IValueTaskSource<T>, IValueTaskSource
 
     private bool TryRun()
     {
+        // The socket repeats a call that has thrown, even if only the code after the operation has failed.
+        if (!isPending)
+            return true;
         try
         {
             if (cancellationToken.IsCancellationRequested)
@@ -93,7 +96,7 @@ internal sealed class SocketOperation<T> : IValueTaskSource<T>, IValueTaskSource
 
         registration.Unregister();
         if (isRead)
-            socket.Loop.Post(socket.Flow, completeRead ??= Complete);
+            socket.Loop.Post(socket, completeRead ??= Complete);
         else
             Complete();
         return true;

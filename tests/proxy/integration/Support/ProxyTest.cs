@@ -27,7 +27,7 @@ public abstract class ProxyTest : IAsyncLifetime
     /// <param name="time">The clock for all timeouts of the proxy, except those of Kestrel and of the kernel.</param>
     private protected ProxyTest(
         TimeProvider time, AccessOptions? accessOptions = null, int? maxConnections = null, long? memoryBytes = null,
-        BodyDisk? disk = null, string? statisticsFile = null)
+        BodyDisk? disk = null, string? statisticsFile = null, EventLoop? loop = null)
     {
         var defaults = ProxyLimits.CreateForProcess();
         var limits = new ProxyLimits(
@@ -37,7 +37,7 @@ public abstract class ProxyTest : IAsyncLifetime
             Disk = disk ?? defaults.Disk,
             CgroupStatisticsFile = statisticsFile,
             // Clients on different loops never share a connection to a backend, which would hide faults.
-            Loop = EventLoop.Next(),
+            Loop = loop ?? EventLoop.Next(),
         };
         Statistics = new RequestStatistics(time);
         Proxy = new ProxyServer(Logs, Statistics, time, TestAccessLog.Create(Logs), limits, accessOptions);

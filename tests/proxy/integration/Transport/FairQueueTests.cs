@@ -4,7 +4,7 @@ namespace Clarion.Tests.Integration.Proxy.Transport;
 
 public sealed class FairQueueTests
 {
-    private readonly FairQueue queue = new();
+    private readonly FairQueue<Action> queue = new();
     private readonly List<int> order = [];
 
     [Fact]

@@ -65,7 +65,7 @@ internal static class KestrelThreads
         public override void Schedule(Action<object?> action, object? state)
         {
             if (EventLoop.Current is { } loop)
-                loop.Post(loop.CurrentFlow, () => action(state));
+                loop.PostFollowUp(() => action(state));
             else
                 ThreadPool.Schedule(action, state);
         }
@@ -73,11 +73,17 @@ internal static class KestrelThreads
 
     private sealed class LoopContext(LoopSocket socket) : SynchronizationContext
     {
-        public override void Post(SendOrPostCallback d, object? state) => socket.Loop.Post(socket.Flow, () =>
+        public override void Post(SendOrPostCallback d, object? state) => socket.Loop.Post(socket, () =>
         {
             SetSynchronizationContext(this);
-            d(state);
-            SetSynchronizationContext(null);
+            try
+            {
+                d(state);
+            }
+            finally
+            {
+                SetSynchronizationContext(null);
+            }
         });
     }
 }
