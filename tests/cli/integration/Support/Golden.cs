@@ -9,13 +9,15 @@ namespace Clarion.Tests.Integration.Support;
 /// </summary>
 internal static class Golden
 {
-    private const string UpdateVariable = "CLARION_UPDATE";
+    public const string UpdateVariable = "CLARION_UPDATE";
+
+    public static bool IsUpdating => Environment.GetEnvironmentVariable(UpdateVariable) == "1";
 
     /// <summary>Compares the output with <c>Golden/NAME</c> next to the test's source file.</summary>
     public static void Verify(string name, string actual, [CallerFilePath] string source = "")
     {
         var path = Path.Combine(SourceTree.GetSourceFolder(source), "Golden", name);
-        if (Environment.GetEnvironmentVariable(UpdateVariable) == "1")
+        if (IsUpdating)
         {
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
             File.WriteAllText(path, actual);

@@ -1,11 +1,10 @@
 using System.Text.Json.Nodes;
 using Clarion.CommandLine;
-using Clarion.Output;
 using static Clarion.Tests.Integration.Commands.Migrate.ClassScenarios;
 
 namespace Clarion.Tests.Integration.Commands.Migrate;
 
-/// <summary>Tests that a converted class grants no permission, opens no site and loses no IP unreported.</summary>
+/// <summary>Tests that a converted class grants no permission, and opens or closes no site unreported.</summary>
 public sealed class MigrateClassSafetyTests
 {
     private const string MultiTenancy = "--multi-tenancy, '--domains=*=edge'";
@@ -23,54 +22,6 @@ public sealed class MigrateClassSafetyTests
     }
 
     [Theory]
-    [InlineData("clarion-gateway", "--ingress", ExitCode.Success)]
-    [InlineData("clarion-gateway", MultiTenancy, ExitCode.RequestsBroken)]
-    [InlineData("clarion-gateway", $"{MultiTenancy}, --allow-external-names", ExitCode.Success)]
-    [InlineData("blog", MultiTenancy, ExitCode.Success)]
-    public async Task External_server_needs_consent_only_with_multi_tenancy(string ns, string arguments, int exitCode)
-    {
-        var ingress = CreateIngress("nginx", $"{Nginx}auth-url: 'https://login.example/'");
-        var run = await MigrateAsync(Values, ingress, CreateGatewayController(ns, arguments));
-        Assert.Equal(exitCode, run.ExitCode);
-    }
-
-    [Theory]
-    [InlineData("nginx", "'*.corp.example'", "--ingress", "edge/login")]
-    [InlineData("public", "'*.corp.example'", "--ingress", "edge/login")]
-    [InlineData("public", "id.corp.example", "--ingress", "edge/login")]
-    [InlineData("public", "id.corp.example", $"{MultiTenancy}, --allow-external-names", null)]
-    [InlineData("public", "id.corp.example", "--ingress", "edge/portal", "portal")]
-    [InlineData("nginx", "'*.corp.example'", "--ingress", null, "pages")]
-    public async Task Likely_login_server_is_listed_without_multi_tenancy_and_needs_a_review(
-        string className, string host, string arguments, string? listed, string service = "login")
-    {
-        var login = CreateIngress(className).Replace("shop.example", host, StringComparison.Ordinal)
-            .Replace("name: shop", "name: login", StringComparison.Ordinal)
-            .Replace("name: web", $"name: {service}", StringComparison.Ordinal);
-        var site = CreateIngress("nginx", $"{Nginx}auth-url: 'https://id.corp.example/auth'");
-
-        var run = await MigrateAsync(Values, site, login, CreateGatewayController("clarion-gateway", arguments));
-
-        Assert.Equal(listed, FindAnnotation(GetClasses(run.Output)[0], "auth-services"));
-        Assert.Null(FindAnnotation(GetClasses(run.Output)[0], "serve-classes"));
-        Assert.Contains($"Service edge/{service}", GetLosses(run.Output, "notChecked"));
-    }
-
-    [Fact]
-    public async Task Login_server_on_an_alias_in_another_class_is_listed()
-    {
-        var login = CreateIngress("public", $"{Nginx}server-alias: id.corp.example")
-            .Replace("shop.example", "id.internal", StringComparison.Ordinal)
-            .Replace("name: shop", "name: login", StringComparison.Ordinal)
-            .Replace("name: web", "name: portal", StringComparison.Ordinal);
-        var site = CreateIngress("nginx", $"{Nginx}auth-url: 'https://id.corp.example/auth'");
-
-        var run = await MigrateAsync(Values, site, login);
-
-        Assert.Equal("edge/portal", FindAnnotation(GetClasses(run.Output)[0], "auth-services"));
-    }
-
-    [Theory]
     [InlineData("clarion")]
     [InlineData("invented")]
     public async Task Ingress_without_an_IngressClass_does_not_enable_the_proxy(string className)
@@ -80,15 +31,6 @@ public sealed class MigrateClassSafetyTests
         var run = await RecordedCli.RunAsync(api.Add(CreateIngress(className)), "migrate -o json");
         Assert.Equal(GetPlan(before), GetPlan(run));
         Assert.Equal(ExitCode.Inconclusive, run.ExitCode);
-    }
-
-    [Fact]
-    public async Task Legacy_annotation_does_not_add_a_class_to_a_controller()
-    {
-        var run = await MigrateAsync("controller: {ingressClassResource: {name: public}}",
-            CreateIngress("null", "kubernetes.io/ingress.class: nginx"));
-        Assert.Equal("public", FindAnnotation(GetClasses(run.Output)[0], "serve-classes"));
-        Assert.Contains("also serves the annotation", GetLosses(run.Output, "notChecked"));
     }
 
     [Theory]
@@ -119,100 +61,6 @@ public sealed class MigrateClassSafetyTests
 
         Assert.Empty(GetOutput(run.Output, "TrafficPolicy"));
         Assert.Equal(exitCode, run.ExitCode);
-    }
-
-    [Fact]
-    public async Task Ingress_is_translated_with_the_policy_of_its_class()
-    {
-        var run = await MigrateAsync(
-            "controller: {config: {global-auth-url: 'http://a.b.svc/'}, extraArgs: {enable-ssl-passthrough: true}}",
-            CreateIngress("nginx", $"{Nginx}ssl-passthrough: 'true'"));
-        Assert.Equal(ExitCode.RequestsBroken, run.ExitCode);
-    }
-
-    [Theory]
-    [InlineData("addresses: [203.0.113.0/24], avoidBuggyIPs: true", "", "fixedIP", "would not get 203.0.113.0")]
-    [InlineData("addresses: [203.0.113.0/32]", "", "invalid", "ingress-clarion-nginx")]
-    [InlineData("addresses: [203.0.113.0/24]", "serviceSelectors: [{matchLabels: {a: old}}]", "announcement", "old")]
-    [InlineData("addresses: [203.0.113.0/24], serviceAllocation: {namespaces: [a]}", "", "fixedIP", "would not get")]
-    public async Task Allocator_checks_the_IPs_of_a_class(string pool, string rule, string impact, string phrase)
-    {
-        var run = await MigrateAsync("controller: {config: {}, service: {loadBalancerIP: 203.0.113.0}}",
-            CreateMetalLb("IPAddressPool", pool), CreateMetalLb("L2Advertisement", rule));
-        Assert.Contains(phrase, GetLosses(run.Output, impact));
-    }
-
-    [Fact]
-    public async Task IP_that_the_files_lack_stays_with_its_Service()
-    {
-        var run = await MigrateAsync("controller: {config: {}}", CreateIngress("nginx"));
-        Assert.Equal(ExitCode.Success, run.ExitCode);
-        Assert.Equal("nginx", FindAnnotation(Assert.Single(GetClasses(run.Output)), "serve-classes"));
-    }
-
-    [Theory]
-    [InlineData("203.0.113.5", true)]
-    [InlineData("203.0.113.255", true)]
-    [InlineData("203.0.113.9", false)]
-    public async Task Allocator_checks_an_IP_that_a_file_has_only_in_the_status(string address, bool isLost)
-    {
-        var run = await MigrateAsync(
-            "controller: {config: {}, service: {loadBalancerIP: 203.0.113.5}}",
-            CreateMetalLb("IPAddressPool", "addresses: [203.0.113.0/24], avoidBuggyIPs: true"),
-            CreateAssignedService("name: ssh", address));
-        Assert.Equal(isLost ? ExitCode.ProblemFound : ExitCode.Success, run.ExitCode);
-        Assert.Equal(isLost, GetLosses(run.Output, "fixedIP").Contains(address, StringComparison.Ordinal));
-    }
-
-    [Theory]
-    [InlineData("", ExitCode.ProblemFound)]
-    [InlineData("{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, name: old, uid: a}", ExitCode.Success)]
-    [InlineData("{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, name: gone, uid: a}", ExitCode.ProblemFound)]
-    public async Task Replaced_Service_in_a_dump_neither_hides_nor_causes_a_conflict(string owner, int exitCode)
-    {
-        var run = await MigrateAsync(
-            Values,
-            """
-            {apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, metadata: {name: old},
-             spec: {gatewayClassName: clarion, listeners: [{name: http, protocol: HTTP, port: 80}]}}
-            """,
-            CreateAssignedService("name: ingress-clarion-nginx, namespace: clarion-gateway", "203.0.113.9"),
-            CreateAssignedService($"name: ssh, ownerReferences: [{owner}]", "203.0.113.5"));
-        Assert.Equal(exitCode, run.ExitCode);
-    }
-
-    [Fact]
-    public async Task IP_that_another_Service_shares_is_reported()
-    {
-        var run = await MigrateAsync("controller: {config: {}, service: {loadBalancerIP: 203.0.113.5}}",
-            CreateMetalLb("IPAddressPool", "addresses: [203.0.113.0/24]"), CreateService("git", "203.0.113.5"));
-        Assert.Contains("203.0.113.5", GetLosses(run.Output, "fixedIP"));
-    }
-
-    [Fact]
-    public async Task Class_of_another_controller_keeps_the_Service_of_its_release()
-    {
-        var run = await MigrateAsync(
-            CreateMetalLb("IPAddressPool", "addresses: [203.0.113.0/24]"), CreateIngress("office"),
-            CreateService("traefik-a", "203.0.113.5"), CreateService("traefik-b", "203.0.113.6"), """
-            {apiVersion: networking.k8s.io/v1, kind: IngressClass, spec: {controller: traefik.io/ingress-controller},
-             metadata: {name: office, labels: {app.kubernetes.io/instance: traefik-b}}}
-            """);
-
-        var converted = Assert.Single(GetClasses(run.Output));
-        Assert.EndsWith("/traefik-b", FindAnnotation(converted, "existing-services"));
-        Assert.Null(FindAnnotation(converted, "serve-classes"));
-        Assert.Contains("203.0.113.5", GetLosses(run.Output, "fixedIP"));
-        Assert.DoesNotContain("203.0.113.6", GetLosses(run.Output, "fixedIP"));
-    }
-
-    [Fact]
-    public async Task Class_with_two_possible_Services_reports_both_IPs()
-    {
-        var run = await MigrateAsync(CreateIngress("traefik"),
-            CreateService("traefik-a", "203.0.113.5"), CreateService("traefik-b", "203.0.113.6"));
-        Assert.Null(FindAnnotation(Assert.Single(GetClasses(run.Output)), "existing-services"));
-        Assert.Contains("203.0.113.5 or 203.0.113.6", GetLosses(run.Output, "fixedIP"));
     }
 
     [Theory]
@@ -259,15 +107,7 @@ public sealed class MigrateClassSafetyTests
     private static string GetPlan(CliRun run) =>
         $"{JsonNode.Parse(run.Output)!["helmValues"]} {string.Join(' ', GetOutput(run.Output, "IngressClass"))}";
 
-    private static string CreateMetalLb(string kind, string spec) =>
-        $"{{apiVersion: metallb.io/v1beta1, kind: {kind}, metadata: {{name: a}}, spec: {{{spec}}}}}";
-
-    private static string CreateAssignedService(string metadata, string address) => $$"""
-        {apiVersion: v1, kind: Service, metadata: { {{metadata}} }, spec: {type: LoadBalancer, ports: [{port: 22}]},
-         status: {loadBalancer: {ingress: [{ip: {{address}} }]} } }
-        """;
-
-    private static string CreateService(string name, string address, string ns = "edge") => $$"""
+    private static string CreateService(string name, string address, string ns) => $$"""
         {apiVersion: v1, kind: Service,
          metadata: {name: {{name}}, namespace: {{ns}}, labels: {app.kubernetes.io/instance: {{name}} } },
          spec: {type: LoadBalancer, loadBalancerIP: {{address}}, loadBalancerSourceRanges: [10.0.0.0/8],

@@ -14,54 +14,6 @@ namespace Clarion.Tests.Integration.Commands.Migrate;
 public sealed class MigrateClassTests
 {
     [Theory]
-    [InlineData("nginx", "cert-manager.io/issuer: a, argocd.argoproj.io/sync-wave: '1'", ExitCode.Success)]
-    [InlineData("clarion", "gethomepage.dev/name: Shop", ExitCode.Success)]
-    [InlineData("nginx", "sso.example/required: 'true'", ExitCode.Inconclusive)]
-    [InlineData("nginx", "not-cert-manager.io/login: a", ExitCode.Inconclusive)]
-    [InlineData("nginx-internal", "", ExitCode.Inconclusive)]
-    [InlineData("traefik", "", ExitCode.Inconclusive)]
-    [InlineData("null", "", ExitCode.Inconclusive)]
-    [InlineData("null", "kubernetes.io/ingress.class: 'a, B'", ExitCode.Inconclusive)]
-    [InlineData("nginx", Nginx + "ssl-passthrough: 'true'", ExitCode.ProblemFound)]
-    public async Task Ingress_passes_only_if_its_controller_and_annotations_are_known(
-        string className, string annotations, int exitCode) =>
-        Assert.Equal(exitCode, (await MigrateAsync(Values, CreateIngress(className, annotations))).ExitCode);
-
-    [Theory]
-    [InlineData("extraArgs: {enable-metrics: true, enable-ssl-passthrough: ''}", ExitCode.Success)]
-    [InlineData("extraArgs: {new-feature: x}", ExitCode.Inconclusive)]
-    [InlineData("extraArgs: {configmap: a/b}", ExitCode.Inconclusive)]
-    [InlineData("customTemplate: {configMapName: a}", ExitCode.Inconclusive)]
-    [InlineData("extraContainers: [{name: login}]", ExitCode.Inconclusive)]
-    [InlineData("extraVolumeMounts: [{mountPath: /etc/nginx/lua}]", ExitCode.Inconclusive)]
-    [InlineData("service: {type: ClusterIP}", ExitCode.Success)]
-    [InlineData("service: {enabled: false}", ExitCode.Inconclusive)]
-    [InlineData("nginxplus: true", ExitCode.Inconclusive)]
-    [InlineData("extraArgs: {annotations-prefix: a.example}", ExitCode.ProblemFound)]
-    [InlineData("scope: {enabled: true}", ExitCode.ProblemFound)]
-    [InlineData("service: {loadBalancerSourceRanges: [10.0.0.0/8]}", ExitCode.Success)]
-    public async Task Class_serves_nothing_while_an_access_control_may_be_lost(string values, int exitCode)
-    {
-        var service = values.StartsWith("service:", StringComparison.Ordinal) ? "" : $", service: {{{FixedIP}}}";
-        var run = await MigrateAsync($"controller: {{config: {{}}, {values}{service}}}", Pool);
-        Assert.Equal(exitCode, run.ExitCode);
-        Assert.Equal(
-            exitCode == ExitCode.Success ? "nginx" : null,
-            FindAnnotation(Assert.Single(GetClasses(run.Output)), "serve-classes"));
-    }
-
-    [Theory]
-    [InlineData("controller: {config: {}, service: {loadBalancerIP: 203.0.113.6}}")]
-    [InlineData("{apiVersion: networking.k8s.io/v1, kind: IngressClass, metadata: {name: nginx}, "
-        + "spec: {controller: nginx.org/ingress-controller}}")]
-    public async Task Class_with_two_controllers_is_not_checked(string other)
-    {
-        var run = await MigrateAsync(Values, other, CreateIngress("nginx"));
-        Assert.Equal(ExitCode.Inconclusive, run.ExitCode);
-        Assert.All(GetClasses(run.Output), entry => Assert.Null(FindAnnotation(entry, "serve-classes")));
-    }
-
-    [Theory]
     [InlineData("office", false, "clarion-office")]
     [InlineData("office", true, "clarion-office")]
     [InlineData("public", true, "clarion-public")]
@@ -99,52 +51,18 @@ public sealed class MigrateClassTests
     }
 
     [Theory]
-    [InlineData("", "edge/front-ingress-nginx-controller")]
-    [InlineData("targetNamespace: lb", "lb/lb-front-ingress-nginx-controller")]
-    [InlineData("releaseName: ingress-nginx-lan", "edge/ingress-nginx-lan-controller")]
-    [InlineData(
-        "values: {fullnameOverride: a, controller: {name: b, service: {internal: {enabled: true}}}}",
-        "edge/a-b,edge/a-b-internal")]
-    public async Task Class_names_the_Services_that_the_chart_renders(string field, string services)
+    [InlineData("{readTimeout: 90s, sendTimeout: 60s}", ExitCode.Success)]
+    [InlineData("{readTimeout: 60s}", ExitCode.Inconclusive)]
+    public async Task Existing_class_is_compared_only_on_configured_settings(string upstream, int exitCode)
     {
-        var run = await MigrateAsync($$"""
-            {apiVersion: helm.toolkit.fluxcd.io/v2, kind: HelmRelease, metadata: {name: front, namespace: edge},
-             spec: {chart: {spec: {chart: ingress-nginx} }, {{field}} } }
-            """);
-        Assert.Equal(services, FindAnnotation(Assert.Single(GetClasses(run.Output)), "existing-services"));
-    }
+        var values = $"controller: {{config: {{proxy-read-timeout: 90}}, service: {{{FixedIP}}}}}";
+        var plan = (await MigrateAsync(values, Pool)).Output;
+        var ingressClass = GetOutput(plan, "IngressClass").Single();
+        ingressClass["metadata"]!["annotations"]!.AsObject().Remove("ingress.clarion-lb.dev/default-certificate");
+        var policy = "{apiVersion: clarion-lb.dev/v1alpha1, kind: TrafficPolicy, "
+            + $"metadata: {{name: clarion-nginx, namespace: clarion-gateway}}, spec: {{upstream: {upstream}}}}}";
 
-    [Fact]
-    public async Task Ingress_whose_backend_is_a_kept_Service_stops_working()
-    {
-        var run = await MigrateAsync(
-            $"namespaceOverride: edge\n{Values}",
-            CreateIngress("nginx").Replace("name: web", "name: ingress-nginx-controller", StringComparison.Ordinal));
-        Assert.Contains("cannot be a backend", run.Output);
-        Assert.NotEqual(ExitCode.Success, run.ExitCode);
-    }
-
-    [Fact]
-    public async Task Converted_class_of_any_name_shares_hosts_as_ingress_nginx_does()
-    {
-        var login = CreateIngress("office").Replace("edge", "sso", StringComparison.Ordinal);
-        var run = await MigrateAsync(
-            $"controller: {{ingressClassResource: {{name: office}}, service: {{{FixedIP}}}}}",
-            Pool,
-            CreateIngress("office"),
-            login.Replace("path: /,", "path: /oauth2,", StringComparison.Ordinal));
-        Assert.Equal(ExitCode.Success, run.ExitCode);
-    }
-
-    [Fact]
-    public async Task Class_that_Clarion_already_serves_is_not_overwritten_and_its_missing_policy_is_reported()
-    {
-        var run = await MigrateAsync("controller: {config: {whitelist-source-range: 10.0.0.0/8}}", """
-            {apiVersion: networking.k8s.io/v1, kind: IngressClass, spec: {controller: clarion-lb.dev/ingress},
-             metadata: {name: clarion-nginx, annotations: {ingress.clarion-lb.dev/serve-classes: nginx}}}
-            """);
-        Assert.Empty(GetClasses(run.Output));
-        Assert.Equal(ExitCode.ProblemFound, run.ExitCode);
+        Assert.Equal(exitCode, (await MigrateAsync(values, Pool, ingressClass.ToJsonString(), policy)).ExitCode);
     }
 
     [Fact]

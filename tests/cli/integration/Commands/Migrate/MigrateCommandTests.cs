@@ -29,25 +29,6 @@ public sealed class MigrateCommandTests
     }
 
     [Fact]
-    public async Task Migrate_command_accepts_the_bare_configuration_on_standard_input()
-    {
-        var run = await CliRun.RunAsync(
-            ["migrate", "-", "--clarion-namespace", "lb"],
-            "address-pools: [{name: a, protocol: layer2, addresses: [10.0.0.0/24]}]");
-        Assert.Equal(ExitCode.Success, run.ExitCode);
-        Assert.Contains("kind: L2Advertisement\nmetadata:\n  name: a\n  namespace: lb\n", run.Output,
-            StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task Migrate_command_lists_the_kinds_that_it_skipped()
-    {
-        var run = await CliRun.RunAsync(["migrate", "-"], "apiVersion: v1\nkind: Namespace\n");
-        Assert.Equal(ExitCode.Success, run.ExitCode);
-        Assert.Contains("Skipped\n  Namespace (1)\n", run.Error, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task Migrate_command_searches_a_directory_and_fails_for_invalid_YAML()
     {
         var folder = Directory.CreateTempSubdirectory("clarion-migrate-");

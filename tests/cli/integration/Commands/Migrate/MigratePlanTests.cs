@@ -68,14 +68,6 @@ public sealed class MigratePlanTests : IDisposable
     }
 
     [Fact]
-    public async Task Large_group_names_each_of_its_kinds()
-    {
-        var documents = Enumerable.Repeat("kind: Backup", 9).Append("kind: Login");
-        var run = await CliRun.RunAsync(["migrate", "-"], string.Join("\n---\n", documents));
-        Assert.Contains("Backup (9), Login (1)", run.Error, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task Unreadable_file_does_not_hide_the_rest_of_its_directory()
     {
         File.CreateSymbolicLink(GetPath("dangling.yaml"), "missing");

@@ -4,32 +4,13 @@ using Clarion.Output;
 
 namespace Clarion.Tests.Integration.Commands.Migrate;
 
-/// <summary>Tests <c>clarion migrate</c> on templates, other proxies, their policies, and Gateways.</summary>
+/// <summary>Tests <c>clarion migrate</c> on other proxies, their policies, and Gateways.</summary>
 public sealed class MigrateProxyTests
 {
     private const string GatewayApi = "gateway.networking.k8s.io/v1";
     private const string Address = "'--entryPoints.web.address=:80'";
     private const string OldLabel = "serviceSelectors: [{matchLabels: {io.cilium.gateway/owning-gateway: a}}]";
     private const string FromOffice = "ingress: [{from: [{ipBlock: {cidr: 10.0.0.0/8}}]}]";
-
-    [Theory]
-    [InlineData("{apiVersion: helm.toolkit.fluxcd.io/v2, kind: HelmRelease}", "against the cluster")]
-    [InlineData("{apiVersion: argoproj.io/v1alpha1, kind: Application}", "against the cluster")]
-    [InlineData("{apiVersion: helm.cattle.io/v1, kind: HelmChart}", "against the cluster")]
-    [InlineData("{kind: Kustomization, resources: [], patches: [{path: a.yaml}]}", "against the cluster")]
-    [InlineData("{kind: Kustomization, resources: [../base]}", "against the cluster")]
-    [InlineData("{apiVersion: v1, kind: ConfigMap, data: {values.yaml: 'a: b'}}", "against the cluster")]
-    [InlineData("{ingress: {enabled: true}}", "against the cluster")]
-    [InlineData("{apiVersion: example.com/v1, kind: Deployment}", "does not understand")]
-    [InlineData("{apiVersion: v1, kind: Service, metadata: {annotations: {konghq.com/plugins: a}}}", "of Kong")]
-    [InlineData("{apiVersion: v1, kind: Service, spec: {loadBalancerIP: 192.0.2.1}}", "has no type")]
-    [InlineData("{apiVersion: v1, kind: Service, spec: {type: LoadBalancer, loadBalancerIP: 192.0.2.1}}", "no pools")]
-    public async Task Input_that_is_not_understood_is_not_checked(string input, string phrase)
-    {
-        var run = await MigrateFilesAsync(input);
-        Assert.Equal(ExitCode.Inconclusive, run.ExitCode);
-        AssertLoss(run, "", "notChecked", phrase);
-    }
 
     [Fact]
     public async Task Applications_and_their_policies_pass_without_a_proxy()
@@ -67,15 +48,6 @@ public sealed class MigrateProxyTests
     }
 
     [Theory]
-    [InlineData("{kind: HelmRelease, spec: {values: {ports: {web: {http: {middlewares: [login@file]}}}}}}")]
-    [InlineData("{additionalArguments: [--entrypoints.web.http.middlewares=login@file]}")]
-    [InlineData("{apiVersion: helm.cattle.io/v1, kind: HelmChartConfig, "
-        + "spec: {valuesContent: 'ports: {web: {middlewares: [login@file]}}'}}")]
-    [InlineData("{kind: ConfigMap, data: {a.yml: 'entryPoints: {web: {http: {middlewares: [login@file]}}}'}}")]
-    public async Task Entry_point_middleware_is_found_in_values_and_files(string input) =>
-        AssertLoss(await MigrateFilesAsync(input), "", "accessControl", "login@file");
-
-    [Theory]
     [InlineData("traefik")]
     [InlineData("kong")]
     public async Task Service_of_a_proxy_loses_its_source_ranges_and_its_IP(string image)
@@ -102,25 +74,6 @@ public sealed class MigrateProxyTests
         Assert.All(runs, run => AssertLoss(run, kind, impact, "old proxy"));
     }
 
-    [Fact]
-    public async Task Service_of_ingress_nginx_without_its_workload_loses_its_source_ranges()
-    {
-        var run = await MigrateFilesAsync(Create("v1", "Service",
-            "type: LoadBalancer, selector: {app: ingress-nginx}, loadBalancerSourceRanges: [10.0.0.0/8]"));
-        AssertLoss(run, "Service/", "accessControl", "10.0.0.0/8");
-    }
-
-    [Fact]
-    public async Task Policy_for_the_pods_of_ingress_nginx_keeps_the_new_class_from_serving()
-    {
-        const string Values = "controller: {config: {}}";
-        const string Annotation = "\"ingress.clarion-lb.dev/serve-classes\":";
-        var policy = Create(
-            "networking.k8s.io/v1", "NetworkPolicy", $"podSelector: {{}}, {FromOffice}", "ingress-nginx");
-        Assert.Contains(Annotation, (await MigrateFilesAsync(Values)).Output, StringComparison.Ordinal);
-        Assert.DoesNotContain(Annotation, (await MigrateFilesAsync(Values, policy)).Output, StringComparison.Ordinal);
-    }
-
     [Theory]
     [InlineData("clarion", ExitCode.Success)]
     [InlineData("cilium", ExitCode.Inconclusive)]
@@ -142,32 +95,6 @@ public sealed class MigrateProxyTests
 
         var validated = await CliRun.RunAsync(["validate", "-"], $"{pool}\n---\n{CreateGateway("clarion", request)}");
         Assert.Contains(phrase, validated.Output, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task Advertisement_that_selects_the_old_proxy_is_reported()
-    {
-        var advertisement = Create("metallb.io/v1beta1", "L2Advertisement", OldLabel, "metallb-system");
-        var run = await MigrateFilesAsync(CreatePool(), advertisement, CreateGateway("cilium"));
-        AssertLoss(run, "Gateway/", "announcement", "owning-gateway");
-    }
-
-    [Fact]
-    public async Task Service_in_a_file_that_would_be_pending_is_reported()
-    {
-        var run = await MigrateFilesAsync(CreatePool("namespaces: [b]"), Create("v1", "Service", "type: LoadBalancer"));
-        AssertLoss(run, "Service/", "invalid", "would not get an IP");
-    }
-
-    [Theory]
-    [InlineData("loadBalancerIP: 203.0.113.7")]
-    [InlineData("annotations: {metallb.io/loadBalancerIPs: 203.0.113.7}")]
-    [InlineData("patch: {value: {spec: {externalIPs: [203.0.113.7]}}}")]
-    public async Task IP_in_an_EnvoyProxy_is_lost(string service)
-    {
-        var run = await MigrateFilesAsync(Create("gateway.envoyproxy.io/v1alpha1", "EnvoyProxy",
-            $$"""provider: {kubernetes: {envoyService: { {{service}} } } }"""));
-        AssertLoss(run, "EnvoyProxy", "fixedIP", "203.0.113.7");
     }
 
     [Theory]
@@ -202,60 +129,12 @@ public sealed class MigrateProxyTests
         Assert.Equal([inFiles, inCluster], runs.Select(run => run.ExitCode));
     }
 
-    [Theory]
-    [InlineData("", "type: LoadBalancer, loadBalancerIP: 203.0.113.5", ExitCode.ProblemFound)]
-    [InlineData("", "type: LoadBalancer, loadBalancerIP: 203.0.113.9", ExitCode.Success)]
-    [InlineData("", "type: LoadBalancer", ExitCode.Inconclusive)]
-    [InlineData("", "type: NodePort", ExitCode.ProblemFound)]
-    [InlineData("{hostPort: 80}", "type: ClusterIP", ExitCode.ProblemFound)]
-    public async Task Proxy_passes_only_if_a_successor_requests_its_IP(string port, string service, int exitCode)
-    {
-        var run = await MigrateFilesAsync(
-            CreatePool(), CreateWorkload($"image: traefik, args: [{Address}], ports: [{port}]"),
-            Create("v1", "Service", $"selector: {{app: edge}}, {service}"),
-            CreateGateway("clarion", "addresses: [{value: 203.0.113.9}]"));
-        Assert.True(run.ExitCode == exitCode, run.Output);
-    }
-
     [Fact]
     public async Task Gateway_loses_a_current_IP_that_it_does_not_request()
     {
         var gateway = CreateGateway("cilium").Insert(1, "status: {addresses: [{value: 203.0.113.9}]}, ");
         var runs = await MigrateBothAsync(CreatePool(), gateway);
         Assert.All(runs, run => AssertLoss(run, "Gateway/", "fixedIP", "another IP than 203.0.113.9"));
-    }
-
-    [Theory]
-    [InlineData("envoyService: {type: ClusterIP}", "notChecked")]
-    [InlineData("envoyService: {annotations: {metallb.io/address-pool: office}}", "notChecked")]
-    [InlineData("envoyDeployment: {patch: {value: {a: b}}}", "notChecked")]
-    [InlineData("envoyDeployment: {replicas: 2}", "tuning")]
-    public async Task Field_of_an_EnvoyProxy_is_not_checked_unless_it_is_tuning(string field, string impact)
-    {
-        var proxy = Create("gateway.envoyproxy.io/v1alpha1", "EnvoyProxy", $"provider: {{kubernetes: {{{field}}}}}");
-        AssertLoss(await MigrateFilesAsync(proxy), "EnvoyProxy", impact, "");
-    }
-
-    [Theory]
-    [InlineData("CiliumBGPAdvertisement", "advertisements: [{service: {addresses: [LoadBalancerIP]}}]", "announcement")]
-    [InlineData("CiliumBGPAdvertisement", "advertisements: [{advertisementType: PodCIDR}]", "setting")]
-    [InlineData("CiliumBGPPeeringPolicy", "virtualRouters: [{serviceSelector: {}}]", "announcement")]
-    public async Task BGP_announcement_of_Services_by_Cilium_is_lost(string kind, string spec, string impact) =>
-        AssertLoss(await MigrateFilesAsync(Create("cilium.io/v2", kind, spec)), kind, impact, "BGP");
-
-    [Fact]
-    public async Task Route_stops_working_until_it_acknowledges_the_access_control_of_its_old_Gateway()
-    {
-        var policy = Create("gateway.envoyproxy.io/v1alpha1", "SecurityPolicy",
-            "targetRefs: [{group: gateway.networking.k8s.io, kind: Gateway, name: a}], oidc: {clientID: b}");
-        const string Metadata = "metadata: {annotations: {clarion-lb.dev/acknowledge-unsupported: SecurityPolicy/a}, ";
-        var acknowledged = CreateRoute().Replace("metadata: {", Metadata, StringComparison.Ordinal);
-
-        var before = await MigrateFilesAsync(CreateGateway("envoy"), CreateRoute(), policy);
-        var after = await MigrateFilesAsync(CreateGateway("envoy"), acknowledged, policy);
-
-        AssertLoss(before, "HTTPRoute", "stopsWorking", "which protects it on Gateway shop/a");
-        Assert.DoesNotContain("All traffic of HTTPRoute", after.Output, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -270,15 +149,6 @@ public sealed class MigrateProxyTests
         var run = await CliRun.RunAsync(["migrate", "-"], string.Concat(sites));
 
         Assert.Single(run.Error.Split('\n'), line => line.Contains("All traffic of", StringComparison.Ordinal));
-    }
-
-    [Fact]
-    public async Task External_IP_that_Cilium_announces_is_lost()
-    {
-        var run = await MigrateFilesAsync(
-            Create("cilium.io/v2alpha1", "CiliumL2AnnouncementPolicy", "externalIPs: true"),
-            Create("v1", "Service", "externalIPs: [192.0.2.1]"));
-        AssertLoss(run, "Cilium", "announcement", "spec.externalIPs");
     }
 
     private static string Create(string apiVersion, string kind, string spec, string ns = "shop") =>

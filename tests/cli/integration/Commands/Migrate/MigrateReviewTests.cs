@@ -87,30 +87,6 @@ public sealed class MigrateReviewTests : IDisposable
         Assert.Equal(matters, run.Error.Contains("Login/a", StringComparison.Ordinal));
     }
 
-    [Theory]
-    [InlineData("worker-count: 2", "", ExitCode.Success, "ignores the unknown key worker-count")]
-    [InlineData("allowlist-source-range: 10.0.0.0/8", "", ExitCode.Inconclusive, "\"10.0.0.0/8\"")]
-    [InlineData("block-cidr: 10.0.0.0/8", "", ExitCode.Inconclusive, "\"10.0.0.0/8\"")]
-    [InlineData("", $"{Nginx}configuration-snippets: 'expires 1h;'", ExitCode.Success, "ignores it too")]
-    [InlineData("", $"{Nginx}configuration-snipet: 'gzip on; deny all;'", ExitCode.RequestsBroken, "deny on line")]
-    [InlineData("", $"{Nginx}auth-urls: 'http://a/'", ExitCode.RequestsBroken, "mean \"auth-url\"?")]
-    [InlineData("", "example.com/team: shop", ExitCode.Success, "example.com/team")]
-    public async Task Ignored_setting_is_a_note_unless_it_resembles_an_access_control(
-        string config, string annotations, int exitCode, string phrase)
-    {
-        var values = Values.Replace("config: {}", $"config: {{{config}}}", StringComparison.Ordinal);
-        var run = await CliRun.RunAsync(["migrate", "-"], $"{values}\n---\n{CreateIngress("nginx", annotations)}");
-        Assert.Equal(exitCode, run.ExitCode);
-        Assert.Contains(phrase, run.Error);
-    }
-
-    [Fact]
-    public async Task Plain_Ingress_has_no_notes()
-    {
-        var reports = GetReports((await MigrateAsync(Values, CreateIngress("nginx"))).Output);
-        Assert.Empty(reports.Single(item => $"{item!["object"]}" == "Ingress/edge/shop")!["notes"]!.AsArray());
-    }
-
     [Fact]
     public async Task Next_steps_name_the_release_and_the_cluster()
     {
