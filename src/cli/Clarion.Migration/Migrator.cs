@@ -154,7 +154,7 @@ public static class Migrator
         }
         else if (output is null)
         {
-            report.Lose(problem, LossImpact.Invalid);
+            report.Add(new LostSetting(problem, LossImpact.Invalid));
         }
         else
         {

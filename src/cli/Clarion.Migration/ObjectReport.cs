@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Model.Legacy.Migration;
-using Clarion.Model.Validation;
 
 namespace Clarion.Migration;
 
@@ -66,11 +65,26 @@ public sealed class ObjectReport(InputObject input)
     internal bool MayLoseAccessControl =>
         Lost.Exists(setting => setting.Impact is LossImpact.AccessControl or LossImpact.NotChecked);
 
+    public void Add(LostSetting loss) => Lost.Add(loss);
+
+    /// <summary>Returns the ID with which the user marks a loss of this object as reviewed.</summary>
+    public string GetId(LostSetting loss) => loss switch
+    {
+        { Cause: { } cause } => cause.Id,
+        { IsDown: true } => ReviewIds.CreateForOutage(input),
+        _ => ReviewIds.Create(content ??= ReviewIds.GetContent(input), loss.Diagnostic),
+    };
+
     /// <summary>Moves the losses that have one of the given IDs to <see cref="Reviewed"/>.</summary>
     public void ApplyReviews(IReadOnlySet<string> ids)
     {
-        Reviewed.AddRange(Lost.Where(setting => ids.Contains(setting.Id)));
-        Lost.RemoveAll(setting => ids.Contains(setting.Id));
+        if (ids.Count == 0)
+            return;
+        var accepted = Lost.FindAll(loss => ids.Contains(GetId(loss)));
+        Lost.RemoveAll(accepted.Contains);
+
+        // The outages that another site causes are listed last.
+        Reviewed.AddRange(accepted.OrderBy(loss => loss is { IsDown: true, Cause: not null }));
     }
 
     /// <summary>Reports the object as not checked, unless it already may lose an access control.</summary>
@@ -80,53 +94,9 @@ public sealed class ObjectReport(InputObject input)
             Lose("", detail, fix, LossImpact.NotChecked);
     }
 
-    /// <param name="field">The path of the setting, or an empty string for the whole object.</param>
-    /// <param name="detail">A sentence that states why the setting is lost.</param>
-    /// <param name="fix">A sentence that states what to do instead.</param>
-    internal void Lose(string field, string detail, string fix, LossImpact impact = LossImpact.Setting)
-    {
-        var reason = impact == LossImpact.Invalid ? ValidationReason.Malformed : ValidationReason.SettingIgnored;
-        var effect = impact switch
-        {
-            LossImpact.Invalid => DiagnosticEffect.Rejected,
-            LossImpact.StopsWorking => DiagnosticEffect.Down,
-            LossImpact.NotChecked => DiagnosticEffect.NotChecked,
-            _ => DiagnosticEffect.Ignored,
-        };
-        var diagnostic = new Diagnostic(ValidationReasons.Catalog[reason], detail);
-        Lose(diagnostic with { Field = field, Fix = fix, Effect = effect }, impact);
-    }
-
-    /// <summary>Records a loss. The impact determines the severity of the diagnostic.</summary>
-    public void Lose(Diagnostic diagnostic, LossImpact impact = LossImpact.Setting)
-    {
-        var severity = impact <= LossImpact.NotChecked ? DiagnosticSeverity.Warning : DiagnosticSeverity.Error;
-        var subject = new ObjectId(input.Kind, input.Namespace, input.Name);
-        content ??= ReviewIds.GetContent(input);
-        var id = ReviewIds.Create(content, diagnostic);
-        Lost.Add(new LostSetting(diagnostic with { Subject = subject, Severity = severity }, impact, id));
-    }
-
-    /// <summary>Turns the differences that explain an outage into entries that stop working.</summary>
-    /// <param name="isDown">Whether the site would not respond, so that an ordinary review cannot clear it.</param>
-    /// <returns>Whether there is such a difference.</returns>
-    internal bool Promote(Func<Diagnostic, bool> explains, bool isDown)
-    {
-        var causes = Lost.FindAll(
-            loss => loss.Impact is LossImpact.Setting or LossImpact.StopsWorking && explains(loss.Diagnostic));
-        foreach (var loss in causes)
-        {
-            Lost[Lost.IndexOf(loss)] = new LostSetting(
-                loss.Diagnostic with { Severity = DiagnosticSeverity.Error }, LossImpact.StopsWorking,
-                isDown ? ReviewIds.LeaveBehindPrefix + input.Title : loss.Id);
-        }
-
-        return causes.Count > 0;
-    }
-
-    /// <summary>Marks a loss as an effect of another object's loss, with which it is listed and reviewed.</summary>
-    internal void Fold(LostSetting effect, ObjectReport origin, LostSetting cause) =>
-        Lost[Lost.IndexOf(effect)] = effect with { Id = cause.Id, Cause = origin.Input };
+    /// <inheritdoc cref="LostSetting.Create"/>
+    internal void Lose(string field, string detail, string fix, LossImpact impact = LossImpact.Setting) =>
+        Add(LostSetting.Create(field, detail, fix, impact));
 
     /// <summary>Reports each field that is set and that the caller does not handle.</summary>
     internal void LoseOtherFields(JsonObject? value, string path, params IReadOnlyList<string> handled)
@@ -144,45 +114,6 @@ public sealed class ObjectReport(InputObject input)
 /// <param name="Services">The Services that still select the old proxy.</param>
 public sealed record Cutover(
     string ClassName, ObjectKey OwnService, IReadOnlyList<ObjectKey> Services, bool HasLoadBalancerIP);
-
-/// <summary>A setting that has no effect in Clarion, with the category under which the report lists it.</summary>
-/// <param name="Id">The ID with which the user marks the loss as reviewed.</param>
-public sealed record LostSetting(Diagnostic Diagnostic, LossImpact Impact, string Id)
-{
-    /// <summary>The other object whose loss with the same <see cref="Id"/> causes this one, or null.</summary>
-    public InputObject? Cause { get; init; }
-
-    /// <summary>Whether the site would not respond. Accepting that leaves the site behind.</summary>
-    public bool IsDown => Id.StartsWith(ReviewIds.LeaveBehindPrefix, StringComparison.Ordinal);
-}
-
-/// <summary>The consequence of losing a setting, from the least to the most severe.</summary>
-public enum LossImpact
-{
-    /// <summary>The setting only tunes the other product, and clients notice no difference.</summary>
-    Tuning,
-
-    /// <summary>A feature is missing or behaves differently.</summary>
-    Setting,
-
-    /// <summary>The setting was not read or not understood, so it could be an access control or a fixed IP.</summary>
-    NotChecked,
-
-    /// <summary>Requests or connections that succeed with the old proxy would fail.</summary>
-    StopsWorking,
-
-    /// <summary>The setting is invalid, or its converted form would be rejected.</summary>
-    Invalid,
-
-    /// <summary>A Service would lose the IP that it has or requests.</summary>
-    FixedIP,
-
-    /// <summary>A Service would keep its IP, but no node would announce it with a protocol that it uses.</summary>
-    Announcement,
-
-    /// <summary>A restriction on clients would no longer be enforced.</summary>
-    AccessControl,
-}
 
 public enum MigrationOutcome
 {

@@ -31,6 +31,9 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
 
     public ClassPolicy? Policy { get; set; }
 
+    /// <summary>Holds the old controller's unconverted settings until the outages are known, or is null.</summary>
+    public ConfigJudge? ConfigJudge { get; set; }
+
     public List<IngressCandidate> Ingresses { get; } = [];
 
     /// <summary>

@@ -219,6 +219,7 @@ internal sealed class ClassPlanner
             new NginxConfigConverter(ownContext, simulation, installation, plan.Reports[^1], writesDefaults);
         converter.ConvertRedirect(plan);
         plan.Policy = converter.Convert(plan.Name);
+        plan.ConfigJudge = new ConfigJudge(installation, plan.Reports[^1], converter.Problems);
         if (installation.Services is { } services)
             new ClassServiceConverter(context, plan, report).Convert(services);
         installation.Arguments.ReportDifferences(report);
@@ -233,7 +234,7 @@ internal sealed class ClassPlanner
         }
 
         foreach (var problem in simulation.ValidateClass(plan.CreateFinalClass()))
-            report.Lose(problem, LossImpact.Invalid);
+            report.Add(new LostSetting(problem, LossImpact.Invalid));
     }
 
     private void ReportAmbiguity(ClassPlan plan, NginxInstallation installation)
@@ -262,9 +263,9 @@ internal sealed class ClassPlanner
                 "Remove the annotation.", LossImpact.AccessControl);
             if (!candidate.Settings.Backend.UsesTls)
             {
-                candidate.Report.Lose("spec.rules", "With ssl-passthrough, the cleartext backend would receive TLS.",
-                    "Remove the annotation.");
-                candidate.Report.Promote(problem => problem.Field == "spec.rules", isDown: true);
+                var problem = LostSetting.Create("spec.rules",
+                    "With ssl-passthrough, the cleartext backend would receive TLS.", "Remove the annotation.");
+                candidate.Report.Add(LostSetting.CreateOutage(problem.Diagnostic));
             }
         }
 

@@ -7,7 +7,6 @@ using Clarion.Schemas;
 using Clarion.Translation.Ingresses;
 using Clarion.Translation.Ingresses.Nginx;
 using Clarion.Translation.Reasons;
-using Clarion.Translation.Results;
 
 namespace Clarion.Migration.Sources.Ingresses;
 
@@ -48,22 +47,17 @@ internal sealed class IngressSource : IMigrationSource
         var manifests = new NginxManifests(context);
         var plans = new ClassPlanner(context, simulation).Plan(
             manifests.Installations, [.. reports.Select(Read).OfType<IngressCandidate>()]);
+        var sites = plans.SelectMany(plan => plan.Ingresses).ToList();
+        var verdicts = plans.SelectMany(plan => Simulate(plan, plans, simulation))
+            .ToLookup(entry => entry.Site, entry => entry.Verdict);
+        var causes = new OutageCauses(sites, verdicts, context.Input.Reviewed);
         var portServices = new List<ObjectReport?>();
         foreach (var plan in plans)
         {
-            // Files can have several versions of an Ingress, for example in overlays. Each round has one of them.
-            var rounds = plan.Ingresses.GroupBy(candidate => candidate.Key).SelectMany(versions => versions.Index())
-                .GroupBy(version => version.Index, version => version.Item);
-            foreach (var round in rounds)
-            {
-                var result = simulation.Translate([.. round], plan, plans);
-                if (plan.ListAuthServices(round, result.Ingresses, plans, simulation.HasMultiTenancy))
-                    result = simulation.Translate([.. round], plan, plans);
-                Report(result, [.. round], plan, simulation);
-            }
-
             foreach (var candidate in plan.Ingresses)
             {
+                foreach (var verdict in verdicts[candidate.Report])
+                    candidate.Report.Add(causes.Attribute(candidate.Report, verdict));
                 CheckAnnotations(candidate, plan);
                 CheckSecrets(candidate, simulation, context.Input.IsCluster);
                 plan.Installation?.CheckSnippets(candidate.Report);
@@ -78,8 +72,6 @@ internal sealed class IngressSource : IMigrationSource
             plan.Complete(context);
         }
 
-        var sites = plans.SelectMany(plan => plan.Ingresses).ToList();
-        OutageReporter.FoldEffects(sites);
         NginxRequestSettings.CheckLoginServers(sites);
         var controllers = plans.Where(plan => plan.Installation is not null).SelectMany(plan => plan.Reports);
         var otherClasses = plans.Where(plan => plan.Installation is null).SelectMany(plan => plan.Reports);
@@ -127,29 +119,48 @@ internal sealed class IngressSource : IMigrationSource
         _ => false,
     };
 
-    private static void Report(
-        TranslationResult result, List<IngressCandidate> candidates, ClassPlan plan, IngressSimulation simulation)
+    /// <summary>Translates the Ingresses of a plan, reports its controller, and returns the sites' verdicts.</summary>
+    private static List<(ObjectReport Site, LostSetting Verdict)> Simulate(
+        ClassPlan plan, List<ClassPlan> plans, IngressSimulation simulation)
     {
-        var probe = new SiteProbe(result, plan);
-        var review = new NginxAnnotationReview(candidates.Select(entry => (entry.Ingress, entry.Settings)));
-        foreach (var candidate in candidates)
-        {
-            var served = result.Ingresses.Served[candidate.Key];
-            ReportProblems(candidate, served, plan);
-            OutageReporter.Report(candidate, plan, probe, simulation);
-            if (plan.IsNginx)
-            {
-                NginxPathDifferences.Report(served, candidate.Settings, candidate.Report);
-                review.Report(candidate);
-            }
+        var verdicts = new List<(ObjectReport, LostSetting)>();
+        var outages = new List<Outage>();
 
-            OutageReporter.PromoteChanges(candidate, probe, simulation);
+        // Files can have several versions of an Ingress, for example in overlays. Each round has one of them.
+        var rounds = plan.Ingresses.GroupBy(candidate => candidate.Key).SelectMany(versions => versions.Index())
+            .GroupBy(version => version.Index, version => version.Item);
+        foreach (var round in rounds)
+        {
+            var result = simulation.Translate([.. round], plan, plans);
+            if (plan.ListAuthServices(round, result.Ingresses, plans, simulation.HasMultiTenancy))
+                result = simulation.Translate([.. round], plan, plans);
+            var probe = new SiteProbe(result, plan);
+            var review = new NginxAnnotationReview(round.Select(site => (site.Ingress, site.Settings)));
+            foreach (var site in round)
+            {
+                var served = result.Ingresses.Served[site.Key];
+                var judge = new SiteJudge(site, plan, probe, simulation);
+                var losses = judge.JudgeProblems(FindProblems(site, served, plan));
+                if (plan.IsNginx)
+                {
+                    losses.AddRange(NginxPathDifferences.Find(served, site.Settings));
+                    losses.AddRange(review.FindDifferences(site).Select(judge.JudgeDifference));
+                }
+
+                verdicts.AddRange(losses.Select(loss => (site.Report, loss)));
+                outages.AddRange(judge.Outages);
+            }
         }
+
+        plan.ConfigJudge?.Report(outages);
+        return verdicts;
     }
 
-    private static void ReportProblems(IngressCandidate candidate, IngressResult served, ClassPlan plan)
+    /// <summary>Returns the problems of the translation. Those that change nothing become notes instead.</summary>
+    private static List<LostSetting> FindProblems(IngressCandidate candidate, IngressResult served, ClassPlan plan)
     {
         var report = candidate.Report;
+        var problems = new List<LostSetting>();
         var annotations = candidate.Ingress.Metadata.Annotations;
         foreach (var problem in NginxAnnotations.Read(candidate.Key, annotations, plan.HasNginxBehavior).Problems)
         {
@@ -157,7 +168,8 @@ internal sealed class IngressSource : IMigrationSource
             if (problem.FailsClosed)
             {
                 var detail = $"{diagnostic.Message} Clarion would reject all requests.";
-                report.Lose(diagnostic with { Detail = detail, Effect = DiagnosticEffect.FailsClosed });
+                problems.Add(
+                    new LostSetting(diagnostic with { Detail = detail, Effect = DiagnosticEffect.FailsClosed }));
             }
             else if (plan.IsNginx && IsIgnoredByNginx(problem, plan))
             {
@@ -169,7 +181,7 @@ internal sealed class IngressSource : IMigrationSource
             }
             else
             {
-                report.Lose(diagnostic, NginxAnnotationReview.GetImpact(problem));
+                problems.Add(new LostSetting(diagnostic, NginxAnnotationReview.GetImpact(problem)));
             }
         }
 
@@ -183,8 +195,10 @@ internal sealed class IngressSource : IMigrationSource
                 nameof(RoutingReason.HostNotAssigned) when !served.Protection.IsOpen => LossImpact.AccessControl,
                 _ => LossImpact.Setting,
             };
-            report.Lose(NeedsPermission(problem) ? DescribeDecision(problem, plan) : problem, impact);
+            problems.Add(new LostSetting(NeedsPermission(problem) ? DescribeDecision(problem, plan) : problem, impact));
         }
+
+        return problems;
     }
 
     /// <summary>Quotes the value of an annotation that no parser reads. The parsers quote what they reject.</summary>

@@ -25,9 +25,11 @@ internal sealed class NginxAnnotationReview(IEnumerable<(Ingress Ingress, NginxS
             ? LossImpact.Tuning
             : LossImpact.Setting;
 
-    public void Report(IngressCandidate site)
+    /// <summary>Returns the differences of an Ingress. Minor ones become notes instead.</summary>
+    public List<LostSetting> FindDifferences(IngressCandidate site)
     {
         var (report, ingress, settings) = site;
+        var losses = new List<LostSetting>();
         var neighbors = ingress.Spec.Rules.SelectMany(rule => byHost[rule.Host])
             .Where(other => !ReferenceEquals(other.Ingress, ingress));
         var newer = neighbors.Where(
@@ -44,20 +46,25 @@ internal sealed class NginxAnnotationReview(IEnumerable<(Ingress Ingress, NginxS
                 continue;
             reported.Add(name);
             var detail = $"Annotation {name} differs. {difference.Detail}";
+            var field = GetField(name);
             var problem = RoutingReason.SettingIgnored.ToDiagnostic(detail, difference.Fix);
             if (difference.IsMinor)
                 report.Notes.Add($"{difference.Detail} {difference.Fix}");
             else if (difference.ChangesResponses)
-                report.Lose(problem with { Field = GetField(name), Effect = DiagnosticEffect.Degraded });
+                losses.Add(new LostSetting(problem with { Field = field, Effect = DiagnosticEffect.Degraded }));
             else
-                report.Lose(GetField(name), detail, difference.Fix);
+                losses.Add(LostSetting.Create(field, detail, difference.Fix));
         }
 
         foreach (var info in NginxAnnotationCatalog.All.Where(info => info.Support == AnnotationSupport.NotNeeded))
         {
-            if (site.GetAnnotation(info.Name).Length > 0 && !reported.Contains(info.Name))
-                report.Lose(GetField(info.Name), info.Description, "No action is needed.", LossImpact.Tuning);
+            if (site.GetAnnotation(info.Name).Length == 0 || reported.Contains(info.Name))
+                continue;
+            losses.Add(
+                LostSetting.Create(GetField(info.Name), info.Description, "No action is needed.", LossImpact.Tuning));
         }
+
+        return losses;
     }
 
     private static string GetField(string name) =>

@@ -20,6 +20,9 @@ internal sealed class NginxConfigConverter(
     private readonly NginxConfigReader reader = new(installation, report, writesDefaults);
     private readonly JsonObject spec = [];
 
+    /// <summary>The settings that <see cref="Convert"/> did not convert. They are not in the report yet.</summary>
+    public IReadOnlyList<LostSetting> Problems => reader.Problems;
+
     /// <param name="name">The name of the policy.</param>
     /// <returns>The policy, or null if it would be empty.</returns>
     public ClassPolicy? Convert(string name)
@@ -53,7 +56,7 @@ internal sealed class NginxConfigConverter(
         var services = policy.GetBackends().Select(backend => new ObjectKey(backend.Namespace ?? "", backend.Name));
         foreach (var service in services.Where(simulation.IsForbiddenExternalName))
         {
-            report.Lose(installation.Path, $"The policy uses Service {service}, which has the type ExternalName.",
+            reader.LoseConfig($"The policy uses Service {service}, which has the type ExternalName.",
                 "Set the Helm value gateway.allowExternalNames if all namespaces may use servers outside the cluster.",
                 LossImpact.Invalid);
         }
@@ -98,7 +101,7 @@ internal sealed class NginxConfigConverter(
         foreach (var error in errors)
         {
             var detail = $"The output omits {field}, which would be rejected. {error.Message}";
-            report.Lose(installation.Path, detail, error.Fix, impact);
+            reader.LoseConfig(detail, error.Fix, impact);
         }
 
         if (errors.Count == 0)
@@ -141,7 +144,7 @@ internal sealed class NginxConfigConverter(
             : ["denylist-source-range", "allowlist-source-range", "whitelist-source-range"];
         if (denied.Count > 0 && FindIngresses(_ => true, replacing) is { } affected)
         {
-            report.Lose(installation.Path, $"The source ranges of {affected} no longer replace the global deny list.",
+            reader.LoseConfig($"The source ranges of {affected} no longer replace the global deny list.",
                 "A client must pass both. To admit more clients, use a separate IngressClass.");
         }
 

@@ -19,6 +19,9 @@ internal sealed class NginxConfigReader(NginxInstallation installation, ObjectRe
 
     private readonly HashSet<string> readKeys = [];
 
+    /// <summary>The settings that are not converted. <see cref="ConfigJudge"/> adds them to the report.</summary>
+    public List<LostSetting> Problems { get; } = [];
+
     /// <summary>Returns the value of a key as text. A missing or empty key results in its default or null.</summary>
     public string? Take(string key)
     {
@@ -60,7 +63,11 @@ internal sealed class NginxConfigReader(NginxInstallation installation, ObjectRe
     }
 
     public void Lose(string key, string reason, string alternative, LossImpact impact = LossImpact.Setting) =>
-        report.Lose($"{installation.Path}.{key}", reason, alternative, impact);
+        Problems.Add(LostSetting.Create(installation.GetField(key), reason, alternative, impact));
+
+    /// <summary>Records a problem that does not belong to a single key.</summary>
+    public void LoseConfig(string reason, string alternative, LossImpact impact = LossImpact.Setting) =>
+        Problems.Add(LostSetting.Create(installation.Path, reason, alternative, impact));
 
     public void ReportUnreadKeys()
     {

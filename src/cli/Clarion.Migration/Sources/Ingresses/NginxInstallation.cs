@@ -45,6 +45,9 @@ internal sealed record NginxInstallation(InputObject Item, JsonObject Config, st
         && (name.Contains("ingress-nginx", StringComparison.Ordinal)
             || name.Contains("nginx-ingress", StringComparison.Ordinal));
 
+    /// <summary>Returns the path of a key of <see cref="Config"/>.</summary>
+    public string GetField(string key) => $"{Path}.{key}";
+
     /// <summary>Adds a note to an Ingress whose snippets the controller does not run.</summary>
     public void CheckSnippets(ObjectReport ingress)
     {

@@ -6,12 +6,12 @@ namespace Clarion.Migration.Sources.Ingresses;
 /// <summary>Reports where Clarion deliberately selects or changes paths differently from ingress-nginx.</summary>
 internal static class NginxPathDifferences
 {
-    /// <summary>Adds the differences to the report of an Ingress.</summary>
-    public static void Report(IngressResult served, NginxSettings settings, ObjectReport report)
+    /// <summary>Returns the differences that affect an Ingress.</summary>
+    public static IEnumerable<LostSetting> Find(IngressResult served, NginxSettings settings)
     {
         foreach (var (host, path, openIngress, openPath) in served.PathOverrides)
         {
-            report.Lose("spec.rules",
+            yield return LostSetting.Create("spec.rules",
                 $"Requests for the {path} on {host} would have to pass the access control of this Ingress. "
                     + $"ingress-nginx sends them to the open {openPath} of Ingress {openIngress}.",
                 "Check that their clients have access, and that they need no annotation of that Ingress, such as "
@@ -21,7 +21,7 @@ internal static class NginxPathDifferences
 
         if (settings.Rewrite?.Target.Contains('$', StringComparison.Ordinal) == true)
         {
-            report.Lose("metadata.annotations",
+            yield return LostSetting.Create("metadata.annotations",
                 "In the captures of rewrite-target, characters such as %2F and %40 stay encoded. ingress-nginx decodes "
                     + "them.",
                 "Check that the application decodes its paths.");
@@ -29,14 +29,14 @@ internal static class NginxPathDifferences
 
         if (settings.Redirects.AppRoot is not null)
         {
-            report.Lose("metadata.annotations",
+            yield return LostSetting.Create("metadata.annotations",
                 "The redirect of app-root omits the port of the Host header. ingress-nginx keeps it.",
                 "If clients use a port other than 80 or 443, redirect in the application instead.");
         }
 
         if (served.Ingress.Spec.Rules.Count == 0 && settings.Policy.RegexRedirect is not null)
         {
-            report.Lose("metadata.annotations",
+            yield return LostSetting.Create("metadata.annotations",
                 "Clarion applies the redirect of an Ingress without rules. ingress-nginx ignores it.",
                 "Remove the redirect annotation.");
         }

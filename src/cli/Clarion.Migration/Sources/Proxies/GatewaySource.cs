@@ -78,7 +78,7 @@ internal sealed class GatewaySource : IMigrationSource
         }
 
         foreach (var (index, problem) in problems)
-            reports[index].Lose(problem, GetImpact(problem));
+            reports[index].Add(new LostSetting(problem, GetImpact(problem)));
     }
 
     private static bool IsForeignPolicy(InputObject item) =>

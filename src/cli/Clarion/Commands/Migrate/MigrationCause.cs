@@ -16,11 +16,13 @@ internal sealed record MigrationCause(string Text, IReadOnlyList<InputObject> Ob
     public static IEnumerable<MigrationCause> GroupLosses(
         IEnumerable<ObjectReport> reports, params IReadOnlyList<LossImpact> impacts)
     {
-        var losses =
-            from report in reports
-            from setting in report.Lost
-            where impacts.Contains(setting.Impact) && setting.Cause is null
-            select new Loss(report.Input, setting.Diagnostic, setting.Id);
+        List<Loss> losses =
+        [
+            .. from report in reports
+               from setting in report.Lost
+               where impacts.Contains(setting.Impact) && setting.Cause is null
+               select new Loss(report.Input, setting.Diagnostic, report.GetId(setting)),
+        ];
         var repeatedFields = losses.Where(loss => loss.Diagnostic.Field.Length > 0)
             .GroupBy(loss => (loss.Diagnostic.Code, loss.Diagnostic.Field, GetSubcause(loss.Diagnostic)))
             .Where(HasManyVariants).ToList();

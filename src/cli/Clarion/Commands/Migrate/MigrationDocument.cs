@@ -53,9 +53,9 @@ internal static class MigrationDocument
         item.Input.Origin,
         JsonNamingPolicy.CamelCase.ConvertName(item.Outcome.ToString()),
         item.LosesAccessControl,
-        new Cell("", new JsonArray([.. item.Lost.Select(ToJson)])),
+        new Cell("", new JsonArray([.. item.Lost.Select(loss => ToJson(loss, item))])),
         Cell.FromList(item.Notes.Distinct()),
-        new Cell("", new JsonArray([.. item.Reviewed.Select(ToJson)])),
+        new Cell("", new JsonArray([.. item.Reviewed.Select(loss => ToJson(loss, item))])),
         new Cell("", new JsonArray([.. item.Output.Select(output => output.Json.DeepClone())])),
     ];
 
@@ -64,15 +64,15 @@ internal static class MigrationDocument
         gap.Subject, gap.Diagnostic.Code, gap.Diagnostic.Message, gap.Diagnostic.Fix, gap.Diagnostic.Effect.ToString(),
     ];
 
-    private static JsonObject ToJson(LostSetting setting) => new()
+    private static JsonObject ToJson(LostSetting setting, ObjectReport report) => new()
     {
-        ["id"] = setting.Id,
+        ["id"] = report.GetId(setting),
         ["code"] = setting.Diagnostic.Code,
         ["field"] = setting.Diagnostic.Field,
         ["impact"] = JsonNamingPolicy.CamelCase.ConvertName(setting.Impact.ToString()),
         ["detail"] = setting.Diagnostic.Message,
         ["fix"] = setting.Diagnostic.Fix,
         ["effect"] = setting.Diagnostic.Effect.ToString(),
-        ["cause"] = setting.Cause?.Title,
+        ["cause"] = setting.Cause?.Input.Title,
     };
 }

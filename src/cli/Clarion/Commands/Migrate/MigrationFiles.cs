@@ -52,7 +52,7 @@ internal sealed class MigrationFiles(string directory)
         void AppendComment(string comment) => text.Append("# ").Append(TextWidth.Sanitize(comment)).Append('\n');
         foreach (var item in plan.Objects.Where(item => item.Output.Count > 0))
         {
-            foreach (var (diagnostic, impact, _) in item.Lost.Where(setting => setting.Impact != LossImpact.Tuning))
+            foreach (var (diagnostic, impact) in item.Lost.Where(setting => setting.Impact != LossImpact.Tuning))
             {
                 var label = impact == LossImpact.NotChecked ? "NOT CHECKED" : "LOST";
                 AppendComment($"{label}: {item.Input.Title} {MigrationCause.Describe(diagnostic)}");

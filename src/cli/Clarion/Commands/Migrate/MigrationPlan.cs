@@ -53,7 +53,7 @@ internal sealed class MigrationPlan(MigrationReport report, IReadOnlyList<InputG
         foreach (var item in Objects)
             item.ApplyReviews(ids);
         reviewedGaps.AddRange(gaps.Where(gap => gap.Id is { } id && ids.Contains(id)));
-        var used = Objects.SelectMany(item => item.Reviewed, (_, loss) => loss.Id);
+        var used = Objects.SelectMany(item => item.Reviewed.Select(item.GetId));
         OutdatedReviews.AddRange(ids.Except(used).Except(reviewedGaps.Select(gap => gap.Id!)));
     }
 

@@ -46,7 +46,8 @@ internal sealed class MigrationPrinter(MigrationPlan plan, MigrationFiles? files
     private MigrationCause AddEffects(MigrationCause cause)
     {
         var sites = plan.Objects.Where(item => item.Lost.Exists(
-            loss => loss.Cause is not null && cause.Ids.Contains(loss.Id))).Select(item => item.Input.Title).ToList();
+            loss => loss.Cause is not null && cause.Ids.Contains(loss.Cause.Id)))
+            .Select(item => item.Input.Title).ToList();
         return sites.Count == 0 ? cause : cause with { Text = $"{cause.Text} This also stops {FormatNames(sites)}." };
     }
 

@@ -34,7 +34,7 @@ internal static class NewServiceCheck
                 Fix = "Include the address pools, or run \"clarion migrate\" against the cluster.",
                 Effect = DiagnosticEffect.NotChecked,
             };
-            item.Lose(diagnostic, LossImpact.NotChecked);
+            item.Add(new LostSetting(diagnostic, LossImpact.NotChecked));
         }
     }
 
@@ -64,7 +64,7 @@ internal static class NewServiceCheck
             foreach (var problem in problems[service.Metadata.Key])
             {
                 var impact = GetImpact(item, service, problem);
-                item.Lose(problem with { Field = "", Detail = prefix + problem.Message }, impact);
+                item.Add(new LostSetting(problem with { Field = "", Detail = prefix + problem.Message }, impact));
             }
         }
     }

@@ -20,8 +20,7 @@ internal static class ReviewFile
             if (line is "" or ['#', ..])
                 continue;
             var id = line.Split(' ', '\t')[0];
-            var isDigest = id.Length == ReviewIds.Length && id.All(char.IsAsciiHexDigitLower);
-            if (!isDigest && !id.StartsWith(ReviewIds.LeaveBehindPrefix, StringComparison.Ordinal))
+            if (!ReviewIds.IsValid(id))
             {
                 return ([], $"{path}:{index + 1}: {UserText.Quote(id)} is not the ID of an entry. Copy a line from the "
                     + "output of --list-open, or start a comment with #.");
@@ -41,7 +40,8 @@ internal static class ReviewFile
             from loss in report.Lost
             where loss is { Impact: >= LossImpact.NotChecked, Cause: null }
             orderby loss.Impact descending
-            select FormatLine(loss.IsDown ? $"# {loss.Id}" : loss.Id, report.Input.Title, loss.Diagnostic);
+            let id = report.GetId(loss)
+            select FormatLine(loss.IsDown ? $"# {id}" : id, report.Input.Title, loss.Diagnostic);
         var gaps = plan.Gaps.Where(gap => gap.Id is not null)
             .Select(gap => FormatLine(gap.Id!, gap.Subject, gap.Diagnostic));
         return string.Concat(losses.Union(gaps));

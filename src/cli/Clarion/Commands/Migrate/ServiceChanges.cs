@@ -50,7 +50,7 @@ internal sealed class ServiceChanges(
             Fix = reason.Code == nameof(LossReason.Replaced) ? "Make the Service request its current IP." : null,
             Effect = DiagnosticEffect.Down,
         };
-        report.Lose(diagnostic, LossImpact.FixedIP);
+        report.Add(new LostSetting(diagnostic, LossImpact.FixedIP));
     }
 
     private void CompareAnnouncements(ObjectReport report, ServiceView service)
@@ -67,7 +67,7 @@ internal sealed class ServiceChanges(
         var reason = PlacementReasons.Catalog[placement.Reason];
         var diagnostic = new Diagnostic(reason, $"No node would announce the Service. {reason.Sentence}");
         if (MayBeAnnounced(service.Name, placement.Reason))
-            report.Lose(diagnostic with { Effect = DiagnosticEffect.Down }, LossImpact.Announcement);
+            report.Add(new LostSetting(diagnostic with { Effect = DiagnosticEffect.Down }, LossImpact.Announcement));
         else if (placement.Reason != PlacementReason.NoEndpoints)
             report.Notes.Add(DiagnosticText.Format(diagnostic));
     }
@@ -104,7 +104,7 @@ internal sealed class ServiceChanges(
             Fix = $"Run \"clarion explain {name}\" to see which advertisements and nodes apply.",
             Effect = DiagnosticEffect.Degraded,
         };
-        report.Lose(diagnostic, LossImpact.Announcement);
+        report.Add(new LostSetting(diagnostic, LossImpact.Announcement));
     }
 
     private static string FormatNodes(IEnumerable<string> nodes) =>

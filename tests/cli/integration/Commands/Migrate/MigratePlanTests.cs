@@ -187,7 +187,7 @@ public sealed class MigratePlanTests : IDisposable
         var report = new ObjectReport(new InputObject(new JsonObject()));
         var reason = ValidationReasons.Catalog[ValidationReason.SettingIgnored];
         foreach (var impact in impacts)
-            report.Lose(new Diagnostic(reason, $"{impact}") { Fix = "" }, impact);
+            report.Add(new LostSetting(new Diagnostic(reason, $"{impact}") { Fix = "" }, impact));
         return report;
     }
 
