@@ -11,6 +11,8 @@ namespace Clarion.Tests.Integration.Proxy.Applications;
 [NeedsTools]
 public sealed class GitTests : ApplicationTest
 {
+    private readonly string git = TestTools.GetProgram("git");
+
     private long? pushLength;
 
     [Fact]
@@ -50,7 +52,7 @@ public sealed class GitTests : ApplicationTest
         var request = context.Request;
         if (request.Path == "/server.git/git-receive-pack")
             pushLength = request.ContentLength;
-        using var process = Process.Start(new ProcessStartInfo(TestTools.GetProgram("git"), "http-backend")
+        using var process = Process.Start(new ProcessStartInfo(git, "http-backend")
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
