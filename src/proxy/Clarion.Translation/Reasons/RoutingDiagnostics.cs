@@ -58,7 +58,8 @@ public static class RoutingDiagnostics
     private static DiagnosticEffect GetEffect(RoutingReason reason) => reason switch
     {
         RoutingReason.SettingIgnored or RoutingReason.SettingAcknowledged or RoutingReason.ForeignPolicyIgnored
-            or RoutingReason.RouteShadowed or RoutingReason.Overridden => DiagnosticEffect.Ignored,
+            or RoutingReason.RouteShadowed or RoutingReason.Overridden
+            or RoutingReason.UserLocked => DiagnosticEffect.Ignored,
         RoutingReason.PolicyNotEnforceable or RoutingReason.ForeignPolicyBlocksTraffic
             or RoutingReason.NoValidCACertificate or RoutingReason.RequestsDenied => DiagnosticEffect.FailsClosed,
         RoutingReason.ProtectionNotChecked => DiagnosticEffect.NotChecked,

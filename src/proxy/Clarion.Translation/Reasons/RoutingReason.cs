@@ -37,6 +37,7 @@ public enum RoutingReason
     Conflicted,
     SettingIgnored,
     SettingAcknowledged,
+    UserLocked,
     TargetNotFound,
     UnsupportedPolicy,
     ForeignPolicyBlocksTraffic,
@@ -97,6 +98,9 @@ public static class RoutingReasons
         RoutingReason.SettingAcknowledged => (
             "Clarion serves the object without another product's annotation or policy, because it is acknowledged.",
             "After the migration, remove the unsupported setting and the acknowledgment."),
+        RoutingReason.UserLocked => (
+            "A line of an htpasswd file locks its user, who cannot log in. The other users are not affected.",
+            "If the user should log in, set a password with 'htpasswd -B'."),
         RoutingReason.TargetNotFound => (
             "A policy targets an object or section that does not exist, so the policy does not apply.",
             "Correct the name in targetRefs. Set sectionName to the name of a port, listener or rule, or omit it."),

@@ -152,7 +152,7 @@ internal static class StatusCommand
             + (unannounced > 0 ? $", {unannounced} not announced" : "")
             + (scaledToZero > 0 ? $", {scaledToZero} scaled to zero" : "")
             + (otherClass > 0 ? $", and {otherClass} of another class without an address" : "")
-            + (leftToCilium > 0 ? $", and {leftToCilium} with an address from Cilium" : "");
+            + (leftToCilium > 0 ? $", and {leftToCilium} more with an address from Cilium" : "");
         return new Cell(text, new JsonObject
         {
             ["total"] = services.Count, ["withAddress"] = allocated, ["waiting"] = pending,

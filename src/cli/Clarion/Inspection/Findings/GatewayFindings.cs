@@ -225,7 +225,7 @@ internal static class GatewayFindings
 
     /// <summary>A certificate that does not cover a host is a warning if the host may not need it.</summary>
     private static bool IsNotice(ServedProblem problem) =>
-        problem is { Code: nameof(RoutingReason.SettingAcknowledged) }
+        problem is { Code: nameof(RoutingReason.SettingAcknowledged) or nameof(RoutingReason.UserLocked) }
         or { Code: nameof(RoutingReason.InvalidCertificateRef), Severity: DiagnosticSeverity.Warning };
 
     private static bool IsStaleProxy(Condition condition) => condition.Reason == nameof(RoutingReason.ProxyStale);

@@ -213,6 +213,11 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
         return TrafficStep.Create(PathStage.Nodes, view.LacksProxies ? StepState.Down : state, lines, findings);
     }
 
+    /// <summary>Returns whether a finding is about an invalid Secret whose last valid certificate is served.</summary>
+    private bool IsAboutKeptCertificate(Diagnostic finding) =>
+        finding is { Code: nameof(RoutingReason.InvalidCertificateRef), Effect: DiagnosticEffect.None }
+        && certificate?.Secret == $"{finding.Related.Namespace}/{finding.Related.Name}";
+
     private TrafficStep CreateCertificateStep(List<Diagnostic> findings)
     {
         // Browsers reject the site, even if its cleartext port still works.
@@ -226,6 +231,8 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
         else if (certificate is not null)
         {
             var source = $"{(certificate.IsDefault ? "default certificate in " : "")}Secret {certificate.Secret}";
+            if (findings.Exists(IsAboutKeptCertificate))
+                source = $"earlier certificate of Secret {certificate.Secret}";
             var names = certificate.Covers(site.Host) ? "" : $", only for {Cell.FormatList(certificate.Names)}";
             line = $"{source}, valid until {certificate.NotAfter.UtcDateTime:yyyy-MM-dd}{names}";
         }

@@ -46,6 +46,8 @@ internal static class LocationProblems
         {
             var detail = $"Requests for the protected {loser.Description} on {host.Description} go to {rival}, which "
                 + "lacks that protection.";
+            if (loser.Ingress.OwnProtection.IsClosed && loser.Path.Service == winner.Path.Service)
+                fix = "Correct the access control of this Ingress. Until then, these requests are served without it.";
             return new IngressProblem(loser.Ingress, RoutingReason.ProtectedPathHidden, detail, fix);
         }
 

@@ -75,14 +75,15 @@ internal static class HtpasswdReader
     private static Diagnostic Describe(HtpasswdProblem problem, string subject, string location)
     {
         const string Effect = "Such a user cannot log in.";
+        if (problem == HtpasswdProblem.Locked)
+            return RoutingReason.UserLocked.ToDiagnostic($"{subject} has a locked user in {location}. {Effect}");
+
         var (detail, fix) = problem switch
         {
             HtpasswdProblem.Malformed => (
                 $"has no USER:HASH pair in {location}.", "Remove the text, or prefix it with #."),
             HtpasswdProblem.Repeated => (
                 $"repeats a user in {location}. Only the user's first line counts.", "Keep one line for each user."),
-            HtpasswdProblem.Locked => (
-                $"has a locked user in {location}. {Effect}", "Remove the user, or set a password with 'htpasswd -B'."),
             HtpasswdProblem.TooExpensive => (
                 $"has a hash that is too expensive in {location}. {Effect}",
                 $"Use bcrypt with a cost of at most {HtpasswdHash.MaxBcryptCost}, or SHA-crypt with at most "

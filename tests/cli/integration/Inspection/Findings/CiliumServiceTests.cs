@@ -11,7 +11,7 @@ public sealed class CiliumServiceTests
     private const string Pool = "{apiVersion: cilium.io/v2, kind: CiliumLoadBalancerIPPool, metadata: {name: lan}}";
 
     [Theory]
-    [InlineData("status", "1 with an address from Cilium")]
+    [InlineData("status", "1 more with an address from Cilium")]
     [InlineData("warnings", "CiliumLoadBalancerIPPool/lan")]
     [InlineData("services", "shop/web is ignored because Cilium has assigned its IP")]
     [InlineData("explain web", "Clarion leaves the Service to Cilium")]

@@ -255,6 +255,24 @@ public sealed class SiteTests
         Assert.Equal("Up", (await ListSitesAsync(api))["narrow.example"]);
         var run = await RecordedCli.RunAsync(api, "explain narrow.example -o json");
         Assert.Contains("In Secret shop/edited, tls.key is empty", run.Output);
+        Assert.Contains("earlier certificate of Secret shop/edited, valid until", run.Output);
+    }
+
+    [Theory]
+    [InlineData("!", "has a locked user in line 2", 0)]
+    [InlineData("dvL1LEtfLNzOk", "has an unsupported or damaged hash in line 2", 1)]
+    public async Task User_who_cannot_log_in_is_a_problem_unless_the_line_is_locked(string hash, string text, int code)
+    {
+        const string Prefix = "nginx.ingress.kubernetes.io/";
+        await using var api = await StartAsync();
+        var file = Convert.ToBase64String(Encoding.ASCII.GetBytes($"ann:{{PLAIN}}secret\nbob:{hash}"));
+        api.Set("Ingress/narrow/metadata/annotations", $"{{ {Prefix}auth-type: basic, {Prefix}auth-secret: users }}")
+            .Add($$"""{kind: Secret, metadata: {name: users, namespace: shop}, data: {auth: '{{file}}'} }""");
+
+        var run = await RecordedCli.RunAsync(api, "explain narrow.example -o json");
+
+        Assert.Contains(text, run.Output);
+        Assert.Equal(code, run.ExitCode);
     }
 
     private static async Task<RecordedApiServer> StartWithLoginByDnsAsync()

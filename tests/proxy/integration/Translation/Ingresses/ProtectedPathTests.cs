@@ -239,6 +239,15 @@ public sealed class ProtectedPathTests : AnnotationTest
     }
 
     [Fact]
+    public void Invalid_login_behind_an_open_path_reports_that_requests_are_served()
+    {
+        Put("a/open", "Prefix / web");
+        Put("a/login", "Prefix / web", "auth-type=basic", "auth-secret=deleted");
+
+        AssertProblem("a/login", "Until then, these requests are served without it.");
+    }
+
+    [Fact]
     public async Task Path_stays_closed_while_the_controller_loads_another_Secret()
     {
         Cluster.PutPendingSecret("a/staff");
