@@ -3,7 +3,7 @@ using Clarion.Routing.Snapshots;
 
 namespace Clarion.Routing.Matching;
 
-/// <summary>What a proxy selects for a GET request without headers, for the commands that predict it.</summary>
+/// <summary>The proxy's selection for a GET request without headers, for the commands that predict it.</summary>
 /// <param name="Listener">The listener for the request's host, or null if there is none.</param>
 /// <param name="Rule">The HTTP rule, or null if none matches or the meter is exhausted.</param>
 public sealed record SimulatedMatch(GatewayListener? Listener, HttpRule? Rule)

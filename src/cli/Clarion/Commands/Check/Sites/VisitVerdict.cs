@@ -14,13 +14,13 @@ internal sealed record VisitProblem(VisitFault Fault, FindingReason Reason, Site
 {
     public VisitImpact Impact { get; init; } = VisitImpact.Down;
 
-    /// <summary>For <see cref="VisitFault.NameLeadsElsewhere"/>, the owner of the visited IP, or empty.</summary>
+    /// <summary>The owner of the visited IP for <see cref="VisitFault.NameLeadsElsewhere"/>, or empty.</summary>
     public ObjectId AddressOwner { get; init; }
 
-    /// <summary>For <see cref="VisitFault.NameLeadsElsewhere"/>, the IPs to which the name should resolve.</summary>
+    /// <summary>The IPs to which the name should resolve, for <see cref="VisitFault.NameLeadsElsewhere"/>.</summary>
     public IReadOnlyList<IpAddress> SiteAddresses { get; init; } = [];
 
-    /// <summary>For <see cref="VisitFault.LoginOnlyOnOtherPort"/>, the rule that has the login.</summary>
+    /// <summary>The rule that has the login, for <see cref="VisitFault.LoginOnlyOnOtherPort"/>.</summary>
     public ServedRule? ProtectedTwin { get; init; }
 }
 
@@ -38,7 +38,7 @@ internal enum VisitImpact
     Down,
 }
 
-/// <summary>What a visit has shown.</summary>
+/// <summary>The fault that a visit has shown.</summary>
 internal enum VisitFault
 {
     NameLeadsElsewhere,
