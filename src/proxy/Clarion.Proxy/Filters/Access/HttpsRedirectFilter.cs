@@ -27,7 +27,6 @@ internal sealed class HttpsRedirectFilter : IFilter
             return exchange.FailAsync(Failure.BadRequest);
         exchange.Context.Response.Headers.Location =
             $"https://{host}{RequestTarget.EscapeNonAscii(exchange.ForwardedTarget)}";
-        exchange.SetLocalReply(Failure.HttpsRedirect, Failure.HttpsRedirect.Status);
-        return Task.CompletedTask;
+        return exchange.FailAsync(Failure.HttpsRedirect);
     }
 }
