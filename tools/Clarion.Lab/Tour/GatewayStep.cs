@@ -61,12 +61,14 @@ internal static class GatewayStep
     /// </summary>
     private static RoutingSnapshot CreateSnapshot(LabNode firstNode, LabNode lastNode)
     {
+        var first = BackendId.Parse(firstNode.Name);
+        var last = BackendId.Parse(lastNode.Name);
         HttpRule[] rules =
         [
             new HttpRule("default/shop", [ShopHost], [new Api.Gateways.HttpRouteMatch()], [],
-                [new WeightedBackend(firstNode.Name, 90, []), new WeightedBackend(lastNode.Name, 10, [])]),
+                [new WeightedBackend(first, 90, []), new WeightedBackend(last, 10, [])]),
             new HttpRule("default/blog", [BlogHost], [new Api.Gateways.HttpRouteMatch()], [],
-                [new WeightedBackend(lastNode.Name, 1, [])]),
+                [new WeightedBackend(last, 1, [])]),
         ];
         return new RoutingSnapshot(
             [new GatewayPort(

@@ -23,7 +23,7 @@ internal sealed record ProxyFailures(
     public string? Site { get; init; }
 
     /// <inheritdoc cref="ProxyFailuresView.UnresolvedBackends"/>
-    public Dictionary<string, string> UnresolvedBackends { get; init; } = [];
+    public Dictionary<BackendId, string> UnresolvedBackends { get; init; } = [];
 
     /// <summary>The reports of all proxies about the traffic of their sites, if these were requested.</summary>
     public IReadOnlyList<SiteTrafficView> Traffic { get; private init; } = [];
@@ -107,7 +107,7 @@ internal sealed record ProxyFailures(
         var views = new List<ProxyFailuresView>();
         var routes = new List<(string?, FailingRouteView)>();
         var outages = new List<(string?, FailingRouteView)>();
-        var unresolved = new Dictionary<string, string>();
+        var unresolved = new Dictionary<BackendId, string>();
         var errors = new List<string>();
         foreach (var (pod, result) in pods.Zip(results))
         {
@@ -122,7 +122,7 @@ internal sealed record ProxyFailures(
             views.Add(view);
             routes.AddRange((view.FailingRoutes ?? []).Select(route => (pod.Node, route)));
             outages.AddRange((view.QuietOutages ?? []).Select(route => (pod.Node, route)));
-            foreach (var (backend, cause) in view.UnresolvedBackends ?? ImmutableDictionary<string, string>.Empty)
+            foreach (var (backend, cause) in view.UnresolvedBackends ?? ImmutableDictionary<BackendId, string>.Empty)
                 unresolved.TryAdd(backend, $"The proxy on {pod.Node} reports: {cause}");
             if (!view.TracksAllRoutes)
                 errors.Add($"The proxy on {pod.Node} does not report the failure rate of every route.");

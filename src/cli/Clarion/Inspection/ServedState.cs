@@ -104,19 +104,15 @@ internal sealed class ServedState
         });
     }
 
-    /// <summary>Returns the Service of a backend, or the default if the backend is a URL of an annotation.</summary>
-    public static ObjectId GetServiceId(string backendName) =>
-        backendName.Split('/', ':', ' ') is [var ns, var name, ..] ? new ObjectId("Service", ns, name) : default;
-
     /// <summary>Returns the result for an object, or null if the view is missing or lacks the object.</summary>
     public ServedObject? Find(ObjectId id) => objects.GetValueOrDefault(id);
 
     /// <summary>Returns the valid backends of some rules, in order and without duplicates.</summary>
-    public IEnumerable<(string Name, ServedBackend Backend)> GetBackends(IEnumerable<ServedRule> rules) =>
+    public IEnumerable<(BackendId Name, ServedBackend Backend)> GetBackends(IEnumerable<ServedRule> rules) =>
         GetBackends(rules.SelectMany(rule => rule.Backends).Select(share => share.Name));
 
     /// <summary>Returns the authorization servers of some rules, in the same way as their backends.</summary>
-    public IEnumerable<(string Name, ServedBackend Backend)> GetAuthBackends(IEnumerable<ServedRule> rules) =>
+    public IEnumerable<(BackendId Name, ServedBackend Backend)> GetAuthBackends(IEnumerable<ServedRule> rules) =>
         GetBackends(rules.SelectMany(rule => rule.AuthBackends ?? []));
 
     private static ServedState CreateNotQueried(ApiError error) => error.Reason == ApiErrorReason.Forbidden
@@ -132,8 +128,8 @@ internal sealed class ServedState
         IsForbidden = isForbidden,
     };
 
-    private IEnumerable<(string Name, ServedBackend Backend)> GetBackends(IEnumerable<string?> names) =>
-        from name in names.OfType<string>().Distinct()
+    private IEnumerable<(BackendId Name, ServedBackend Backend)> GetBackends(IEnumerable<BackendId?> names) =>
+        from name in names.OfType<BackendId>().Distinct()
         let backend = View!.Backends.GetValueOrDefault(name)
         where backend is not null
         select (name, backend);

@@ -39,8 +39,8 @@ public sealed record ProxyFailuresView(IReadOnlyList<ProxyFailureView>? Failures
     /// </summary>
     public IReadOnlyDictionary<string, int>? ConsecutiveFailures { get; init; }
 
-    /// <summary>The cause for each backend whose DNS name has no usable address, by the backend's name.</summary>
-    public IReadOnlyDictionary<string, string>? UnresolvedBackends { get; init; }
+    /// <summary>The cause for each backend whose DNS name has no usable address.</summary>
+    public IReadOnlyDictionary<BackendId, string>? UnresolvedBackends { get; init; }
 
     /// <summary>The requests that lost a header because of its name. The detail is the latest such name.</summary>
     public IReadOnlyList<ProxyFailureView>? DroppedHeaders { get; init; }

@@ -70,8 +70,8 @@ public sealed record CheckRequestView(string Id, RequestView Request, string Cli
     /// <summary>The number of characters in <see cref="Id"/>.</summary>
     public const int IdLength = 16;
 
-    /// <summary>The selected backend, which is usually NAMESPACE/SERVICE:PORT, or null.</summary>
-    public string? Backend { get; init; }
+    /// <summary>The selected backend, or null.</summary>
+    public BackendId? Backend { get; init; }
 
     /// <summary>Whether the proxy connects to the endpoint with TLS.</summary>
     public bool UsesBackendTls { get; init; }

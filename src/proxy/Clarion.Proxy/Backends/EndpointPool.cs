@@ -61,7 +61,7 @@ internal sealed class EndpointPool : IEndpointSelector
     }
 
     /// <summary>Returns the reason why the pool is empty.</summary>
-    public Failure DescribeEmpty(string backend) => Dns?.Failure ?? Failure.CreateNoEndpoints(backend);
+    public Failure DescribeEmpty(BackendId backend) => Dns?.Failure ?? Failure.CreateNoEndpoints(backend.Text);
 
     /// <summary>Returns the hash ring of the current endpoints. The first call after a change builds it.</summary>
     public Task<HashRing> GetHashRingAsync()

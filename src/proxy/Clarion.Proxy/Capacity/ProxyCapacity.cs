@@ -76,7 +76,7 @@ internal sealed partial class ProxyCapacity : IDisposable
     /// <summary>Acquires a part of <see cref="Requests"/>. See <see cref="Quota.TryAcquire"/>.</summary>
     /// <param name="isStream">Whether the work is a relayed connection or an upgraded request.</param>
     public bool TryAdmit(
-        string owner, string? backend, ClientAddress client, long bytes, bool isStream, out Quota.Permit permit) =>
+        string owner, BackendId? backend, ClientAddress client, long bytes, bool isStream, out Quota.Permit permit) =>
         Requests.TryAcquire(
             owner, backend, client.Key, bytes, out permit, isStream ? Limits.StreamHeadroomBytes : 0,
             client.IsTrustedProxy);

@@ -50,14 +50,14 @@ internal sealed class Quota(long capacity, Action<IPAddress, string>? onRejected
     /// 83%, and a namespace 90%.
     /// </summary>
     /// <param name="owner">The NAMESPACE/NAME of the route or Gateway that causes the work.</param>
-    /// <param name="backend">The name of the backend that receives the work.</param>
+    /// <param name="backend">The backend that receives the work.</param>
     /// <param name="client">The client's key. See <see cref="ClientAddress.Key"/>.</param>
     /// <param name="bytes">The memory that the work needs.</param>
     /// <param name="permit">The permit, which must be disposed exactly once.</param>
     /// <param name="headroom">The memory that must stay free even if the site's shares are small.</param>
     /// <param name="isTrustedProxy">Whether the client is exempt from its share, because it stands for many.</param>
     public bool TryAcquire(
-        string owner, string? backend, IPAddress client, long bytes, out Permit permit, long headroom = 0,
+        string owner, BackendId? backend, IPAddress client, long bytes, out Permit permit, long headroom = 0,
         bool isTrustedProxy = false)
     {
         int[] shares = [];

@@ -25,7 +25,7 @@ internal sealed class BackendCache(TimeProvider time, DnsBackends? dnsBackends =
         dnsBackends?.SetGateways(snapshot.Ports);
         var endpoints = TrieDictionary<IReadOnlyList<string>>.From(snapshot.Endpoints);
         pools = pools.Update(endpoints.FindChangedKeys(previousEndpoints)
-            .Select(backend => (backend, UpdatePool(backend, endpoints.Find(backend)))));
+            .Select(backend => (backend, UpdatePool(BackendId.Parse(backend), endpoints.Find(backend)))));
         previousEndpoints = endpoints;
         return pools;
     }
@@ -34,9 +34,9 @@ internal sealed class BackendCache(TimeProvider time, DnsBackends? dnsBackends =
     public Upstream CleartextUpstream { get; } = new(null, null);
 
     /// <returns>The pool, or null if the backend was removed.</returns>
-    private EndpointPool? UpdatePool(string backend, IReadOnlyList<string>? addresses)
+    private EndpointPool? UpdatePool(BackendId backend, IReadOnlyList<string>? addresses)
     {
-        var previous = pools.Find(backend);
+        var previous = pools.Find(backend.Text);
         var pool = dnsBackends?.Update(backend, ExternalEndpoint.Find(addresses ?? []));
         if (pool is null && addresses is not null)
         {

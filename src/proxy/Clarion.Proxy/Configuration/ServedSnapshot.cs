@@ -95,21 +95,21 @@ internal sealed class ServedSnapshot
     public bool HasPolicy(string name) => Policies.ContainsKey(name);
 
     /// <summary>Returns the ready endpoints of a backend. The pool can be empty.</summary>
-    public EndpointPool GetEndpoints(string backend) => endpointPools.Find(backend) ?? EndpointPool.Empty;
+    public EndpointPool GetEndpoints(BackendId backend) => endpointPools.Find(backend.Text) ?? EndpointPool.Empty;
 
     /// <summary>Returns the client that connects from a Gateway port to a backend's endpoints.</summary>
-    public Upstream GetUpstream(string backend, GatewayPort port) =>
+    public Upstream GetUpstream(BackendId backend, GatewayPort port) =>
         GetUpstream(backend, port.BackendClientCertificate);
 
     /// <param name="clientCertificate">The <see cref="GatewayPort.BackendClientCertificate"/> of a port.</param>
-    public Upstream GetUpstream(string backend, string? clientCertificate) =>
+    public Upstream GetUpstream(BackendId backend, string? clientCertificate) =>
         tlsUpstreams.Find(backend, clientCertificate) ?? cleartextUpstream;
 
     private static IEnumerable<ProxyError> GetCertificateErrors(RoutingSnapshot snapshot, CertificateCache cache) => (
         from port in snapshot.Ports
         from name in port.AllListeners.SelectMany(listener => listener.Certificates ?? [])
             .Concat(port.AllListeners.SelectMany(listener => listener.Rules).SelectMany(rule => rule.Backends)
-                .Select(backend => snapshot.BackendTls.GetValueOrDefault(backend.Name ?? "")?.ClientCertificate))
+                .Select(backend => snapshot.BackendTls.GetValueOrDefault(backend.Name?.Text ?? "")?.ClientCertificate))
             .Append(port.BackendClientCertificate).Append(port.DefaultCertificate).OfType<string>()
         let error = cache.Errors.GetValueOrDefault(name)
         where error is not null

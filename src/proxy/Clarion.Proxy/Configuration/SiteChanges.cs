@@ -64,14 +64,14 @@ internal static class SiteChanges
             .. policies.Select(policy => policy?.ExternalAuth),
         ];
         var backendParts = backends.Select(backend => backend?.Name).Concat(authServers.Select(server => server?.Name))
-            .OfType<string>().SelectMany(name => GetBackendParts(snapshot, port, name));
+            .OfType<BackendId>().SelectMany(name => GetBackendParts(snapshot, port, name));
         return [port, listener, rule, .. policies, .. backendParts];
     }
 
-    private static object?[] GetBackendParts(RoutingSnapshot snapshot, GatewayPort port, string backend)
+    private static object?[] GetBackendParts(RoutingSnapshot snapshot, GatewayPort port, BackendId backend)
     {
-        var endpoints = snapshot.Endpoints.GetValueOrDefault(backend);
-        if (snapshot.BackendTls.GetValueOrDefault(backend) is not { } tls)
+        var endpoints = snapshot.Endpoints.GetValueOrDefault(backend.Text);
+        if (snapshot.BackendTls.GetValueOrDefault(backend.Text) is not { } tls)
             return [endpoints];
         var certificate = tls.ClientCertificate ?? port.BackendClientCertificate;
         return [endpoints, tls, snapshot.Certificates.GetValueOrDefault(certificate ?? "")?.Chain];

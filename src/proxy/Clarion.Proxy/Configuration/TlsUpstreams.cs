@@ -18,7 +18,7 @@ internal sealed class TlsUpstreams
     private readonly ConcurrentDictionary<(BackendTlsSettings Tls, ServedCertificate? Certificate), Upstream> shared;
 
     /// <summary>The results of earlier lookups. Hashing the settings, which include CAs, takes much longer.</summary>
-    private readonly ConcurrentDictionary<(string Backend, string? Certificate), Upstream> byName = [];
+    private readonly ConcurrentDictionary<(BackendId Backend, string? Certificate), Upstream> byName = [];
 
     private TlsUpstreams(
         IReadOnlyDictionary<string, BackendTlsSettings> settings,
@@ -51,9 +51,9 @@ internal sealed class TlsUpstreams
 
     /// <summary>Returns the client for a backend, or null if the backend does not use TLS.</summary>
     /// <param name="gatewayCertificate">The <see cref="GatewayPort.BackendClientCertificate"/> of a port.</param>
-    public Upstream? Find(string backend, string? gatewayCertificate)
+    public Upstream? Find(BackendId backend, string? gatewayCertificate)
     {
-        if (!settings.TryGetValue(backend, out var tls))
+        if (!settings.TryGetValue(backend.Text, out var tls))
             return null;
         var name = tls.ClientCertificate ?? gatewayCertificate;
         if (byName.TryGetValue((backend, name), out var known))

@@ -21,7 +21,7 @@ internal sealed class ConnectionLogins
 
     /// <summary>Returns the login that a request to a backend must use, and creates it if necessary.</summary>
     /// <returns>The login, or null if the request can use shared connections.</returns>
-    public static ConnectionLogin? Resolve(Exchange exchange, string backend)
+    public static ConnectionLogin? Resolve(Exchange exchange, BackendId backend)
     {
         var hasCredentials = IsConnectionBased(exchange.Context.Request.Headers.Authorization)
             || IsConnectionBased(exchange.ProxyAuthorization);
@@ -51,7 +51,7 @@ internal sealed class ConnectionLogins
         return false;
     }
 
-    private ConnectionLogin? Find(Exchange exchange, string backend, bool createIfMissing)
+    private ConnectionLogin? Find(Exchange exchange, BackendId backend, bool createIfMissing)
     {
         // A trusted proxy can send the requests of several clients over one connection.
         var key = new LoginKey(exchange.Client.Text, backend, exchange.Route.GetUpstream(backend));
@@ -80,4 +80,4 @@ internal sealed class ConnectionLogins
 /// <summary>Identifies a login among those of one client connection.</summary>
 /// <param name="Client">The client's IP address.</param>
 /// <param name="SharedUpstream">The backend's shared client, which changes with the backend's TLS settings.</param>
-internal sealed record LoginKey(string Client, string Backend, Upstream SharedUpstream);
+internal sealed record LoginKey(string Client, BackendId Backend, Upstream SharedUpstream);

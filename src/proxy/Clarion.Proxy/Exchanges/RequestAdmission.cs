@@ -50,7 +50,7 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
     }
 
     /// <summary>Creates the meter for the responses of a request's authorization servers.</summary>
-    public ResponseMeter CreateMeter(Exchange exchange, string? backend) => new ResponseMeter(
+    public ResponseMeter CreateMeter(Exchange exchange, BackendId? backend) => new ResponseMeter(
         capacity.Requests, exchange.Owner, backend, exchange.Client.Key, exchange.Downstream.Connection);
 
     /// <summary>Releases everything that a request holds.</summary>
@@ -88,7 +88,7 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
         + (exchange.IsHttp2 ? MemoryCosts.Http2Connection : 0)
         + (exchange.Downstream.Connection.Grant!.Negotiated is null ? 0 : MemoryCosts.Tls);
 
-    private bool TryAdmit(Exchange exchange, string? backend, long bytes)
+    private bool TryAdmit(Exchange exchange, BackendId? backend, long bytes)
     {
         exchange.ReplacePermit(default);
         var connection = exchange.Downstream.Connection;

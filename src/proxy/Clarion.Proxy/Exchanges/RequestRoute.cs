@@ -23,7 +23,7 @@ internal readonly record struct RequestRoute(
     public EffectivePolicy GetPolicy() => Snapshot.GetPolicy(Port, Listener, Rule?.Policies);
 
     /// <summary>Returns the shared client for a backend, which depends on the Gateway's client certificate.</summary>
-    public Upstream GetUpstream(string backend) => Snapshot.GetUpstream(backend, Port);
+    public Upstream GetUpstream(BackendId backend) => Snapshot.GetUpstream(backend, Port);
 
     public bool Equals(RequestRoute other) => ReferenceEquals(Snapshot, other.Snapshot)
         && ReferenceEquals(Port, other.Port) && ReferenceEquals(Listener, other.Listener)

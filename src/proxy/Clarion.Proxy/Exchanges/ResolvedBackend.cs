@@ -9,5 +9,5 @@ namespace Clarion.Proxy.Exchanges;
 /// <param name="Upstream">The shared client.</param>
 internal sealed record ResolvedBackend(WeightedBackend Reference, EndpointPool Endpoints, Upstream Upstream)
 {
-    public string Name => Reference.Name!;
+    public BackendId Name => Reference.Name!;
 }

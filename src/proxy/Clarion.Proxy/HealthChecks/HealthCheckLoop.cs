@@ -98,13 +98,14 @@ internal sealed partial class HealthCheckLoop(
         loggedAt = time.GetTimestamp();
         if (count == 0)
         {
-            LogHealthy(logger, target.Backend, target.Namespace);
+            LogHealthy(logger, target.Backend.Text, target.Namespace);
             return;
         }
 
         var (endpoint, failure) = Health.LastFailure!.Value;
         var detail = FailureLog.ToPrintable(failure.Detail);
-        LogUnhealthy(logger, count, endpointCount, target.Backend, target.Namespace, endpoint, failure.Cause, detail);
+        LogUnhealthy(
+            logger, count, endpointCount, target.Backend.Text, target.Namespace, endpoint, failure.Cause, detail);
     }
 
     [LoggerMessage(1553, LogLevel.Warning,

@@ -103,7 +103,7 @@ internal sealed partial class HealthChecker : IDisposable
         select new Measurement<int>(
             count,
             new KeyValuePair<string, object?>("route_namespace", series.Key.Namespace),
-            new KeyValuePair<string, object?>("backend", series.Key.Backend))).Take(MaxSeries);
+            new KeyValuePair<string, object?>("backend", series.Key.Backend.Text))).Take(MaxSeries);
 
     [LoggerMessage(1555, LogLevel.Warning,
         "The routes in namespace {Namespace} have more than {Limit} health checks, so {Count} checks do not run. "

@@ -68,7 +68,7 @@ internal static class AccessLog
             json.WriteNumber("rule"u8, rule.Index);
         }
 
-        WriteText(json, "backend"u8, exchange.Backend?.Name);
+        WriteText(json, "backend"u8, exchange.Backend?.Name.Text);
         WriteText(json, "pod"u8, exchange.EndpointAddress);
         WriteText(json, "reason"u8, exchange.Reason);
         WriteText(json, "cause"u8, exchange.Failure?.Cause);

@@ -234,7 +234,7 @@ internal sealed class DatagramProxy : IAsyncDisposable
     }
 
     /// <summary>Returns an endpoint, or null. With several backends, a slow name must not stall the others.</summary>
-    private BackendEndpoint? ChooseEndpoint(EndpointPool pool, StreamRule rule, string backend, out Task? resolution)
+    private BackendEndpoint? ChooseEndpoint(EndpointPool pool, StreamRule rule, BackendId backend, out Task? resolution)
     {
         resolution = pool.Resolution.IsCompleted || rule.Backends.Count > 1 ? null : pool.Resolution;
         if (resolution is not null)
@@ -253,7 +253,7 @@ internal sealed class DatagramProxy : IAsyncDisposable
     }
 
     /// <summary>Acquires capacity for a new session, and evicts other sessions if necessary.</summary>
-    private bool TryAdmit(string route, string backend, IPAddress client, out Quota.Permit permit)
+    private bool TryAdmit(string route, BackendId backend, IPAddress client, out Quota.Permit permit)
     {
         permit = default;
         int clientSessions;

@@ -27,7 +27,7 @@ internal sealed partial class DatagramSession : IDisposable
     public DatagramSession(
         Socket clientSocket,
         SocketAddress client,
-        string backend,
+        BackendId backend,
         BackendEndpoint endpoint,
         int flow,
         ILogger logger,
@@ -71,7 +71,7 @@ internal sealed partial class DatagramSession : IDisposable
 
     public required Action OnClosed { get; init; }
 
-    public string Backend { get; }
+    public BackendId Backend { get; }
 
     public BackendEndpoint Endpoint { get; }
 

@@ -114,7 +114,7 @@ internal sealed class StreamProxy(ProxyCapacity capacity, RequestStatistics stat
     }
 
     /// <returns>The capacity for the current connection, or null if its route or its client has none left.</returns>
-    private Quota.Permit? TryAdmit(ClientConnection connection, string route, string backend)
+    private Quota.Permit? TryAdmit(ClientConnection connection, string route, BackendId backend)
     {
         // If the proxy terminates TLS, it may also use TLS to the backend.
         var bytes = MemoryCosts.Request + (connection.Grant!.Negotiated is null ? 0 : MemoryCosts.BackendTls);

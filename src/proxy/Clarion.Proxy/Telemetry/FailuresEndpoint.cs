@@ -11,7 +11,8 @@ namespace Clarion.Proxy.Telemetry;
 /// </summary>
 /// <param name="credentialsDirectory">The directory that contains <see cref="ProxyTrust.TokenHashFile"/>.</param>
 internal sealed class FailuresEndpoint(
-    RequestStatistics statistics, string credentialsDirectory, Func<Dictionary<string, string>?> findUnresolvedBackends)
+    RequestStatistics statistics, string credentialsDirectory,
+    Func<Dictionary<BackendId, string>?> findUnresolvedBackends)
 {
     public async Task HandleAsync(HttpContext context)
     {

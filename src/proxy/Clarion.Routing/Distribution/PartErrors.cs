@@ -13,7 +13,7 @@ internal static class PartErrors
         var byName = unreadable.Where(part => part is not { Policy: null, Endpoints: null, BackendTls: null })
             .ToLookup(part => part.Key.Name);
         var policyBackends = parts.Where(part => part.Policy?.ExternalAuth?.Name is not null)
-            .ToLookup(part => part.Key.Name, part => part.Policy!.ExternalAuth!.Name!);
+            .ToLookup(part => part.Key.Name, part => part.Policy!.ExternalAuth!.Name!.Text);
         var userErrors =
             from part in parts
             from use in GetUses(part)
@@ -57,16 +57,16 @@ internal static class PartErrors
     }
 
     private static IEnumerable<string?> GetNames(GatewayListener listener) =>
-        [.. listener.Policies ?? [], .. (listener.AuthServers ?? []).Select(server => server.Name)];
+        [.. listener.Policies ?? [], .. (listener.AuthServers ?? []).Select(server => server.Name?.Text)];
 
     private static IEnumerable<string?> GetNames(StreamRule rule) =>
-        [.. rule.Policies ?? [], .. rule.Backends.Select(backend => backend.Name)];
+        [.. rule.Policies ?? [], .. rule.Backends.Select(backend => backend.Name?.Text)];
 
     private static IEnumerable<string?> GetNames(HttpRule rule) =>
     [
         .. rule.Policies ?? [],
-        .. rule.Backends.Select(backend => backend.Name),
+        .. rule.Backends.Select(backend => backend.Name?.Text),
         .. rule.Backends.SelectMany(backend => backend.AuthServers ?? []).Concat(rule.AuthServers ?? [])
-            .Select(server => server.Name),
+            .Select(server => server.Name?.Text),
     ];
 }

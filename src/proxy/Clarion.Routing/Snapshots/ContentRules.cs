@@ -38,10 +38,10 @@ public sealed record ErrorPageRule(IReadOnlyList<int> StatusCodes, ResponseConte
 /// <summary>The source of a response body. Exactly one of the body and the backend is set.</summary>
 /// <param name="Body">The text of the body, which is sent as UTF-8.</param>
 /// <param name="ContentType">The <c>Content-Type</c> of the text.</param>
-/// <param name="Backend">The key in <see cref="RoutingSnapshot.Endpoints"/> of a server that provides the body.</param>
+/// <param name="Backend">A server that provides the body.</param>
 /// <param name="Path">The path to request from that server.</param>
 public sealed record ResponseContent(
-    string? Body = null, string ContentType = "text/plain; charset=utf-8", string? Backend = null, string Path = "/")
+    string? Body = null, string ContentType = "text/plain; charset=utf-8", BackendId? Backend = null, string Path = "/")
 {
     /// <summary>Whether the server speaks HTTP/2 instead of HTTP/1.1.</summary>
     public bool UsesHttp2 { get; init; }

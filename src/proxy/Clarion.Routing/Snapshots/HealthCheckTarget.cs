@@ -5,12 +5,11 @@ namespace Clarion.Routing.Snapshots;
 /// affects a route that has another check, no check or another namespace.
 /// </summary>
 /// <param name="Namespace">The namespace of the routes that use the check.</param>
-/// <param name="Backend">The key in <see cref="RoutingSnapshot.Endpoints"/>.</param>
 /// <param name="ClientCertificate">The value of <see cref="GatewayPort.BackendClientCertificate"/>.</param>
 /// <param name="IsPassthrough">Whether the endpoints terminate the clients' TLS connections.</param>
 public sealed record HealthCheckTarget(
     string Namespace,
-    string Backend,
+    BackendId Backend,
     HealthCheckRule Rule,
     bool UsesHttp2,
     string? ClientCertificate,

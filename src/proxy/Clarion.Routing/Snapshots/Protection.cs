@@ -174,10 +174,10 @@ public sealed class Protection : IEquatable<Protection>
             return Closed;
         var settings = server.Settings;
         return CreateIdentity(
-            "external authorization", server.Name, settings.Protocol, settings.Http?.Path, $"{server.HasFixedPath}",
-            EncodeSet(settings.Http?.AllowedHeaders), EncodeSet(settings.Grpc?.AllowedHeaders),
-            $"{settings.ForwardBody?.MaxSize}", server.Subrequest?.Target, server.Subrequest?.Host,
-            server.Subrequest?.Method ?? "GET", EncodeSet(server.Subrequest?.Headers?.Remove),
+            "external authorization", server.Name.Text, settings.Protocol, settings.Http?.Path,
+            $"{server.HasFixedPath}", EncodeSet(settings.Http?.AllowedHeaders),
+            EncodeSet(settings.Grpc?.AllowedHeaders), $"{settings.ForwardBody?.MaxSize}", server.Subrequest?.Target,
+            server.Subrequest?.Host, server.Subrequest?.Method ?? "GET", EncodeSet(server.Subrequest?.Headers?.Remove),
             EncodeSet(server.Subrequest?.Headers?.Set?.Select(header => Encode([header.Name, header.Value]))));
     }
 

@@ -99,10 +99,9 @@ public sealed record HttpRule(
 public sealed record RetryRule(IReadOnlyList<int> Codes, int Attempts, TimeSpan Backoff);
 
 /// <summary>A backend that receives copies of a fraction of the requests.</summary>
-/// <param name="Name">The key in <see cref="RoutingSnapshot.Endpoints"/>.</param>
 /// <param name="Numerator">The number of requests that are mirrored out of every <c>Denominator</c> requests.</param>
 public sealed record Mirror(
-    string Name,
+    BackendId Name,
     int Numerator,
     int Denominator,
     bool UsesHttp2 = false);
@@ -129,16 +128,13 @@ public sealed record SessionRule(
 }
 
 /// <summary>An external authorization server, which allows or denies requests.</summary>
-/// <param name="Name">
-/// The key in <see cref="RoutingSnapshot.Endpoints"/>, or null if the server is unresolved and all requests are
-/// rejected.
-/// </param>
+/// <param name="Name">The backend, or null if the server is unresolved and all requests are rejected.</param>
 /// <param name="HasFixedPath">
 /// True for a policy's externalAuth: an HTTP server is called at exactly the configured path, and any 2xx status
 /// allows the request. False for Gateway API's filter: the client's path is appended, and only 200 allows the request.
 /// </param>
 public sealed record AuthServer(
-    string? Name,
+    BackendId? Name,
     HttpExternalAuth Settings,
     bool UsesHttp2 = false,
     bool HasFixedPath = false)
@@ -162,17 +158,14 @@ public sealed record AuthServer(
 }
 
 /// <summary>A backend that receives a weighted share of a rule's requests.</summary>
-/// <param name="Name">
-/// The key in <see cref="RoutingSnapshot.Endpoints"/>, or null if the backend is invalid and its requests fail with
-/// 500.
-/// </param>
+/// <param name="Name">The backend, or null if it is invalid and its requests fail with 500.</param>
 /// <param name="Weight">
 /// The weight, from 0 to 1,000,000. A backend with weight 0 receives only the requests of existing sessions.
 /// </param>
 /// <param name="Filters">The filters that apply only to this backend's requests.</param>
 /// <param name="UsesHttp2">Whether the backend uses HTTP/2 even without TLS (h2c), as gRPC backends do.</param>
 public sealed record WeightedBackend(
-    string? Name,
+    BackendId? Name,
     int Weight,
     IReadOnlyList<HttpRouteFilter> Filters,
     bool UsesHttp2 = false)

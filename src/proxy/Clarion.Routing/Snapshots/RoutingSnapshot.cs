@@ -6,7 +6,7 @@ namespace Clarion.Routing.Snapshots;
 /// <summary>The complete configuration of a proxy. It contains only what is needed to serve traffic.</summary>
 /// <param name="Ports">The served Gateway ports, identified by <see cref="GatewayPort.ProxyPort"/>.</param>
 /// <param name="Endpoints">
-/// The endpoint addresses by backend name, such as <c>10.0.0.1:80</c> or <c>[fd00::1]:80</c>, or one
+/// The endpoint addresses by <see cref="BackendId.Text"/>, such as <c>10.0.0.1:80</c> or <c>[fd00::1]:80</c>, or one
 /// <see cref="ExternalEndpoint"/>.
 /// </param>
 /// <remarks>Property names in this file are part of the wire format between controllers and proxies.</remarks>
@@ -15,7 +15,7 @@ public sealed record RoutingSnapshot(
 {
     public static RoutingSnapshot Empty { get; } = new([], ImmutableDictionary<string, IReadOnlyList<string>>.Empty);
 
-    /// <summary>The TLS settings of the backends that require TLS, by backend name.</summary>
+    /// <summary>The TLS settings of the backends that require TLS, by <see cref="BackendId.Text"/>.</summary>
     public IReadOnlyDictionary<string, BackendTlsSettings> BackendTls
     {
         get;

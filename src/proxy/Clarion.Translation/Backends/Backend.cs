@@ -6,16 +6,13 @@ using Clarion.Translation.Inputs;
 namespace Clarion.Translation.Backends;
 
 /// <summary>A resolved port of a Service.</summary>
-/// <param name="Name">
-/// The key of the backend's endpoints in the snapshot, or null if its BackendTLSPolicy is unusable and requests must
-/// fail.
-/// </param>
+/// <param name="Name">The identifier, or null if the BackendTLSPolicy is unusable and requests must fail.</param>
 /// <param name="UsesH2c">
 /// Whether the port's <c>appProtocol</c> is <c>kubernetes.io/h2c</c> (HTTP/2 without TLS).
 /// </param>
 /// <param name="Tls">The settings for TLS connections to the backend, or null for plaintext.</param>
 /// <param name="Policies">All BackendTLSPolicies that target the port, including those that do not take effect.</param>
-internal sealed record Backend(string? Name, bool UsesH2c, BackendTlsSettings? Tls, ValueArray<ObjectKey> Policies)
+internal sealed record Backend(BackendId? Name, bool UsesH2c, BackendTlsSettings? Tls, ValueArray<ObjectKey> Policies)
 {
     /// <summary>The Service whose EndpointSlices have the endpoints, unless <see cref="External"/> is set.</summary>
     public ObjectKey Service { get; init; }
@@ -26,9 +23,9 @@ internal sealed record Backend(string? Name, bool UsesH2c, BackendTlsSettings? T
     public ExternalEndpoint? External { get; init; }
 
     /// <summary>Returns a backend with the same endpoints and other TLS settings, under a separate name.</summary>
-    /// <param name="label">The text that identifies the settings. It is appended to the name in parentheses.</param>
+    /// <param name="label">The text that identifies the settings.</param>
     public Backend CreateVariant(string label, BackendTlsSettings tls) =>
-        Name is null ? this : this with { Name = $"{Name} ({label})", Tls = tls };
+        Name is null ? this : this with { Name = Name.CreateVariant(label), Tls = tls };
 
     /// <summary>Creates the parts of the snapshot for a backend that has a name.</summary>
     public SnapshotPart[] CreateParts(TrackedObjects objects)
@@ -36,10 +33,10 @@ internal sealed record Backend(string? Name, bool UsesH2c, BackendTlsSettings? T
         var endpoints = External is { } external
             ? [external.ToString()]
             : BackendService.SelectEndpoints(objects.GetEndpointSlices(Service), PortName);
-        var part = new SnapshotPart(new PartKey(PartKind.Endpoints, Name!), Endpoints: endpoints);
+        var part = new SnapshotPart(new PartKey(PartKind.Endpoints, Name!.Text), Endpoints: endpoints);
         return Tls is null
             ? [part]
-            : [part, new SnapshotPart(new PartKey(PartKind.BackendTls, Name!), BackendTls: Tls)];
+            : [part, new SnapshotPart(new PartKey(PartKind.BackendTls, Name.Text), BackendTls: Tls)];
     }
 }
 

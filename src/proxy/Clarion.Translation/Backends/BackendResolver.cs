@@ -39,7 +39,7 @@ internal sealed class BackendResolver(
             return new BackendResolution(null, error);
 
         var protocol = kind == "UDPRoute" ? "UDP" : "TCP";
-        var name = $"{key.Namespace}/{key.Name}:{reference.Port}{(protocol == "UDP" ? "/udp" : "")}";
+        var name = BackendId.ForService(key.Namespace, key.Name, reference.Port, isUdp: protocol == "UDP");
 
         if (findService(key) is not { } service)
         {
@@ -78,7 +78,7 @@ internal sealed class BackendResolver(
         var subject = $"The host in {field} is";
         if (ExternalNames.Validate(endpoint, objects.TrustsDestinations, ControlPlane, subject, field) is { } error)
             return new BackendResolution(null, error);
-        var name = usesTls ? $"{endpoint}/tls" : $"{endpoint}";
+        var name = BackendId.ForHost(endpoint.Host, port, usesTls);
         var tls = usesTls ? new BackendTlsSettings(endpoint.Host, null) : null;
         return new BackendResolution(new Backend(name, UsesH2c: false, tls, []) { External = endpoint });
     }
@@ -88,7 +88,7 @@ internal sealed class BackendResolver(
 
     /// <param name="port">The referenced port, which the Service need not list.</param>
     private BackendResolution ResolveExternalName(
-        string name, ObjectKey key, BackendService service, ServicePort port, bool isEnabled, string field)
+        BackendId name, ObjectKey key, BackendService service, ServicePort port, bool isEnabled, string field)
     {
         var number = port.TargetPort?.Number is > 0 and var target ? target : port.Port;
         var endpoint = new ExternalEndpoint(ExternalNames.Normalize(service.Service.Spec.ExternalName ?? ""), number);
@@ -100,7 +100,7 @@ internal sealed class BackendResolver(
     }
 
     private static BackendResolution ResolvePort(
-        string name, ObjectKey key, BackendService service, ServicePort port, string field)
+        BackendId name, ObjectKey key, BackendService service, ServicePort port, string field)
     {
         if (service.LeadsToProxies)
         {

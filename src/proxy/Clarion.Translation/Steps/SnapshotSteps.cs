@@ -36,7 +36,7 @@ internal sealed class SnapshotSteps
         Publish(policies, policy =>
             [new SnapshotPart(new PartKey(PartKind.Policy, policy.Name), Policy: policy.Policy)]);
 
-        var usedBackends = cache.CreateIndex<string, Backend>()
+        var usedBackends = cache.CreateIndex<BackendId, Backend>()
             .From(policies, policy => ByName(policy.Backends))
             .From(gateways.Gateways, gateway => ByName(gateway.Backends))
             .From(routes, route => ByName(route.Backends))
@@ -69,7 +69,7 @@ internal sealed class SnapshotSteps
     private static IEnumerable<(string Name, PolicyPart Policy)> ByName(IEnumerable<PolicyPart> policies) =>
         policies.Select(policy => (policy.Name, policy));
 
-    private static IEnumerable<(string Name, Backend Backend)> ByName(IEnumerable<Backend> backends) =>
+    private static IEnumerable<(BackendId Name, Backend Backend)> ByName(IEnumerable<Backend> backends) =>
         backends.Where(backend => backend.Name is not null).Select(backend => (backend.Name!, backend));
 
     private static SnapshotPart CreatePart(HostPart host) =>

@@ -33,7 +33,7 @@ internal sealed class RuleDescriber(GatewayObjects objects, TranslationResult re
         var effective = GetEffectivePolicy(attached);
         var authBackends = (listener.AuthServers ?? []).Concat(http?.AuthServers ?? [])
             .Concat(effective.GetAll(policy => policy.ExternalAuth).Select(entry => entry.Value))
-            .Select(server => server.Name).OfType<string>().Distinct().ToList();
+            .Select(server => server.Name).OfType<BackendId>().Distinct().ToList();
         var policyIds = explainer.Explain(GetPath(attached))
             .Select(field => field.Policy.ToObjectId("TrafficPolicy")).Distinct().ToList();
         var action = GetAction(attached, effective);

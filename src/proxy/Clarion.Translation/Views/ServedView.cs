@@ -13,12 +13,11 @@ namespace Clarion.Translation.Views;
 /// </summary>
 /// <param name="Objects">Every object that the controller has translated.</param>
 /// <param name="Rules">One entry for each rule and each listener that serves it.</param>
-/// <param name="Backends">The backends by name, which is usually NAMESPACE/SERVICE:PORT.</param>
 /// <param name="Certificates">The certificates by the names in <see cref="ServedRule.Certificates"/>.</param>
 public sealed record ServedView(
     IReadOnlyList<ServedObject> Objects,
     IReadOnlyList<ServedRule> Rules,
-    IReadOnlyDictionary<string, ServedBackend> Backends,
+    IReadOnlyDictionary<BackendId, ServedBackend> Backends,
     IReadOnlyDictionary<string, CertificateSummary> Certificates)
 {
     /// <summary>The URL path on the gateway controller's health port.</summary>
@@ -143,7 +142,7 @@ public sealed record ServedRule(
     public bool RequestsClientCertificate { get; init; }
 
     /// <summary>The backends that must authorize each request, or null if there are none.</summary>
-    public IReadOnlyList<string>? AuthBackends { get; init; }
+    public IReadOnlyList<BackendId>? AuthBackends { get; init; }
 
     /// <summary>The TrafficPolicies that apply to the rule, or null if there are none.</summary>
     public IReadOnlyList<ObjectId>? Policies { get; init; }
@@ -178,7 +177,7 @@ public enum RuleAction
 
 /// <summary>A backend of a rule and its weight.</summary>
 /// <param name="Name">The key in <see cref="ServedView.Backends"/>, or null if the backend is invalid.</param>
-public sealed record BackendShare(string? Name, int Weight);
+public sealed record BackendShare(BackendId? Name, int Weight);
 
 /// <summary>The endpoints of a backend.</summary>
 /// <param name="ExternalHost">The DNS name that the proxies resolve instead of using endpoints, or null.</param>

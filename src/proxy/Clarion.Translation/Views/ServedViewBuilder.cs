@@ -23,7 +23,8 @@ public static class ServedViewBuilder
         return new ServedView(
             [.. DescribeObjects(objects, result)],
             [.. rules.Take(ServedView.MaxRules).Select(describer.Describe)],
-            result.Snapshot.Endpoints.ToDictionary(entry => entry.Key, entry => DescribeBackend(entry.Value)),
+            result.Snapshot.Endpoints.ToDictionary(
+                entry => BackendId.Parse(entry.Key), entry => DescribeBackend(entry.Value)),
             DescribeCertificates(result.Snapshot))
         {
             DomainCount = objects.Tenancy.Domains?.Count,

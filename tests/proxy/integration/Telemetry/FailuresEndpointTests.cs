@@ -3,6 +3,7 @@ using System.Text.Json;
 using Clarion.Api.Views;
 using Clarion.GatewayController;
 using Clarion.Hosting.Http;
+using Clarion.Primitives;
 using Clarion.Proxy.Telemetry;
 using Clarion.Testing.Clocks;
 using Clarion.Testing.Network;
@@ -27,7 +28,7 @@ public sealed class FailuresEndpointTests : IDisposable
         rig.Client.DefaultRequestHeaders.Add("build_id", "1");
         await rig.AssertFailureAsync(rig.GetAsync(), 503, "NoEndpoints");
         var endpoint = new FailuresEndpoint(
-            rig.Statistics, credentials.FullName, () => new Dictionary<string, string> { ["login"] = "Blocked." });
+            rig.Statistics, credentials.FullName, () => new Dictionary<BackendId, string> { ["login"] = "Blocked." });
         var port = FreePorts.Take(1)[0];
         using var stopSource = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
         var server = new HealthServer(() => null, () => null, rig.Logs)

@@ -107,10 +107,10 @@ internal static class RouteReport
         var isIngress = id.Kind == "Ingress";
         var includesWider = !isIngress && view.Served.View!.DomainCount is null;
         var rules = view.Served.Rules.Where(rule => owners.Contains(rule.Owner) && rule.Hosts.Any(Serves)).ToList();
-        var backends = view.Served.GetBackends(isIngress ? rules : []).Select(entry => entry.Name);
+        var services = view.Served.GetBackends(isIngress ? rules : []).Select(entry => entry.Name.Service);
         return
         [
-            .. rules.Select(rule => rule.Route).Concat(backends.Select(ServedState.GetServiceId))
+            .. rules.Select(rule => rule.Route).Concat(services)
                 .Select(item => item.Namespace).Distinct().Order(StringComparer.Ordinal),
         ];
 
@@ -241,12 +241,12 @@ internal static class RouteReport
     };
 
     /// <summary>Creates a backend's row. A DNS name has no count, because only the proxies resolve it.</summary>
-    private static Cell[] CreateBackendRow((string Name, ServedBackend Backend) entry)
+    private static Cell[] CreateBackendRow((BackendId Name, ServedBackend Backend) entry)
     {
         if (entry.Backend.ExternalHost is { } host)
             return [$"{entry.Name} ({host})", (string?)null];
 
         var count = entry.Backend.ReadyEndpoints;
-        return [entry.Name, ((Cell)count).WithTone(count == 0 ? Tone.Bad : Tone.Good)];
+        return [entry.Name.Text, ((Cell)count).WithTone(count == 0 ? Tone.Bad : Tone.Good)];
     }
 }

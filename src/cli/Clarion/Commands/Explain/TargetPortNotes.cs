@@ -21,14 +21,15 @@ internal static class TargetPortNotes
         ClusterSession session, ClusterView cluster, Site site, CancellationToken cancellationToken)
     {
         var backends = site.Served.GetBackends(site.Rules).Select(entry => entry.Name)
-            .GroupBy(ServedState.GetServiceId).Where(names => !names.Key.IsEmpty);
+            .GroupBy(name => name.Service).Where(names => !names.Key.IsEmpty);
         var notes = await Task.WhenAll(backends.Take(MaxBackends).Select(async names =>
         {
             var key = new ObjectKey(names.Key.Namespace, names.Key.Name);
             if (!(await session.Client.GetAsync(Kinds.Service, key, cancellationToken)).TryGet(out var service, out _))
                 return [];
 
-            var ports = service.Spec.Ports?.Where(port => names.Contains($"{key}:{port.Port}")).ToList();
+            var ports = service.Spec.Ports
+                ?.Where(port => names.Contains(BackendId.ForService(key.Namespace, key.Name, port.Port))).ToList();
             service = service with { Spec = service.Spec with { Ports = ports } };
             return await ReadAsync(session, cluster, service, site.Host, cancellationToken);
         }));

@@ -60,7 +60,7 @@ internal static class GatewayRoutesCommand
     };
 
     public static Cell FormatBackends(ServedRule rule) => Cell.FromList(rule.Backends.Select(
-        share => $"{share.Name ?? "invalid"}{(rule.Backends.Count > 1 ? $" ({share.Weight})" : "")}"));
+        share => $"{share.Name?.Text ?? "invalid"}{(rule.Backends.Count > 1 ? $" ({share.Weight})" : "")}"));
 
     private static SiteArgument? ParseUrl(string text) =>
         SiteArgument.Parse(text) ?? SiteArgument.Parse($"http://{text}");

@@ -263,16 +263,18 @@ internal sealed class GatewayValidator
 
     private void ListUncheckedReferences(GatewayObjects objects, TranslationResult result)
     {
-        // Backends are named NAMESPACE/NAME:PORT. The translator also looks up the Gateways' own Services.
-        var backends = result.Snapshot.Endpoints.Keys.Select(name => name.Split(':')[0]).ToHashSet();
+        // The translator also looks up the Gateways' own Services.
+        var backends = result.Snapshot.Endpoints.Keys.Select(name => BackendId.Parse(name).Service).ToHashSet();
         foreach (var (kind, key) in source.Assumed)
         {
-            var isUsed = kind == Kinds.Service.Kind ? backends.Contains($"{key}") : kind != Kinds.Namespace.Kind;
+            var isUsed = kind == Kinds.Service.Kind
+                ? backends.Contains(key.ToObjectId(kind))
+                : kind != Kinds.Namespace.Kind;
             if (isUsed && key != IngressManifests.AssumedCertificate)
                 notChecked.Add(kind, $"{key}");
         }
 
-        if (backends.Contains("default/kubernetes"))
+        if (backends.Contains(new ObjectId("Service", "default", "kubernetes")))
             notChecked.Add("Helm value gateway.allowControlPlaneBackends", "required for Service default/kubernetes");
 
         const string Consent = "Helm value gateway.allowExternalNames";

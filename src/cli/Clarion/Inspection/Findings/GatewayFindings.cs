@@ -157,12 +157,11 @@ internal static class GatewayFindings
     }
 
     /// <summary>Returns the findings of the BackendTLSPolicies that target some backends, or are meant to.</summary>
-    public static IEnumerable<Diagnostic> FindForBackends(GatewayView view, IEnumerable<string> backends) =>
+    public static IEnumerable<Diagnostic> FindForBackends(GatewayView view, IEnumerable<BackendId> backends) =>
         from policy in view.BackendTlsPolicies
         from finding in FindForBackendPolicy(view, policy)
         where finding.Code == nameof(RoutingReason.TargetNotFound)
-        where backends.Any(name => TrafficPolicyFindings.Resembles(
-            view, finding.Related, ServedState.GetServiceId(name)))
+        where backends.Any(backend => TrafficPolicyFindings.Resembles(view, finding.Related, backend.Service))
         select finding;
 
     /// <summary>Reports the backends and authorization servers of a route or Ingress without endpoints.</summary>
@@ -176,7 +175,7 @@ internal static class GatewayFindings
                 continue;
 
             // A site whose authorization server is stopped is down although its application runs.
-            var service = ServedState.GetServiceId(entry.Name);
+            var service = entry.Name.Service;
             var isStopped = !authBackends.Contains(entry)
                 && view.BackendPods?.IsScaledToZero(new ObjectKey(service.Namespace, service.Name)) == true;
             var finding = Finding.Create(

@@ -101,7 +101,7 @@ internal static class TrafficFindings
     {
         var rules = view.Served.RulesByRoute[route];
         return view.Served.GetBackends(rules).Union(view.Served.GetAuthBackends(rules)).ToList() is [var only]
-            ? ServedState.GetServiceId(only.Name)
+            ? only.Name.Service
             : default;
     }
 }

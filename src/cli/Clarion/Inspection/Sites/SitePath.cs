@@ -80,7 +80,7 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
         {
             RuleAction.Redirect => "a redirect",
             RuleAction.Respond => "a fixed response",
-            _ => string.Join(", ", rule.Backends.Select(share => share.Name ?? "an invalid backend")
+            _ => string.Join(", ", rule.Backends.Select(share => share.Name?.Text ?? "an invalid backend")
                 .DefaultIfEmpty("no backend")),
         };
         return $"{rule.Match ?? "TLS"} to {target} ({rule.Route})";
@@ -114,8 +114,8 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
     private bool HasUnresolvedAuthServer(ServedRule rule) =>
         (rule.AuthBackends ?? []).Any(view.Failures.UnresolvedBackends.ContainsKey);
 
-    private static bool IsUsed(ObjectId service, IEnumerable<(string Name, ServedBackend Backend)> backends) =>
-        backends.Any(entry => ServedState.GetServiceId(entry.Name) == service);
+    private static bool IsUsed(ObjectId service, IEnumerable<(BackendId Name, ServedBackend Backend)> backends) =>
+        backends.Any(entry => entry.Name.Service == service);
 
     /// <summary>An object can have several hosts, and a finding can concern the backend or Secret of another.</summary>
     private bool AffectsSite(Diagnostic finding)

@@ -27,7 +27,7 @@ internal sealed partial class DnsBackend : IDisposable
     /// <summary>How long after their TTL the addresses are used during a DNS outage (serve-stale, RFC 8767).</summary>
     public static readonly TimeSpan MaxStaleTime = TimeSpan.FromHours(1);
 
-    private readonly string name;
+    private readonly BackendId name;
     private readonly DnsBackends owner;
     private readonly TimeProvider time;
     private readonly ILogger logger;
@@ -38,8 +38,7 @@ internal sealed partial class DnsBackend : IDisposable
     /// <summary>The result in use, or null before the first one.</summary>
     private DnsResult? current;
 
-    /// <param name="name">The key in <see cref="RoutingSnapshot.Endpoints"/>.</param>
-    public DnsBackend(string name, ExternalEndpoint target, DnsBackends owner, TimeProvider time, ILogger logger)
+    public DnsBackend(BackendId name, ExternalEndpoint target, DnsBackends owner, TimeProvider time, ILogger logger)
     {
         this.name = name;
         this.owner = owner;
@@ -127,12 +126,12 @@ internal sealed partial class DnsBackend : IDisposable
     {
         if (failure is null)
         {
-            LogRecovered(logger, name, Target.Host);
+            LogRecovered(logger, name.Text, Target.Host);
             return;
         }
 
         var detail = FailureLog.ToPrintable(failure.Detail);
-        LogFailed(logger, name, failure.Cause, Pool.Endpoints.Length, detail);
+        LogFailed(logger, name.Text, failure.Cause, Pool.Endpoints.Length, detail);
     }
 
     [LoggerMessage(1551, LogLevel.Warning,

@@ -14,7 +14,7 @@ namespace Clarion.Proxy.Backends.Dns;
 /// </summary>
 internal sealed class DnsBackends(TimeProvider time, ILogger logger) : IDisposable
 {
-    private readonly ConcurrentDictionary<string, DnsBackend> backends = [];
+    private readonly ConcurrentDictionary<BackendId, DnsBackend> backends = [];
     private volatile HashSet<(IpAddress Address, int Port)> gatewayEndpoints = [];
     private volatile HashSet<(IpAddress Address, int Port)> apiServerEndpoints = [];
     private volatile HashSet<IpAddress> gatewayAddresses = [];
@@ -32,7 +32,7 @@ internal sealed class DnsBackends(TimeProvider time, ILogger logger) : IDisposab
     /// <summary>Returns the pool of a backend, and starts to resolve its name if the name is new.</summary>
     /// <param name="target">The backend's name and port, or null if it is not given by name or was removed.</param>
     /// <returns>The pool, or null if the target is null.</returns>
-    public EndpointPool? Update(string name, ExternalEndpoint? target)
+    public EndpointPool? Update(BackendId name, ExternalEndpoint? target)
     {
         if (backends.TryGetValue(name, out var existing) && existing.Target == target)
             return existing.Pool;
@@ -66,9 +66,9 @@ internal sealed class DnsBackends(TimeProvider time, ILogger logger) : IDisposab
     }
 
     /// <summary>Returns the cause for each backend without a usable address. Any thread can call this method.</summary>
-    public Dictionary<string, string> FindUnresolved()
+    public Dictionary<BackendId, string> FindUnresolved()
     {
-        var causes = new Dictionary<string, string>();
+        var causes = new Dictionary<BackendId, string>();
         foreach (var (name, backend) in backends)
         {
             if (backend.FirstResult.IsCompleted && backend.Failure is { } failure)

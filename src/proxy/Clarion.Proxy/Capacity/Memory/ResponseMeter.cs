@@ -10,7 +10,7 @@ namespace Clarion.Proxy.Capacity.Memory;
 /// </summary>
 /// <param name="connection">The connection to charge as well, or null if the response can outlive it.</param>
 internal sealed class ResponseMeter(
-    Quota quota, string owner, string? backend, IPAddress client, ClientConnection? connection) : IDisposable
+    Quota quota, string owner, BackendId? backend, IPAddress client, ClientConnection? connection) : IDisposable
 {
     /// <summary>The unit of the charge. <see cref="MemoryCosts.Request"/> includes the first one.</summary>
     private const int StepBytes = 8 * 1024;

@@ -118,7 +118,7 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
             : PathSteps.StartsWithSegments(path, canonical.AsSpan().TrimEnd('/'));
     }
 
-    private static IEnumerable<AuthServer> GetAuthServers(HttpRule rule, string? backendName) => rule.Backends
+    private static IEnumerable<AuthServer> GetAuthServers(HttpRule rule, BackendId? backendName) => rule.Backends
         .Where(backend => backend.Name == backendName)
         .SelectMany(backend => backend.AuthServers ?? [])
         .Concat(rule.AuthServers ?? []);

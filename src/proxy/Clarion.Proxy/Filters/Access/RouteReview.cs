@@ -51,7 +51,7 @@ internal static class RouteReview
     }
 
     private static bool IsSuccessor(
-        string oldRoute, string oldBackend, string route, IReadOnlyList<WeightedBackend> backends, bool isNewRoute)
+        string oldRoute, BackendId oldBackend, string route, IReadOnlyList<WeightedBackend> backends, bool isNewRoute)
     {
         // A rule without backends only redirects or rejects.
         if (backends.Count == 0)

@@ -89,10 +89,10 @@ internal sealed class ContentSender(Quota pages)
             Add("X-Ingress-Name", IngressNames.RemoveKind(routeName));
         }
 
-        if (exchange.Backend?.Name.Split(' ')[0].Split('/', ':') is [_, var service, var port])
+        if (exchange.Backend?.Name is { Service: { IsEmpty: false } service, ServicePort: { } port })
         {
-            Add("X-Service-Name", service);
-            Add("X-Service-Port", port);
+            Add("X-Service-Name", service.Name);
+            Add("X-Service-Port", port.ToString(CultureInfo.InvariantCulture));
         }
 
         return message;
@@ -115,11 +115,12 @@ internal sealed class ContentSender(Quota pages)
             throw new IOException("The endpoint sent a Content-Encoding that was not requested.");
     }
 
-    private static void RecordFailure(Exchange exchange, string backend, BackendEndpoint? endpoint, Failure failure) =>
+    private static void RecordFailure(
+        Exchange exchange, BackendId backend, BackendEndpoint? endpoint, Failure failure) =>
         exchange.ContentFailure =
             (endpoint?.Address, failure with { Detail = $"Page from backend {backend}: {failure.Detail}" });
 
-    private async Task FetchAndSendAsync(Exchange exchange, string owner, string backend, ResponseContent content)
+    private async Task FetchAndSendAsync(Exchange exchange, string owner, BackendId backend, ResponseContent content)
     {
         var context = exchange.Context;
         var pool = exchange.Route.Snapshot.GetEndpoints(backend);

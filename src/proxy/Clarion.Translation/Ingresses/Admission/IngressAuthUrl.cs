@@ -82,7 +82,7 @@ internal sealed class IngressAuthUrl
 
     /// <summary>Returns a server that is equal for equal URLs, to compare protections before it is resolved.</summary>
     public AuthServer CreateStandIn() =>
-        CreateServer(new WeightedBackend($"{Url.Host}:{Url.Port}", 1, []), Url.PathAndQuery, null);
+        CreateServer(new WeightedBackend(BackendId.Parse($"{Url.Host}:{Url.Port}"), 1, []), Url.PathAndQuery, null);
 
     /// <summary>Returns the server for <see cref="Backend"/>, or null if there is none.</summary>
     public AuthServer? CreateDirectServer() => Backend is { Name: not null } backend

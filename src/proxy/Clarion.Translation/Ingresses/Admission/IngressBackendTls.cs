@@ -19,15 +19,14 @@ internal static class IngressBackendTls
     /// <param name="tls">The value of <see cref="AnnotationSecrets.BackendTls"/>, or null for a canary.</param>
     public static Backend Apply(Backend backend, ObjectKey ingress, NginxBackend settings, BackendTlsSettings? tls)
     {
-        if (backend.Name is not { } name)
+        if (backend.Name is null)
             return backend;
         if (settings.Tls is null)
             return settings.UsesTls && backend.Tls is null ? AddUnverified(backend) : backend;
 
-        // Verification needs a name, and the name of a backend is NAMESPACE/SERVICE:PORT.
-        var parts = name.Split('/', ':');
+        // Verification needs a name.
         if (tls is { IsVerified: true, Hostname: "" })
-            tls = tls with { Hostname = $"{parts[1]}.{parts[0]}.svc" };
+            tls = tls with { Hostname = $"{backend.Service.Name}.{backend.Service.Namespace}.svc" };
         return backend.CreateVariant($"TLS of {ingress}", tls ?? Unverified);
     }
 }

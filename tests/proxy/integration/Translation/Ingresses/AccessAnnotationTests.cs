@@ -230,7 +230,7 @@ public sealed class AccessAnnotationTests : AnnotationTest
         var snapshot = Cluster.Translate().Snapshot;
 
         var server = Assert.Single(snapshot.Policies.Values, policy => policy.ExternalAuth is not null).ExternalAuth!;
-        Assert.Equal("login.example", snapshot.BackendTls[server.Name!].Hostname);
+        Assert.Equal("login.example", snapshot.BackendTls[server.Name!.Text].Hostname);
         Assert.Empty(Cluster.GetProblems("a/site"));
     }
 

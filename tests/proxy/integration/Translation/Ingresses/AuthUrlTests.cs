@@ -287,5 +287,5 @@ public sealed class AuthUrlTests : AnnotationTest
     /// <summary>Returns the backend of the only authorization server.</summary>
     private string FindServer() =>
         Assert.Single(Cluster.Translate().Snapshot.Policies.Values, policy => policy.ExternalAuth is not null)
-            .ExternalAuth!.Name!;
+            .ExternalAuth!.Name!.Text;
 }

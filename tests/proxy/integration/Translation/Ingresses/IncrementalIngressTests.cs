@@ -196,7 +196,7 @@ public sealed class IncrementalIngressTests : IAsyncDisposable
         var backends = rules.SelectMany(rule => rule.Backends.Append(rule.FallbackBackend)).Select(entry => entry?.Name)
             .Concat(snapshot.Policies.Values.Select(policy => policy.ExternalAuth?.Name));
         Assert.Empty(rules.SelectMany(rule => rule.Policies ?? []).Except(snapshot.Policies.Keys));
-        Assert.Empty(backends.OfType<string>().Except(snapshot.Endpoints.Keys));
+        Assert.Empty(backends.Select(backend => backend?.Text).OfType<string>().Except(snapshot.Endpoints.Keys));
     }
 
     private static List<string> DescribeHosts(RoutingSnapshot snapshot) =>

@@ -31,7 +31,7 @@ public sealed class GatewaySettingsTests
         var filter = new HttpRouteFilter(
             type, ExternalAuth: new HttpExternalAuth("HTTP", new BackendReference(name, Namespace: ns, Port: 80)));
         cluster.ModifyListeners(listener => listener with { Filters = new ListenerFilters([filter]) });
-        Assert.Equal([server], Port.Listeners[0].AuthServers!.Select(item => item.Name));
+        Assert.Equal([server], Port.Listeners[0].AuthServers!.Select(item => item.Name?.Text));
         Assert.Equal([false], Port.Listeners[0].AuthServers!.Select(item => item.HasFixedPath));
         Assert.Equal(server is not null, cluster.Translate().Snapshot.Endpoints.ContainsKey("a/auth:80"));
         Assert.Equal(reason, Status.Listeners![0].Conditions[1].Reason);

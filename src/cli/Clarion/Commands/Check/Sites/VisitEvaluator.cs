@@ -186,8 +186,8 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
     private bool IsAdmitted(SiteResponse response) =>
         response.Record is { IsAuthorized: true } record && !IsLoginServer(record.Backend);
 
-    private bool IsLoginServer(string? backend) =>
-        visit.Rule.AuthBackends?.Any(server => server.Split(' ')[0] == backend?.Split(' ')[0]) == true;
+    private bool IsLoginServer(BackendId? backend) =>
+        visit.Rule.AuthBackends?.Any(server => server.WithoutVariant == backend?.WithoutVariant) == true;
 
     private bool LacksHttps(Uri url) => url.Scheme == "https"
         && Site.Find(view, url.IdnHost)?.Rules.All(rule => rule.Protocol == ServedProtocol.Http) == true;
@@ -199,7 +199,7 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
     }
 
     private VisitProblem BlameBackend(VisitFault fault, FindingReason reason, SiteResponse response) =>
-        ServedState.GetServiceId(response.Record?.Backend ?? "") is { IsEmpty: false } service
+        response.Record?.Backend?.Service is { IsEmpty: false } service
             ? new VisitProblem(fault, reason, response, service)
             : BlameRoute(fault, reason, response);
 

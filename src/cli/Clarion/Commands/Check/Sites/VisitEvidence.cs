@@ -96,8 +96,7 @@ internal sealed class VisitEvidence(
             { Request: { Status: 400, Reason: null } or { Reason: LocalReplyReason.PodFailed } } record)
             return PodPortState.Unknown;
         if (!IPEndPoint.TryParse(record.Request.Endpoint ?? "", out var endpoint)
-            || snapshot.FindPod($"{endpoint.Address}", ServedState.GetServiceId(record.Backend ?? "").Namespace)
-                is not { } pod)
+            || snapshot.FindPod($"{endpoint.Address}", record.Backend?.Service.Namespace ?? "") is not { } pod)
             return PodPortState.Unknown;
 
         // The empty line makes an HTTP server respond to the ClientHello.

@@ -135,7 +135,7 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
 
     private static async Task<HttpResponseMessage> SendWithRetriesAsync(
         Exchange exchange,
-        string backend,
+        BackendId backend,
         ResponseMeter meter,
         Func<Upstream, BackendEndpoint, EndpointRequest> createRequest,
         CancellationToken cancellationToken)
