@@ -23,10 +23,9 @@ internal static class ProxyErrorEvents
 
     private static ObjectReference? FindTarget(string? subject, GatewayInformers informers)
     {
-        if (subject?.Split('/', ' ') is not [var ns, var name, var kind])
-            return null;
-        var key = new ObjectKey(ns, name);
-        return kind.Trim('(', ')') switch
+        var name = new QualifiedName(subject ?? "");
+        var key = new ObjectKey(name.Namespace.ToString(), name.Name.ToString());
+        return name.Kind switch
         {
             "HTTPRoute" => Find(informers.HttpRoutes, key),
             "GRPCRoute" => Find(informers.GrpcRoutes, key),
@@ -34,7 +33,7 @@ internal static class ProxyErrorEvents
             "TCPRoute" => Find(informers.TcpRoutes, key),
             "UDPRoute" => Find(informers.UdpRoutes, key),
             "Ingress" => Find(informers.Ingress.Ingresses, key),
-            "IngressClass" => Find(informers.Ingress.Classes, new ObjectKey("", name)),
+            "IngressClass" => Find(informers.Ingress.Classes, key with { Namespace = "" }),
             nameof(PartKind.Policy) => Find(informers.TrafficPolicies, key),
             _ => null,
         };

@@ -84,7 +84,7 @@ internal sealed class ProxyMonitor(
     /// A tenant's key set URL must not alert the operator. An unreadable policy counts through its users.
     /// </summary>
     private IEnumerable<Measurement<long>> MeasureStaleProxies() => health.Stale
-        .Where(proxy => proxy.Subject?.EndsWith($"({PartKind.Policy})", StringComparison.Ordinal) != true)
+        .Where(proxy => new QualifiedName(proxy.Subject ?? "").Kind is not nameof(PartKind.Policy))
         .DistinctBy(proxy => proxy.Pod)
         .Select(proxy => new Measurement<long>(
             1,

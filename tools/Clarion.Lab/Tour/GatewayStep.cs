@@ -65,9 +65,9 @@ internal static class GatewayStep
         var last = BackendId.Parse(lastNode.Name);
         HttpRule[] rules =
         [
-            new HttpRule("default/shop", [ShopHost], [new Api.Gateways.HttpRouteMatch()], [],
+            new HttpRule(RouteId.Parse("default/shop"), [ShopHost], [new Api.Gateways.HttpRouteMatch()], [],
                 [new WeightedBackend(first, 90, []), new WeightedBackend(last, 10, [])]),
-            new HttpRule("default/blog", [BlogHost], [new Api.Gateways.HttpRouteMatch()], [],
+            new HttpRule(RouteId.Parse("default/blog"), [BlogHost], [new Api.Gateways.HttpRouteMatch()], [],
                 [new WeightedBackend(last, 1, [])]),
         ];
         return new RoutingSnapshot(

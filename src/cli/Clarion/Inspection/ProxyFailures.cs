@@ -77,7 +77,8 @@ internal sealed record ProxyFailures(
             && (counts.Sum() >= threshold || reports.Exists(report => report.Outage is not null));
     }
 
-    private static string GetName(ObjectId id) => id.Kind == "Ingress" ? $"{id} (Ingress)" : $"{id}";
+    private static string GetName(ObjectId id) =>
+        id.Kind == "Ingress" ? $"{id.Kind}/{RouteId.ForIngress(id.Namespace, id.Name)}" : $"{id}";
 
     /// <summary>Reads the token, and then sends one request to each running proxy.</summary>
     /// <param name="gatewayPods">The pods of the Gateway components, or null if they could not be listed.</param>

@@ -24,7 +24,7 @@ internal sealed record ConnectionGrant(int ProxyPort, string Gateway, PortProtoc
     /// <summary>
     /// The SNI hostname (empty for TCP) and the NAMESPACE/NAME of the route, or null if the connection is not relayed.
     /// </summary>
-    public (string Host, string Route)? Stream { get; init; }
+    public (string Host, RouteId Route)? Stream { get; init; }
 
     /// <summary>The completed TLS handshake of an HTTPS connection, or null if there is none.</summary>
     public HttpsHandshake? Handshake { get; init; }

@@ -41,8 +41,7 @@ internal sealed class Quota(long capacity, Action<IPAddress, string>? onRejected
     public long Used => used.Sum;
 
     /// <summary>Returns the namespace in a NAMESPACE/NAME.</summary>
-    public static ReadOnlySpan<char> GetNamespace(string key) =>
-        key.AsSpan(0, Math.Max(0, key.IndexOf('/', StringComparison.Ordinal)));
+    public static ReadOnlySpan<char> GetNamespace(string key) => new QualifiedName(key).Namespace;
 
     /// <summary>
     /// Acquires memory for a client's work, which must leave free an eighth of the shares of its namespace, its backend

@@ -47,7 +47,7 @@ internal static class SiteChanges
         }
 
         foreach (var rule in listener.Streams ?? [])
-            yield return (rule.Route, rule);
+            yield return (rule.Route.Text, rule);
     }
 
     private static object?[] GetParts(

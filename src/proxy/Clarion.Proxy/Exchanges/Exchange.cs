@@ -126,7 +126,7 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// <summary>Whether another request was in flight on the connection when this one arrived.</summary>
     public bool SharesConnection { get; set; }
 
-    public string Owner => Rule?.Route ?? Downstream.Gateway;
+    public string Owner => Rule?.Route.Text ?? Downstream.Gateway;
 
     /// <summary>The meters for the responses of authorization servers. They stay charged until the end.</summary>
     public ResponseMeter[] AuthMeters { get; set; } = [];

@@ -17,7 +17,7 @@ internal readonly record struct RequestRoute(
     ServedSnapshot Snapshot, GatewayPort Port, RouteTable Table, GatewayListener Listener, HttpRule? Rule = null)
 {
     /// <summary>The NAMESPACE/NAME of the route or Gateway that the work of the filters counts toward.</summary>
-    public string Owner => Rule?.Route ?? Port.Gateway;
+    public string Owner => Rule?.Route.Text ?? Port.Gateway;
 
     /// <summary>Returns the policies of the port, the listener and the rule.</summary>
     public EffectivePolicy GetPolicy() => Snapshot.GetPolicy(Port, Listener, Rule?.Policies);

@@ -71,9 +71,9 @@ internal sealed class RequestMirrors(ProxyCapacity capacity, FailureLog failures
             name => !ProtocolUpgrade.IsHttp1Header(name));
         LoopDetection.AddHop(pool, exchange, message);
         message.Meter = new ResponseMeter(
-            capacity.Mirrors, exchange.Rule!.Route, mirror.Name, exchange.Client.Key, connection: null);
-        if (capacity.Mirrors.TryAcquire(exchange.Rule.Route, mirror.Name, exchange.Client.Key, bytes, out var permit))
-            _ = SendAsync(exchange.Rule, mirror, pool, upstream, message, permit);
+            capacity.Mirrors, exchange.Owner, mirror.Name, exchange.Client.Key, connection: null);
+        if (capacity.Mirrors.TryAcquire(exchange.Owner, mirror.Name, exchange.Client.Key, bytes, out var permit))
+            _ = SendAsync(exchange.Rule!, mirror, pool, upstream, message, permit);
         else
             message.Dispose();
     }

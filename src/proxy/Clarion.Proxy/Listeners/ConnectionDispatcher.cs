@@ -158,7 +158,7 @@ internal sealed class ConnectionDispatcher(
         if (!policy.AllowsClient(connection.Client.Value)
             || !AccessReview.TryGrant(connection, grant with { Stream = (serverName, rule.Route) }, getSnapshot))
             return;
-        connection.Owner = rule.Route;
+        connection.Owner = rule.Route.Text;
         using var reservation = ConnectionLimits.Create(policy, access)?.Reserve(connection.Client, headers: null);
         if (reservation?.ReachedLimit is not null)
             capacity.CountClosed("connection_limit");

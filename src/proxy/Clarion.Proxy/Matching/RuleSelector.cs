@@ -51,7 +51,8 @@ internal sealed class RuleSelector(NamespaceQueue queue)
 
     private async ValueTask<RuleSelection> SelectOnThreadPoolAsync(Exchange exchange)
     {
-        var ns = Quota.GetNamespace(exchange.MatchMeter.ExhaustingRoute ?? exchange.Route.Port.Gateway).ToString();
+        var owner = exchange.MatchMeter.ExhaustingRoute?.Text ?? exchange.Route.Port.Gateway;
+        var ns = Quota.GetNamespace(owner).ToString();
         var selection = await queue.RunAsync(
             ns, () => Task.Run(() => Select(exchange, MaxSteps)), exchange.Context.RequestAborted);
         return selection ?? new RuleSelection(exchange.Route, Failure.MatchQueueFull);

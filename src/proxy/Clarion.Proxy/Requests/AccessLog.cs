@@ -64,7 +64,7 @@ internal static class AccessLog
         WriteText(json, "client"u8, exchange.Client.Text);
         if (exchange.Rule is { } rule)
         {
-            WriteText(json, "route"u8, rule.Route);
+            WriteText(json, "route"u8, rule.Route.Text);
             json.WriteNumber("rule"u8, rule.Index);
         }
 

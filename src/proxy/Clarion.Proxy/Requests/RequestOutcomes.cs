@@ -3,7 +3,6 @@ using Clarion.Api.Views;
 using Clarion.Api.Vocabulary;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Telemetry;
-using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Requests;
@@ -47,7 +46,7 @@ internal static class RequestOutcomes
         return new RequestView(exchange.Time.GetUtcNow(), GetStatus(exchange), printable)
         {
             Route = exchange.Rule is { } rule
-                ? $"{FailureKey.GetKind(rule)}/{IngressNames.RemoveKind(rule.Route)}"
+                ? $"{FailureKey.GetKind(rule)}/{rule.Route.WithoutKind}"
                 : null,
             Reason = GetReason(exchange, failure),
             Cause = failure?.Cause,

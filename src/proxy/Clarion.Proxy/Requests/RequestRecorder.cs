@@ -17,7 +17,8 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
 
     public void Record(Exchange exchange)
     {
-        statistics.RecordRequest(exchange.Rule?.Route ?? "", exchange.Context.Response.StatusCode, exchange.Elapsed);
+        statistics.RecordRequest(
+            exchange.Rule?.Route.Text ?? "", exchange.Context.Response.StatusCode, exchange.Elapsed);
         RecordFailures(exchange);
         var failure = RequestOutcomes.FindFailure(exchange);
         if (exchange.IsRouted)
@@ -58,7 +59,7 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
         {
             if (exchange.Headers[name].Count > 0 || HeaderNamePolicies.Accepts(route.Port, route.Listener, name.Text))
                 continue;
-            var key = new FailureKey(FailureKey.GetKind(rule), rule.Route, Reason: "", Cause: "");
+            var key = new FailureKey(FailureKey.GetKind(rule), rule.Route.Text, Reason: "", Cause: "");
             var shortName = name.Text[..Math.Min(name.Text.Length, MaxHeaderNameLength)];
             statistics.DroppedHeaders.Record(NullLogger.Instance, key, endpoint: null, shortName);
             return;
@@ -84,7 +85,7 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
         if (exchange.Rule is { } rule)
         {
             routes.RecordSuccess(key);
-            key = new SiteRoute(FailureKey.GetKind(rule), rule.Route, site);
+            key = new SiteRoute(FailureKey.GetKind(rule), rule.Route.Text, site);
         }
 
         if (failure is not null)

@@ -44,7 +44,7 @@ internal static class RequestSpans
             .SetTag("url.path", Truncate(exchange.RoutableRequest.NormalizedPath))
             .SetTag("client.address", exchange.Client.Text)
             .SetTag("http.response.status_code", status)
-            .SetTag("clarion.route", exchange.Rule?.Route)
+            .SetTag("clarion.route", exchange.Rule?.Route.Text)
             .SetTag("clarion.rule", exchange.Rule?.Index)
             .SetTag("clarion.pod", exchange.EndpointAddress)
             .SetTag("clarion.reason", exchange.Reason)

@@ -202,7 +202,7 @@ internal sealed class DatagramProxy : IAsyncDisposable
         if (existing is not null)
             Close(existing);
         var key = new ClientAddress(source).Key;
-        if (!TryAdmit(rule.Route, backend, key, out var permit))
+        if (!TryAdmit(rule.Route.Text, backend, key, out var permit))
             return null;
         var client = new SocketAddress(sender.Family, sender.Size);
         sender.Buffer.Span[..sender.Size].CopyTo(client.Buffer.Span);
@@ -246,9 +246,9 @@ internal sealed class DatagramProxy : IAsyncDisposable
     }
 
     /// <param name="endpoint">The address of the endpoint, or null if none was selected.</param>
-    private void Report(string route, string? endpoint, Failure failure)
+    private void Report(RouteId route, string? endpoint, Failure failure)
     {
-        var key = new FailureKey("UDPRoute", route, "", failure.Cause);
+        var key = new FailureKey("UDPRoute", route.Text, "", failure.Cause);
         statistics.Failures.Record(logger, key, endpoint, failure.Detail);
     }
 
@@ -288,7 +288,7 @@ internal sealed class DatagramProxy : IAsyncDisposable
     /// <summary>A spoofed client never becomes established, because the attacker receives no replies.</summary>
     private Holder ToHolder(DatagramSession session) => new Holder(
         new ClientAddress(session.Source).Key,
-        session.Route,
+        session.Route.Text,
         session.IsEstablished ? HolderState.Established : HolderState.WaitingForClient,
         Size: 1,
         session.IdleTime,

@@ -67,7 +67,7 @@ internal sealed partial class DatagramSession : IDisposable
     public required string Gateway { get; init; }
 
     /// <summary>The NAMESPACE/NAME of the route that created the session.</summary>
-    public required string Route { get; init; }
+    public required RouteId Route { get; init; }
 
     public required Action OnClosed { get; init; }
 
@@ -131,7 +131,7 @@ internal sealed partial class DatagramSession : IDisposable
         catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
         {
             // The endpoint is not at fault, and the error affects only this datagram.
-            LogReplyFailed(logger, exception, Route, Source);
+            LogReplyFailed(logger, exception, Route.Text, Source);
         }
     }
 

@@ -39,7 +39,7 @@ internal sealed class StreamProxy(ProxyCapacity capacity, RequestStatistics stat
         }
 
         // Admission follows the handshake, so that a stalled client holds only what can be evicted.
-        using var permit = TryAdmit(client, rule.Route, backend);
+        using var permit = TryAdmit(client, rule.Route.Text, backend);
         if (permit is null)
             return;
         client.RelayRoute = new RelayRoute(snapshot.FindPort(port.ProxyPort)!.Value.Table, rule, backend);
@@ -59,7 +59,7 @@ internal sealed class StreamProxy(ProxyCapacity capacity, RequestStatistics stat
             {
                 var (socket, upstreamStream) = await upstream.ConnectAsync(
                     endpoint, null, isLastResort, CancellationToken.None, settings?.ConnectTimeout);
-                statistics.FailingRoutes.RecordSuccess(new SiteRoute(GetKind(port, rule), rule.Route));
+                statistics.FailingRoutes.RecordSuccess(new SiteRoute(GetKind(port, rule), rule.Route.Text));
                 statistics.Sites.FindStreamRoute(rule.Route)?.Record(statistics.Time.GetTimestamp());
                 if (await RelayAsync(client.Socket, endpoint, socket, upstreamStream) is { } failure)
                     LogFailure(port, rule, endpoint, failure);
@@ -96,11 +96,11 @@ internal sealed class StreamProxy(ProxyCapacity capacity, RequestStatistics stat
     }
 
     private static FailureKey CreateKey(GatewayPort port, StreamRule rule, Failure failure) =>
-        new FailureKey(GetKind(port, rule), rule.Route, "", failure.Cause);
+        new FailureKey(GetKind(port, rule), rule.Route.Text, "", failure.Cause);
 
     private static string GetKind(GatewayPort port, StreamRule rule)
     {
-        if (IngressNames.IsIngress(rule.Route))
+        if (rule.Route.IsIngress)
             return IngressNames.Kind;
         return port.Protocol == PortProtocol.Tcp ? "TCPRoute" : "TLSRoute";
     }
@@ -149,7 +149,7 @@ internal sealed class StreamProxy(ProxyCapacity capacity, RequestStatistics stat
     /// <summary>Reports a connection that reached no endpoint.</summary>
     private void Report(GatewayPort port, StreamRule rule, BackendEndpoint? endpoint, Failure failure)
     {
-        statistics.FailingRoutes.RecordFailure(new SiteRoute(GetKind(port, rule), rule.Route), failure);
+        statistics.FailingRoutes.RecordFailure(new SiteRoute(GetKind(port, rule), rule.Route.Text), failure);
         LogFailure(port, rule, endpoint, failure);
     }
 

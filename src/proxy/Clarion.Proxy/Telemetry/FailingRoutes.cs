@@ -157,7 +157,7 @@ internal sealed class FailingRoutes(TimeProvider time)
     private OutageView DescribeOutage(History history) => new(
         history.Site, history.LastFailureTime, (long)time.GetElapsedTime(history.OutageStartedAt).TotalMilliseconds);
 
-    private static string GetNamespace(string name) => name.Split('/')[0];
+    private static string GetNamespace(string name) => new QualifiedName(name).Namespace.ToString();
 
     private bool IsExpired(long timestamp) => time.GetElapsedTime(timestamp) >= Lifetime;
 

@@ -71,7 +71,7 @@ internal sealed partial class FailureLog(TimeProvider time)
         }
 
         // The route name of an Ingress ends with its kind, which the message already contains.
-        var name = key.Kind == IngressNames.Kind ? key.Name.Split(' ')[0] : key.Name;
+        var name = key.Kind == IngressNames.Kind ? new QualifiedName(key.Name).WithoutKind.ToString() : key.Name;
         LogFailure(logger, key.Kind, name, key.Cause, endpoint ?? "none", count, printableDetail);
     }
 
@@ -184,11 +184,11 @@ internal sealed partial class FailureLog(TimeProvider time)
 internal readonly record struct FailureKey(string Kind, string Name, string Reason, string Cause)
 {
     public static FailureKey Create(HttpRule rule, string reason, Failure failure) =>
-        new FailureKey(GetKind(rule), rule.Route, reason, failure.Cause);
+        new FailureKey(GetKind(rule), rule.Route.Text, reason, failure.Cause);
 
     public static string GetKind(HttpRule rule)
     {
-        if (IngressNames.IsIngress(rule.Route))
+        if (rule.Route.IsIngress)
             return IngressNames.Kind;
         return rule.IsGrpc ? "GRPCRoute" : "HTTPRoute";
     }

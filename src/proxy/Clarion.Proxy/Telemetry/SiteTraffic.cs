@@ -23,7 +23,7 @@ internal sealed class SiteTraffic
     public SiteFigures? Find(string site) => sites.GetValueOrDefault(site);
 
     /// <summary>Returns the last connection of a stream route to an endpoint, or null if it is not tracked.</summary>
-    public LastSuccess? FindStreamRoute(string route) => streamRoutes.GetValueOrDefault(route);
+    public LastSuccess? FindStreamRoute(RouteId route) => streamRoutes.GetValueOrDefault(route.Text);
 
     /// <summary>Ends the current interval, and starts one for the sites of the given ports.</summary>
     public void Sample(IReadOnlyList<GatewayPort> ports)
@@ -44,7 +44,7 @@ internal sealed class SiteTraffic
         sites = names.OrderByDescending(sites.ContainsKey).Take(MaxSites)
             .ToFrozenDictionary(name => name, name => sites.GetValueOrDefault(name) ?? new SiteFigures());
         streamRoutes = ports.SelectMany(port => port.AllListeners).SelectMany(listener => listener.Streams ?? [])
-            .Select(rule => rule.Route).Distinct().OrderByDescending(streamRoutes.ContainsKey).Take(MaxSites)
+            .Select(rule => rule.Route.Text).Distinct().OrderByDescending(streamRoutes.ContainsKey).Take(MaxSites)
             .ToFrozenDictionary(name => name, name => streamRoutes.GetValueOrDefault(name) ?? new LastSuccess());
     }
 

@@ -52,7 +52,7 @@ internal static class PartErrors
         foreach (var listener in new[] { part.Host?.Listener, part.Host?.TlsListener }.OfType<GatewayListener>())
         {
             foreach (var rule in listener.Rules)
-                yield return ([part.Host!.Gateway, rule.Route], GetNames(listener).Concat(GetNames(rule)));
+                yield return ([part.Host!.Gateway, rule.Route.Text], GetNames(listener).Concat(GetNames(rule)));
         }
     }
 

@@ -55,7 +55,9 @@ public sealed record ProxyReport(
         };
     }
 
-    private static string GetNamespace(ProxyError error) => error.Subject.Split('/')[0];
+    /// <summary>A subject without a namespace, such as a server that a URL names, forms a separate group.</summary>
+    private static string GetNamespace(ProxyError error) =>
+        new QualifiedName(error.Subject).Namespace is { IsEmpty: false } ns ? ns.ToString() : error.Subject;
 
     private static string Truncate(string text) =>
         text.Length > MaxErrorLength ? $"{text[..(MaxErrorLength - 3)]}..." : text;
@@ -67,7 +69,7 @@ public sealed record ProxyReport(
 public sealed record ProxyError(string Subject, string Message)
 {
     /// <summary>Returns the subject for an error in a part that other parts refer to, such as a policy.</summary>
-    public static string GetSubject(PartKey key) => $"{key.Name} ({key.Kind})";
+    public static string GetSubject(PartKey key) => QualifiedName.AddKind(key.Name, key.Kind.ToString());
 }
 
 /// <summary>The latest report of a proxy.</summary>

@@ -215,7 +215,7 @@ public sealed class SnapshotAssembler
             foreach (var rules in rulesByRoute)
             {
                 // Routes of different kinds can have the same name.
-                var route = rules[0].Rule.Route;
+                var route = rules[0].Rule.Route.Text;
                 routes[route] = routes[route] is { } others ? [.. others, .. rules] : rules;
                 list = null;
             }
@@ -223,7 +223,7 @@ public sealed class SnapshotAssembler
 
         public void Remove(string part, IReadOnlyList<T> rules)
         {
-            foreach (var route in rules.Select(rule => rule.Route).Distinct())
+            foreach (var route in rules.Select(rule => rule.Route.Text).Distinct())
             {
                 var others = Array.FindAll(routes[route]!, ranked => ranked.Part != part);
                 routes[route] = others.Length > 0 ? others : null;

@@ -23,7 +23,7 @@ internal readonly record struct MatchContext(
         && !(SkipsGrpcRules && rule.IsGrpc) && !(SkipsScopedRules && rule.IsScoped);
 
     /// <summary>Returns whether a route gets a path if no rule <see cref="HttpRule.IsScoped"/>.</summary>
-    public bool IsInScope(string route, ReadOnlySpan<char> path) =>
+    public bool IsInScope(RouteId route, ReadOnlySpan<char> path) =>
         (this with { SkipsScopedRules = true }).Search(path).Match?.Rule.Route == route;
 
     /// <summary>Searches the tables from the most specific hostname to the least specific.</summary>

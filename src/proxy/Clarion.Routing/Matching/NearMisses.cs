@@ -36,7 +36,7 @@ internal sealed class NearMisses
         // Policies change without the table, so this only skips the rules that require no more than any other rule of
         // their listener. An Ingress can override what another Ingress inherits.
         static bool CanDiffer(HttpRule rule) => rule.Policies is not null || rule.Backends.Count == 0
-            || rule.HasAuthFilter() || IngressNames.IsIngress(rule.Route);
+            || rule.HasAuthFilter() || rule.Route.IsIngress;
     }
 
     /// <summary>Returns whether a request is a near miss. The result is true if the meter is exhausted.</summary>

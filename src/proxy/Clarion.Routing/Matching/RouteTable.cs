@@ -50,16 +50,16 @@ public sealed class RouteTable
     public GatewayListener? FindListener(ReadOnlySpan<char> host) => FindListenerTable(host)?.Listener;
 
     /// <summary>Returns the rules that a route has on the listener for a host.</summary>
-    /// <param name="route">The NAMESPACE/NAME of the route. An HTTPRoute and a GRPCRoute can share it.</param>
-    public IEnumerable<HttpRule> FindRouteRules(ReadOnlySpan<char> host, string route) =>
+    /// <param name="route">The ID, which an HTTPRoute and a GRPCRoute can share.</param>
+    public IEnumerable<HttpRule> FindRouteRules(ReadOnlySpan<char> host, RouteId route) =>
         FindRouteListener(host, route)?.Rules.FindByRoute(route) ?? [];
 
     /// <summary>
     /// Returns the rule that applies to an open TLS, TCP or UDP connection: the rule of its route, or the rule that now
     /// serves its host if the route was removed. Returns null if there is neither.
     /// </summary>
-    /// <param name="route">The NAMESPACE/NAME of the route that accepted the connection.</param>
-    public StreamRule? FindRouteStream(ReadOnlySpan<char> host, string route) =>
+    /// <param name="route">The route that accepted the connection.</param>
+    public StreamRule? FindRouteStream(ReadOnlySpan<char> host, RouteId route) =>
         FindRouteListener(host, route)?.StreamRules.FindByRoute(route).FirstOrDefault() ?? FindStream(host);
 
     /// <summary>Finds the rule for a request, without checking whether the request can be forwarded.</summary>
@@ -225,14 +225,14 @@ public sealed class RouteTable
         var position = -1;
         while (listeners.FindNext(host, ref position, meter) is { } table)
         {
-            if (tenants.Admits(table.Listener.Name))
+            if (tenants.Admits(table.Listener))
                 return table;
         }
 
         return null;
     }
 
-    private ListenerTable? FindRouteListener(ReadOnlySpan<char> host, string route) =>
+    private ListenerTable? FindRouteListener(ReadOnlySpan<char> host, RouteId route) =>
         new TenantFilter(port, host).Admits(route) ? FindListenerTable(host) : null;
 
     private bool MayServe(ListenerTable ingressHost, ReadOnlySpan<char> host) =>

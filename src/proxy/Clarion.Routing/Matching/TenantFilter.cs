@@ -10,26 +10,24 @@ internal readonly struct TenantFilter(GatewayPort port, ReadOnlySpan<char> host)
 {
     // The rules of an Ingress host are merged, so the route table admits or skips their listener as a whole.
     private readonly IReadOnlyList<string>? namespaces = port.Hosts is null ? port.Tenancy?.FindNamespaces(host) : null;
-    private readonly string gateway = port.Gateway;
+    private readonly QualifiedName gateway = new(port.Gateway);
 
-    /// <param name="name">
-    /// The name of a route or listener. It starts with NAMESPACE/, except for the Gateway's own listeners.
-    /// </param>
-    public bool Admits(string name)
+    public bool Admits(RouteId route) => namespaces is null || Admits(route.Namespace, namespaces);
+
+    /// <param name="listener">A listener, whose name has a namespace only if it belongs to a ListenerSet.</param>
+    public bool Admits(GatewayListener listener) =>
+        namespaces is null || Admits(new QualifiedName(listener.Name).Namespace, namespaces);
+
+    private bool Admits(ReadOnlySpan<char> ns, IReadOnlyList<string> assigned)
     {
-        if (namespaces is null)
+        if (ns.IsEmpty || ns.SequenceEqual(gateway.Namespace))
             return true;
-        var ns = GetNamespace(name);
-        if (ns.IsEmpty || ns.SequenceEqual(GetNamespace(gateway)))
-            return true;
-        for (var i = 0; i < namespaces.Count; i++)
+        for (var i = 0; i < assigned.Count; i++)
         {
-            if (ns.SequenceEqual(namespaces[i]))
+            if (ns.SequenceEqual(assigned[i]))
                 return true;
         }
 
         return false;
     }
-
-    private static ReadOnlySpan<char> GetNamespace(ReadOnlySpan<char> name) => name[..Math.Max(name.IndexOf('/'), 0)];
 }

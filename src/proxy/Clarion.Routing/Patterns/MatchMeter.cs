@@ -16,8 +16,8 @@ public sealed class MatchMeter(long steps)
     /// <summary>Whether matching stopped early. Its result is then meaningless and must not be used.</summary>
     public bool IsExhausted => RemainingSteps < 0;
 
-    /// <summary>The NAMESPACE/NAME of the route whose match exceeded the limit, or null.</summary>
-    public string? ExhaustingRoute { get; internal set; }
+    /// <summary>The route whose match exceeded the limit, or null.</summary>
+    public RouteId? ExhaustingRoute { get; internal set; }
 
     /// <summary>Prepares the meter for another request.</summary>
     public void Reset(long newSteps)

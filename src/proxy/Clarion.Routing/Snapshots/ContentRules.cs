@@ -10,7 +10,7 @@ public sealed record RegexRewriteRule(string Pattern, string Replacement);
 
 /// <summary>The <c>rewrite</c> and <c>return</c> directives of one snippet, in the order in which they run.</summary>
 /// <param name="Route">The route to whose requests the block applies, or null for all requests.</param>
-public sealed record RewriteBlock(IReadOnlyList<RewriteStep> Steps, string? Route = null);
+public sealed record RewriteBlock(IReadOnlyList<RewriteStep> Steps, RouteId? Route = null);
 
 /// <summary>A step of a <see cref="RewriteBlock"/>, which has no effect unless its pattern matches.</summary>
 /// <param name="IsLast">Whether the remaining steps of the block are skipped.</param>

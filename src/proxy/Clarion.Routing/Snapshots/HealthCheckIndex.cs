@@ -178,8 +178,7 @@ public sealed class HealthCheckIndex
     /// <param name="Port">The port without its hosts, so that an entry does not keep old hosts in memory.</param>
     private sealed record PortHosts(GatewayPort Port, TrieDictionary<GatewayListener> Hosts, HealthCheckRule? Check);
 
-    /// <param name="Route">The NAMESPACE/NAME of a route on the listener.</param>
-    private readonly record struct RouteKey(ListenerId Listener, string Route);
+    private readonly record struct RouteKey(ListenerId Listener, RouteId Route);
 
     /// <param name="Policies">The policies that the route's rules refer to, with or without a health check.</param>
     private sealed record RouteEntry(string[] Policies, HealthCheckTarget[] Targets);
@@ -192,7 +191,7 @@ public sealed class HealthCheckIndex
         RuleList<HttpRule> Rules,
         RuleList<StreamRule> Streams)
     {
-        public IEnumerable<string> Routes => Rules.FindChangedRoutes(RuleList<HttpRule>.Empty)
+        public IEnumerable<RouteId> Routes => Rules.FindChangedRoutes(RuleList<HttpRule>.Empty)
             .Concat(Streams.FindChangedRoutes(RuleList<StreamRule>.Empty));
     }
 }

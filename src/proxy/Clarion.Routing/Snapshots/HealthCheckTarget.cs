@@ -18,17 +18,16 @@ public sealed record HealthCheckTarget(
     /// <summary>The number of targets that a proxy checks for one namespace. Further checks do not run.</summary>
     public const int MaxPerNamespace = 250;
 
-    /// <param name="route">The NAMESPACE/NAME of the route.</param>
     /// <param name="backend">A backend that has a name.</param>
     public static HealthCheckTarget Create(
-        GatewayPort port, GatewayListener listener, string route, WeightedBackend backend, HealthCheckRule rule)
+        GatewayPort port, GatewayListener listener, RouteId route, WeightedBackend backend, HealthCheckRule rule)
     {
         ArgumentNullException.ThrowIfNull(port);
         ArgumentNullException.ThrowIfNull(listener);
         ArgumentNullException.ThrowIfNull(route);
         ArgumentNullException.ThrowIfNull(backend);
         return new HealthCheckTarget(
-            route.Split('/')[0], backend.Name!, rule, backend.UsesHttp2, port.BackendClientCertificate,
+            route.Namespace.ToString(), backend.Name!, rule, backend.UsesHttp2, port.BackendClientCertificate,
             listener.IsPassthrough);
     }
 }

@@ -26,21 +26,9 @@ public static class IngressNames
     /// <summary>The key of the policy that responds with 404 after the access controls and redirects.</summary>
     internal const string NotFoundPolicy = "(Ingress)/not-found";
 
-    private const string Suffix = " (Ingress)";
+    /// <summary>Returns the route of an Ingress's rules, whose text also starts the keys of its policies.</summary>
+    public static RouteId GetName(ObjectKey ingress) => RouteId.ForIngress(ingress.Namespace, ingress.Name);
 
-    /// <summary>
-    /// Returns NAMESPACE/NAME (Ingress). It names the rules of an Ingress in logs and metrics, and is the key of an
-    /// Ingress's policy and of a Secret's certificate.
-    /// </summary>
-    public static string GetName(ObjectKey key) => $"{key}{Suffix}";
-
-    /// <summary>Returns whether the route name of a rule belongs to an Ingress.</summary>
-    public static bool IsIngress(string route) => route.EndsWith(Suffix, StringComparison.Ordinal);
-
-    /// <summary>Returns the name of an Ingress or route, given the route name of its rule.</summary>
-    public static string RemoveKind(string route)
-    {
-        ArgumentNullException.ThrowIfNull(route);
-        return IsIngress(route) ? route[..^Suffix.Length] : route;
-    }
+    /// <summary>Returns the key of a Secret's certificate, which is NAMESPACE/NAME (Ingress).</summary>
+    public static string GetCertificateKey(ObjectKey secret) => QualifiedName.AddKind(secret.ToString(), Kind);
 }

@@ -151,7 +151,7 @@ public sealed class Protection : IEquatable<Protection>
     {
         var values = rule.Backends.Select(backend => CreateForServers(backend.AuthServers)).Distinct().ToList();
         return values.Count > 1
-            ? CreateIdentity("external authorization for some backends", rule.Route, $"{rule.IsGrpc} {rule.Index}")
+            ? CreateIdentity("external authorization for some backends", rule.Route.Text, $"{rule.IsGrpc} {rule.Index}")
             : Combine(values);
     }
 

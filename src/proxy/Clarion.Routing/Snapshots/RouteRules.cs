@@ -4,23 +4,21 @@ using Clarion.Api.Gateways;
 namespace Clarion.Routing.Snapshots;
 
 /// <summary>The rule of a TLSRoute, TCPRoute or UDPRoute. All listeners of the route share it.</summary>
-/// <param name="Route">The NAMESPACE/NAME of the route.</param>
 /// <param name="Hostnames">The SNI hostnames that the rule matches.</param>
 public sealed record StreamRule(
-    string Route, IReadOnlyList<string> Hostnames, IReadOnlyList<WeightedBackend> Backends) : IRouteRule
+    RouteId Route, IReadOnlyList<string> Hostnames, IReadOnlyList<WeightedBackend> Backends) : IRouteRule
 {
     /// <summary>The policies of the route and the rule, in the format of <see cref="GatewayPort.Policies"/>.</summary>
     public IReadOnlyList<string>? Policies { get; init; }
 }
 
 /// <summary>A rule of an HTTPRoute or GRPCRoute. All listeners of the route share it.</summary>
-/// <param name="Route">The NAMESPACE/NAME of the route.</param>
 /// <param name="Hostnames">
 /// The hostnames of the route, in the format of <see cref="GatewayListener.Hostname"/>.
 /// </param>
 /// <param name="Matches">The rule applies if any of these matches.</param>
 public sealed record HttpRule(
-    string Route,
+    RouteId Route,
     IReadOnlyList<string> Hostnames,
     IReadOnlyList<HttpRouteMatch> Matches,
     IReadOnlyList<HttpRouteFilter> Filters,

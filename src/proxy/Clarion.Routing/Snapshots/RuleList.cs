@@ -7,7 +7,7 @@ namespace Clarion.Routing.Snapshots;
 /// The rules of one listener, oldest route first. They are stored by route, so that changing a route and finding that
 /// change do not visit the other routes. The ordered list is created on first use, and a proxy never needs it.
 /// </summary>
-/// <param name="routes">The rules by the NAMESPACE/NAME of their route.</param>
+/// <param name="routes">The rules by the <see cref="RouteId.Text"/> of their route.</param>
 internal sealed class RuleList<T>(TrieDictionary<RankedRule<T>[]> routes) : IReadOnlyList<T>
     where T : IRouteRule
 {
@@ -23,27 +23,29 @@ internal sealed class RuleList<T>(TrieDictionary<RankedRule<T>[]> routes) : IRea
 
     /// <summary>Indexes an ordered list, unless it is already indexed.</summary>
     public static RuleList<T> Create(IReadOnlyList<T> rules) => rules as RuleList<T> ?? new RuleList<T>(
-        Empty.Routes.Update(Rank(rules, null, "").Select(route => (route[0].Rule.Route, (RankedRule<T>[]?)route))));
+        Empty.Routes.Update(
+            Rank(rules, null, "").Select(route => (route[0].Rule.Route.Text, (RankedRule<T>[]?)route))));
 
     /// <summary>Ranks the rules of a snapshot part, and groups them by route.</summary>
     public static RankedRule<T>[][] Rank(IReadOnlyList<T> rules, DateTimeOffset? createdAt, string part) =>
     [
         .. rules.Select((rule, position) => new RankedRule<T>(rule, createdAt, part, position))
-            .GroupBy(ranked => ranked.Rule.Route, StringComparer.Ordinal).Select(route => route.ToArray()),
+            .GroupBy(ranked => ranked.Rule.Route).Select(route => route.ToArray()),
     ];
 
-    /// <summary>Returns the rules of all routes with the given NAMESPACE/NAME, which can differ in kind.</summary>
-    public IEnumerable<T> FindByRoute(string route) => GetRanked(route).Select(ranked => ranked.Rule);
+    /// <summary>Returns the rules of all routes with the given ID, which can differ in kind.</summary>
+    public IEnumerable<T> FindByRoute(RouteId route) => GetRanked(route).Select(ranked => ranked.Rule);
 
-    /// <summary>Returns the NAMESPACE/NAME of each route that was added, changed or removed.</summary>
-    public IEnumerable<string> FindChangedRoutes(RuleList<T> previous) => routes.FindChangedKeys(previous.Routes);
+    /// <summary>Returns each route that was added, changed or removed.</summary>
+    public IEnumerable<RouteId> FindChangedRoutes(RuleList<T> previous) =>
+        routes.FindChangedKeys(previous.Routes).Select(RouteId.Parse);
 
     /// <summary>Returns each hostname that a changed route has or had, with all its rules in order.</summary>
     /// <param name="isServed">Returns whether a hostname can receive traffic. The others are skipped.</param>
     /// <param name="getPreviousRules">Returns the rules of a hostname in the previous list, or null.</param>
     public IEnumerable<(string Hostname, T[] Rules)> FindChangedHostnames(
         RuleList<T> previous, Func<string, bool> isServed, Func<string, T[]?> getPreviousRules) =>
-        from route in routes.FindChangedKeys(previous.Routes)
+        from route in FindChangedRoutes(previous)
         from hostname in FindByRoute(route).Concat(previous.FindByRoute(route))
             .SelectMany(rule => rule.Hostnames).Distinct().Where(isServed)
         group route by hostname into changedRoutes
@@ -62,7 +64,7 @@ internal sealed class RuleList<T>(TrieDictionary<RankedRule<T>[]> routes) : IRea
             .ThenBy(ranked => ranked.Position).Select(ranked => ranked.Rule),
     ];
 
-    private RankedRule<T>[] GetRanked(string route) => routes.Find(route) ?? [];
+    private RankedRule<T>[] GetRanked(RouteId route) => routes.Find(route.Text) ?? [];
 }
 
 /// <summary>A rule with the values that determine its position in a <see cref="RuleList{T}"/>.</summary>
@@ -74,8 +76,7 @@ internal sealed record RankedRule<T>(T Rule, DateTimeOffset? CreatedAt, string P
 /// <summary>The properties that <see cref="HttpRule"/> and <see cref="StreamRule"/> have in common.</summary>
 public interface IRouteRule
 {
-    /// <summary>The NAMESPACE/NAME of the route.</summary>
-    string Route { get; }
+    RouteId Route { get; }
 
     IReadOnlyList<string> Hostnames { get; }
 

@@ -36,13 +36,16 @@ internal static class RouteGuard
     private static bool IsNeeded(HttpRouteRule rule, TargetPolicies policies) =>
         !policies.GetProtection(rule.Name).IsOpen || HasAccessFilter(rule);
 
+    private static RouteId GetId(IRoute route) =>
+        RouteId.ForRoute(route.Metadata.Key.Namespace, route.Metadata.Key.Name);
+
     private static IReadOnlyList<HttpRule> CreateHttpRules(IRoute route, TargetPolicies policies) =>
     [
         .. from rule in route.GetHttpRules().Index()
            where IsNeeded(rule.Item, policies)
            let matches = rule.Item.Matches.DefaultIfEmpty(new HttpRouteMatch())
                .Where(match => RuleValidator.Validate(match) is null).Select(Simplify)
-           select new HttpRule(route.Metadata.Key.ToString(), [], [.. matches], [], [])
+           select new HttpRule(GetId(route), [], [.. matches], [], [])
            {
                IsGrpc = route is GrpcRoute,
                Index = rule.Index,
@@ -51,7 +54,7 @@ internal static class RouteGuard
 
     private static IReadOnlyList<StreamRule> CreateStreamRules(IRoute route, TargetPolicies policies) =>
         route is StreamRoute && policies.All.Any(entry => !entry.Protection.IsOpen)
-            ? [new StreamRule(route.Metadata.Key.ToString(), [], [])]
+            ? [new StreamRule(GetId(route), [], [])]
             : [];
 
     /// <summary>Returns whether a guard keeps an expression as it is.</summary>

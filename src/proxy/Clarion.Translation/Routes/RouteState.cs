@@ -65,7 +65,7 @@ internal sealed class RouteState
     public RoutePart? Part { get; }
 
     /// <summary>The key of <see cref="Part"/> in the snapshot.</summary>
-    public PartKey PartKey => new(PartKind.Route, $"{Id.Key} ({Id.Kind})");
+    public PartKey PartKey => new(PartKind.Route, QualifiedName.AddKind(Id.Key.ToString(), Id.Kind));
 
     /// <summary>The TrafficPolicies that the rules refer to.</summary>
     public IEnumerable<PolicyPart> PolicyParts

@@ -19,7 +19,7 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
     private readonly List<Diagnostic> ruleErrors = [];
     private readonly List<Backend> resolved = [];
 
-    private string RouteName { get; } = route.Metadata.Key.ToString();
+    private RouteId Id { get; } = RouteId.ForRoute(route.Metadata.Key.Namespace, route.Metadata.Key.Name);
 
     private bool IsGrpc => kind == "GRPCRoute";
 
@@ -64,7 +64,7 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
                 var hasOwnControl = HasExternalAuthFilter(rule)
                     || trafficPolicies.GetForSection(rule.Name).Any(binding => !binding.Protection.IsOpen);
                 hasUnsupportedAuthMatch |= matches.Count < rule.Matches.Count && hasOwnControl;
-                translated.Add(new HttpRule(RouteName, [], matches, [], []) { IsGrpc = IsGrpc, Index = index });
+                translated.Add(new HttpRule(Id, [], matches, [], []) { IsGrpc = IsGrpc, Index = index });
             }
         }
 
@@ -75,7 +75,7 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
     }
 
     private HttpRule ReadRule(HttpRouteRule rule, SessionRule? session) => new(
-        RouteName, [], rule.Matches, rule.Filters, ReadBackends(rule.BackendRefs, session is not null))
+        Id, [], rule.Matches, rule.Filters, ReadBackends(rule.BackendRefs, session is not null))
     {
         IsGrpc = IsGrpc,
         Policies = PolicyBinding.GetNames(trafficPolicies.GetEffective(rule.Name)),
@@ -99,7 +99,7 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
         IReadOnlyList<StreamRule> streams =
         [
             .. rules.Take(1).Select(rule => new StreamRule(
-                RouteName, [], ruleErrors.Count == 0 ? ReadBackends(rule.BackendRefs ?? []) : [])
+                Id, [], ruleErrors.Count == 0 ? ReadBackends(rule.BackendRefs ?? []) : [])
             {
                 Policies = PolicyBinding.GetNames(trafficPolicies.GetEffective(rule.Name)),
             }),

@@ -48,7 +48,7 @@ internal sealed class SnapshotSteps
             .From(gateways.Gateways, gateway => gateway.Certificates.Select(entry => (entry.Name, entry.Source)))
             .From(ingresses.Classes, state => state.DefaultCertificate is { } own ? [(state.Gateway, own.Source)] : [])
             .From(ingresses.Ingresses, ingress =>
-                ingress.Certificates.Select(entry => (IngressNames.GetName(entry.Key), entry.Value.Source)));
+                ingress.Certificates.Select(entry => (IngressNames.GetCertificateKey(entry.Key), entry.Value.Source)));
         var certificates = cache.ForEach(usedCertificates, (name, group) =>
         {
             var source = group.Items.First();

@@ -7,7 +7,7 @@ namespace Clarion.Translation.Views;
 internal sealed record ListenerRule(GatewayPort Port, GatewayListener Listener, IRouteRule Rule)
 {
     /// <summary>The route or Ingress.</summary>
-    public ObjectId Route => ToObjectId(Rule.Route, Rule switch
+    public ObjectId Route => Rule.Route.ToObjectId(Rule switch
     {
         HttpRule { IsGrpc: true } => "GRPCRoute",
         HttpRule => "HTTPRoute",
@@ -15,7 +15,11 @@ internal sealed record ListenerRule(GatewayPort Port, GatewayListener Listener, 
     });
 
     /// <summary>The Gateway or IngressClass.</summary>
-    public ObjectId Owner => ToObjectId(Port.Gateway, "Gateway");
+    public ObjectId Owner => new QualifiedName(Port.Gateway) switch
+    {
+        { Kind: "IngressClass" } name => new ObjectId("IngressClass", name.Name.ToString()),
+        var name => name.ToObjectId("Gateway"),
+    };
 
     /// <inheritdoc cref="ServedRule.Hosts"/>
     public IEnumerable<string> Hosts => Rule.Hostnames
@@ -44,13 +48,4 @@ internal sealed record ListenerRule(GatewayPort Port, GatewayListener Listener, 
     private bool MayServe(string hostname) => Port is not { Hosts: null, Tenancy: { } tenancy }
         || Route.Namespace == Owner.Namespace
         || tenancy.AllowsAny(Route.Namespace, hostname);
-
-    /// <param name="name">NAMESPACE/NAME, which is followed by the kind for an Ingress or IngressClass.</param>
-    private static ObjectId ToObjectId(string name, string defaultKind) => name.Split('/', ' ') switch
-    {
-        [_, var className, "(IngressClass)"] => new ObjectId("IngressClass", className),
-        [var ns, var ingress, "(Ingress)"] => new ObjectId(IngressNames.Kind, ns, ingress),
-        [var ns, var other] => new ObjectId(defaultKind, ns, other),
-        _ => new ObjectId(defaultKind, name),
-    };
 }

@@ -137,7 +137,7 @@ internal sealed class SiteProbe(TranslationResult result, ClassPlan plan)
 internal sealed record Outage(OutageKind Kind, string Url, string? ConfigKey = null)
 {
     /// <summary>The route that would get the request, or null.</summary>
-    public string? Route { get; init; }
+    public RouteId? Route { get; init; }
 }
 
 /// <summary>The ways in which a request fails. With those up to <see cref="OtherRoute"/>, the site is down.</summary>

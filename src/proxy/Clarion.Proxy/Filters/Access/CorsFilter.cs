@@ -16,7 +16,7 @@ internal sealed class CorsFilter(HttpCorsFilter filter, bool matchesOneLabel) : 
 
     public static CorsFilter? Create(HttpRule rule) =>
         rule.Filters.FirstOrDefault(filter => filter.Cors is not null)?.Cors is { } cors
-            ? new CorsFilter(cors, matchesOneLabel: IngressNames.IsIngress(rule.Route))
+            ? new CorsFilter(cors, matchesOneLabel: rule.Route.IsIngress)
             : null;
 
     /// <summary>Adds the CORS headers to the response, and responds to a preflight request itself.</summary>

@@ -51,12 +51,12 @@ internal static class RouteReview
     }
 
     private static bool IsSuccessor(
-        string oldRoute, BackendId oldBackend, string route, IReadOnlyList<WeightedBackend> backends, bool isNewRoute)
+        RouteId oldRoute, BackendId oldBackend, RouteId route, IReadOnlyList<WeightedBackend> backends, bool isNewRoute)
     {
         // A rule without backends only redirects or rejects.
         if (backends.Count == 0)
             return false;
-        var isReplacement = isNewRoute && Quota.GetNamespace(route).SequenceEqual(Quota.GetNamespace(oldRoute));
+        var isReplacement = isNewRoute && route.Namespace.SequenceEqual(oldRoute.Namespace);
         return route == oldRoute || isReplacement || backends.Any(backend => backend.Name == oldBackend);
     }
 

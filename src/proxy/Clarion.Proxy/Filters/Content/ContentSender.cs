@@ -83,10 +83,10 @@ internal sealed class ContentSender(Quota pages)
         Add("X-Code", exchange.Context.Response.StatusCode.ToString(CultureInfo.InvariantCulture));
         Add("X-Format", requestHeaders.Accept.ToString());
         Add("X-Original-URI", exchange.Target);
-        if (exchange.Rule?.Route.Split('/') is [var ns, .., var routeName])
+        if (exchange.Rule?.Route is { Namespace.IsEmpty: false } route)
         {
-            Add("X-Namespace", ns);
-            Add("X-Ingress-Name", IngressNames.RemoveKind(routeName));
+            Add("X-Namespace", route.Namespace.ToString());
+            Add("X-Ingress-Name", route.Name.ToString());
         }
 
         if (exchange.Backend?.Name is { Service: { IsEmpty: false } service, ServicePort: { } port })

@@ -57,8 +57,8 @@ internal class DeclaredIngress
 
     public ResourceId Id => new(IngressNames.Kind, Key);
 
-    /// <summary>The route name of the Ingress's rules, and the start of the names of its policies.</summary>
-    public string Name { get; }
+    /// <summary>The route of the Ingress's rules, and the start of the names of its policies.</summary>
+    public RouteId Name { get; }
 
     public IngressClassState Class { get; }
 

@@ -35,7 +35,7 @@ internal sealed class IngressPolicies
         AccessControls = withLogin with { ExternalAuth = authServer };
 
         // As in nginx, a redirect precedes the login. Its rule has no backend, so it opens nothing.
-        Main = Add(ingress.Name, RedirectAnnotations, ingress.OnlyRedirects ? withoutLogin : withLogin);
+        Main = Add(ingress.Name.Text, RedirectAnnotations, ingress.OnlyRedirects ? withoutLogin : withLogin);
         if (ingress.Hosts.Any(spec => spec.Paths.Exists(path => path.RedirectsToSlash)))
             SlashRedirect = Add($"{ingress.Name}/slash-redirect", "", withoutLogin with { RegexRedirect = null });
 

@@ -128,7 +128,7 @@ internal sealed class AliasedHost
             from supplier in own?.Host.Ingresses ?? []
             from secret in supplier.GetSpec(name).Secrets
             where supplier.Certificates.ContainsKey(secret)
-            select IngressNames.GetName(secret);
+            select IngressNames.GetCertificateKey(secret);
         var certificates = listed.Union(source.Certificates.Names ?? []).Take(HostSpec.MaxCertificates);
         var needsDefault = ingress.IsNginxClass && !listed.Any() && !source.Certificates.Covers(name);
         return [.. needsDefault ? (ingress.Class.DefaultCertificates ?? []).Union(certificates) : certificates];

@@ -39,7 +39,7 @@ internal sealed class HostCertificates
             RequiresTls = wildcard.WithTls.Count > 0 && TryFollowWildcard(wildcard);
 
         // The first certificate wins unless another one matches the SNI.
-        var names = selected.Keys.Select(IngressNames.GetName).ToList();
+        var names = selected.Keys.Select(IngressNames.GetCertificateKey).ToList();
         if (names.Count == 0 || host.Name.Length == 0 || (isNginxHost && !Covers(host.Name)))
             names.InsertRange(0, ingressClass.DefaultCertificates ?? []);
         Names = names.Count > 0 ? names : null;

@@ -10,14 +10,14 @@ internal static class IngressHealthChecks
     /// <summary>Returns the targets of each Ingress that has a check, including the backends of its canaries.</summary>
     public static IEnumerable<(ObjectKey Ingress, HealthCheckTarget Target)> Find(IngressHost host)
     {
-        ILookup<string, BackendUse>? usesByRoute = null;
+        ILookup<RouteId, BackendUse>? usesByRoute = null;
         foreach (var ingress in host.Host.Ingresses)
         {
             var check = ingress.Class.Policies.ForObject.Select(binding => binding.Part!).Concat(ingress.PolicyParts)
                 .Select(part => part.Policy.Upstream?.HealthCheck).OfType<HealthCheckRule>().LastOrDefault();
             if (check is null || host.Part is not { } part)
                 continue;
-            usesByRoute ??= FindUses(part).ToLookup(use => use.Route, StringComparer.Ordinal);
+            usesByRoute ??= FindUses(part).ToLookup(use => use.Route);
             var targets = usesByRoute[ingress.Name].Select(use => new HealthCheckTarget(
                 ingress.Key.Namespace, use.Backend.Name!, check, use.Backend.UsesHttp2, null, use.IsPassthrough));
             foreach (var target in targets)
@@ -33,5 +33,5 @@ internal static class IngressHealthChecks
         where backend.Name is not null
         select new BackendUse(rule.Route, backend, listener.IsPassthrough);
 
-    private sealed record BackendUse(string Route, WeightedBackend Backend, bool IsPassthrough);
+    private sealed record BackendUse(RouteId Route, WeightedBackend Backend, bool IsPassthrough);
 }

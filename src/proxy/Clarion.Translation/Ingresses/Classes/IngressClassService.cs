@@ -32,7 +32,7 @@ public sealed class IngressClassService
     {
         ArgumentNullException.ThrowIfNull(ingressClass);
         Class = ingressClass;
-        PortOwner = new ObjectKey(ns, $"{ingressClass.Metadata.Name} (IngressClass)");
+        PortOwner = new ObjectKey(ns, QualifiedName.AddKind(ingressClass.Metadata.Name, "IngressClass"));
         Existing =
         [
             .. ReadServiceKeys(IngressClassAnnotations.ExistingServices)

@@ -128,7 +128,7 @@ public sealed class TranslationWorkTests : IAsyncDisposable
     private List<HttpRule> FindRules(string name) =>
     [
         .. cluster.Translate().Snapshot.Ports[0].AllListeners.SelectMany(listener => listener.Rules)
-            .Where(rule => rule.Route.StartsWith($"{name} ", StringComparison.Ordinal)),
+            .Where(rule => rule.Route.Text.StartsWith($"{name} ", StringComparison.Ordinal)),
     ];
 
     /// <summary>Creates an Ingress. Its Service is <c>auth</c> if it has that name, and otherwise <c>web</c>.</summary>

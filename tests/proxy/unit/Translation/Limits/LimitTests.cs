@@ -358,5 +358,5 @@ public sealed class LimitTests
         result.Routes[new ResourceId("HTTPRoute", new ObjectKey(ns, name))][0].Conditions;
 
     private static string? FindRoute(TranslationResult result, string path, string host = "x") =>
-        new RouteTable(result.Snapshot.Ports[0]).Find(new FakeRequest(host, path))?.Route;
+        new RouteTable(result.Snapshot.Ports[0]).Find(new FakeRequest(host, path))?.Route.Text;
 }

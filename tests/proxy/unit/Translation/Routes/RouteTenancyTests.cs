@@ -232,7 +232,7 @@ public sealed class RouteTenancyTests
         var (rule, spelling) = GetTable().Select(
             new CanonicalRequest("GET", host, path), cluster.Translate().Snapshot.Policies,
             new MatchMeter(long.MaxValue));
-        return spelling == SafeSpelling.None ? null : rule?.Route;
+        return spelling == SafeSpelling.None ? null : rule?.Route.Text;
     }
 
     /// <summary>Returns the table that a proxy builds from the serialized snapshot.</summary>

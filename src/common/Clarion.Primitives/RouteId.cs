@@ -1,0 +1,56 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json.Serialization;
+
+namespace Clarion.Primitives;
+
+/// <summary>
+/// Identifies the route or Ingress to which a rule of the proxies belongs. The text is <c>NAMESPACE/NAME</c> for a
+/// route, so routes of different kinds can share it, and <c>NAMESPACE/NAME (Ingress)</c> for an Ingress.
+/// </summary>
+[JsonConverter(typeof(RouteIdConverter))]
+public sealed record RouteId
+{
+    private const string IngressKind = "Ingress";
+
+    private RouteId(string text)
+    {
+        Text = text;
+        IsIngress = Parts.Kind is IngressKind;
+    }
+
+    /// <summary>The identifier as it appears in snapshots, logs and metrics.</summary>
+    public string Text { get; }
+
+    public bool IsIngress { get; }
+
+    public ReadOnlySpan<char> Namespace => Parts.Namespace;
+
+    public ReadOnlySpan<char> Name => Parts.Name;
+
+    /// <inheritdoc cref="QualifiedName.WithoutKind"/>
+    public ReadOnlySpan<char> WithoutKind => Parts.WithoutKind;
+
+    private QualifiedName Parts => new(Text);
+
+    [Obsolete("Only tests convert text implicitly. Call Parse.", DiagnosticId = "CLARION1")]
+    [return: NotNullIfNotNull(nameof(text))]
+    public static implicit operator RouteId?(string? text) => text is null ? null : Parse(text);
+
+    /// <summary>Accepts every text. A text in an unknown format still identifies a route, but lacks parts.</summary>
+    public static RouteId Parse(string text) => new(text);
+
+    public static RouteId ForRoute(string ns, string name) => new(ns.Length == 0 ? name : $"{ns}/{name}");
+
+    public static RouteId ForIngress(string ns, string name) =>
+        new(QualifiedName.AddKind(ForRoute(ns, name).Text, IngressKind));
+
+    /// <param name="routeKind">The kind to use unless this is an Ingress, such as <c>HTTPRoute</c>.</param>
+    public ObjectId ToObjectId(string routeKind) => Parts.ToObjectId(IsIngress ? IngressKind : routeKind);
+
+    public override int GetHashCode() => Text.GetHashCode(StringComparison.Ordinal);
+
+    public override string ToString() => Text;
+}
+
+/// <summary>Serializes a <see cref="RouteId"/> as its text.</summary>
+public sealed class RouteIdConverter() : TextIdConverter<RouteId>(RouteId.Parse);
