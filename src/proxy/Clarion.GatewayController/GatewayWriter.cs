@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Clarion.Api.Meta;
 using Clarion.GatewayController.Ingresses;
 using Clarion.Hosting.Loops;
 using Clarion.Kubernetes.Client;
@@ -86,10 +87,10 @@ internal sealed class GatewayWriter(
     /// <param name="onPassEnded">Receives the last error of each failing write.</param>
     private async Task RunWriteLoopAsync(
         LoopSignal signal, Func<Action, ChangeDetector> watch, Func<TranslationResult, IEnumerable<ApiWrite>> getWrites,
-        Action<ConcurrentDictionary<(string Kind, string Name), ApiError>>? onPassEnded,
+        Action<ConcurrentDictionary<(string Kind, ObjectKey Key), ApiError>>? onPassEnded,
         CancellationToken cancellationToken)
     {
-        ConcurrentDictionary<(string Kind, string Name), ApiError> writeErrors = [];
+        ConcurrentDictionary<(string Kind, ObjectKey Key), ApiError> writeErrors = [];
         using var changes = watch(signal.Set);
         var scheduler = new WriteScheduler(
             (write, token) => TryWriteAsync(write, writeErrors, token), writeErrors, time);
@@ -126,13 +127,13 @@ internal sealed class GatewayWriter(
 
     /// <returns>False if the write must be retried.</returns>
     private async Task<bool> TryWriteAsync(
-        ApiWrite write, ConcurrentDictionary<(string Kind, string Name), ApiError> writeErrors,
+        ApiWrite write, ConcurrentDictionary<(string Kind, ObjectKey Key), ApiError> writeErrors,
         CancellationToken cancellationToken)
     {
         // Check the lease before every write: nothing else stops a former leader from writing.
         if (!elector.IsLeader)
             return false;
-        var key = (write.Kind, write.Name);
+        var key = (write.Kind, write.Key);
         var error = await write.Send(elector.WriteTimeout, cancellationToken);
 
         // These errors mean that the cache is stale. The watch event that follows triggers another pass.
@@ -144,7 +145,7 @@ internal sealed class GatewayWriter(
         }
 
         if (writeErrors.GetValueOrDefault(key)?.Message != error.Message)
-            Log.WriteFailed(logger, write.Kind, write.Name, error.Message);
+            Log.WriteFailed(logger, write.Kind, write.Key.ToString(), error.Message);
         writeErrors[key] = error;
         return false;
     }

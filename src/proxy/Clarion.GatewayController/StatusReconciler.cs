@@ -185,7 +185,7 @@ internal sealed class StatusReconciler : IDisposable
             yield break;
 
         // The JSON is built again when the write is sent, because thousands of writes can be waiting.
-        yield return new ApiWrite(kind.Kind, $"{target.Metadata.Key}", async (timeout, cancellationToken) =>
+        yield return new ApiWrite(kind.Kind, target.Metadata.Key, async (timeout, cancellationToken) =>
         {
             if (FindChange(target, existing, desired, json) is not { } status)
                 return null;

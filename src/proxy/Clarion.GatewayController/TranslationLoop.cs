@@ -40,12 +40,12 @@ internal sealed class TranslationLoop(
     private ProxyPortAllocator ports = new();
     private ProxyEndpointSlices? slices;
     private volatile CompletedTranslation? latest;
-    private volatile Dictionary<string, string> writeErrorsByService = [];
+    private volatile Dictionary<ObjectKey, string> writeErrorsByService = [];
 
     /// <summary>The version of <see cref="writeErrorsByService"/> that the translation reads.</summary>
-    private Dictionary<string, string> translatedErrors = [];
+    private Dictionary<ObjectKey, string> translatedErrors = [];
 
-    private Dictionary<(string Kind, string Name), ApiError> firstTimeouts = [];
+    private Dictionary<(string Kind, ObjectKey Key), ApiError> firstTimeouts = [];
     private LoopSignal? signal;
     private bool isLeader;
     private bool hasAllocatedPorts;
@@ -90,18 +90,19 @@ internal sealed class TranslationLoop(
     /// Replaces the errors of the writes that expose Gateways and IngressClasses, whose statuses report them. Each
     /// translation retries the writes, so a changed message causes one at most per <see cref="ErrorRefreshInterval"/>.
     /// </summary>
-    public void SetWriteErrors(ConcurrentDictionary<(string Kind, string Name), ApiError> errors)
+    public void SetWriteErrors(ConcurrentDictionary<(string Kind, ObjectKey Key), ApiError> errors)
     {
         var entries = errors.ToArray();
         firstTimeouts = entries.Where(entry => entry.Value.Reason == ApiErrorReason.Timeout)
             .ToDictionary(entry => entry.Key, entry => firstTimeouts.GetValueOrDefault(entry.Key, entry.Value));
-        var next = new Dictionary<string, string>();
-        foreach (var ((kind, name), error) in entries.Where(IsRejection).OrderBy(entry => entry.Key))
+        var next = new Dictionary<ObjectKey, string>();
+        foreach (var ((kind, key), error) in entries.Where(IsRejection).OrderBy(entry => entry.Key))
         {
+            var message = DescribeWriteError(kind, key.Name, error);
             if (kind == Kinds.Service.Kind)
-                next[name] = DescribeWriteError(kind, name, error);
+                next[key] = message;
             else if (kind == Kinds.EndpointSlice.Kind)
-                next.TryAdd(ProxyEndpointSlices.GetServiceName(name), DescribeWriteError(kind, name, error));
+                next.TryAdd(key with { Name = ProxyEndpointSlices.GetServiceName(key.Name) }, message);
         }
 
         var previous = writeErrorsByService;
@@ -111,7 +112,7 @@ internal sealed class TranslationLoop(
 
         // An outage of the API server is not a rejection. An admission webhook that is unreachable (500) or that
         // repeatedly does not respond in time is one.
-        bool IsRejection(KeyValuePair<(string Kind, string Name), ApiError> entry) => entry.Value.Reason switch
+        bool IsRejection(KeyValuePair<(string Kind, ObjectKey Key), ApiError> entry) => entry.Value.Reason switch
         {
             ApiErrorReason.Internal => true,
             ApiErrorReason.Timeout => !ReferenceEquals(firstTimeouts[entry.Key], entry.Value),
@@ -165,7 +166,7 @@ internal sealed class TranslationLoop(
         {
             Now = time.GetUtcNow(),
             DefaultLoadBalancerClass = DefaultLoadBalancerClass,
-            FindServiceWriteError = service => translatedErrors.GetValueOrDefault(service.ToString()),
+            FindServiceWriteError = service => translatedErrors.GetValueOrDefault(service),
             AllocateProxyPorts = requests => AllocatePorts(requests, inputs),
             FindProxyPort = (gateway, port) => ports.Find(gateway, port),
         };
@@ -193,10 +194,10 @@ internal sealed class TranslationLoop(
     {
         var errors = writeErrorsByService;
         var services = errors.Keys.Union(translatedErrors.Keys)
-            .Where(name => errors.GetValueOrDefault(name) != translatedErrors.GetValueOrDefault(name)).ToList();
+            .Where(key => errors.GetValueOrDefault(key) != translatedErrors.GetValueOrDefault(key)).ToList();
         if (services.Count == 0)
             return;
-        if (services.TrueForAll(name => errors.ContainsKey(name) && translatedErrors.ContainsKey(name)))
+        if (services.TrueForAll(key => errors.ContainsKey(key) && translatedErrors.ContainsKey(key)))
         {
             if (Instant.Now(time) < nextErrorRefresh)
                 return;
@@ -204,16 +205,16 @@ internal sealed class TranslationLoop(
         }
 
         translatedErrors = errors;
-        foreach (var parts in services.Select(name => name.Split('/')))
-            changes.Add(Kinds.Service.Kind, new ObjectKey(parts[0], parts[1]));
+        foreach (var key in services)
+            changes.Add(Kinds.Service.Kind, key);
     }
 
     /// <summary>Omits the object's name, so that the CLI can merge the equal rejections of many Gateways.</summary>
-    private static string DescribeWriteError(string kind, string key, ApiError error)
+    private static string DescribeWriteError(string kind, string name, ApiError error)
     {
         if (error.Reason == ApiErrorReason.Timeout)
             return $"Writes of the generated {kind} time out, which an admission webhook can cause.";
-        var cause = error.ServerMessage?.Replace($" \"{key.Split('/')[^1]}\"", "", StringComparison.Ordinal);
+        var cause = error.ServerMessage?.Replace($" \"{name}\"", "", StringComparison.Ordinal);
         return $"The API server rejects the generated {kind}: {(cause ?? error.Message).TrimEnd('.')}.";
     }
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Clarion.Api.Meta;
 using Clarion.Kubernetes.Client;
 using Clarion.Routing.Collections;
 
@@ -14,7 +15,7 @@ namespace Clarion.GatewayController;
 /// </param>
 internal sealed class WriteScheduler(
     Func<ApiWrite, CancellationToken, Task<bool>> trySend,
-    ConcurrentDictionary<(string Kind, string Name), ApiError> errors,
+    ConcurrentDictionary<(string Kind, ObjectKey Key), ApiError> errors,
     TimeProvider time)
 {
     internal const int MaxConcurrentWrites = 16;
@@ -23,7 +24,7 @@ internal sealed class WriteScheduler(
     internal static readonly TimeSpan MaxPassDuration = TimeSpan.FromSeconds(1);
 
     /// <summary>The number of the pass that last sent each write. Only writes that are still needed are kept.</summary>
-    private Dictionary<(string Kind, string Name), long> lastPasses = [];
+    private Dictionary<(string Kind, ObjectKey Key), long> lastPasses = [];
 
     private long passCount;
 
@@ -31,13 +32,13 @@ internal sealed class WriteScheduler(
     public async Task<WritePassResult> RunPassAsync(IEnumerable<ApiWrite> writes, CancellationToken cancellationToken)
     {
         // The longest-waiting writes come first, so that writes that keep failing cannot starve the others.
-        var queue = writes.OrderBy(GetLastPass).Interleave(write => write.Namespace).ToList();
+        var queue = writes.OrderBy(GetLastPass).Interleave(write => write.Key.Namespace).ToList();
         lastPasses = queue.DistinctBy(GetKey).ToDictionary(GetKey, GetLastPass);
         foreach (var key in errors.Keys.Where(key => !lastPasses.ContainsKey(key)))
             errors.TryRemove(key, out _);
         passCount++;
 
-        var namespaceCount = queue.DistinctBy(write => write.Namespace).Count();
+        var namespaceCount = queue.DistinctBy(write => write.Key.Namespace).Count();
         var start = time.GetTimestamp();
         var sentCount = 0;
         var hasFailed = false;
@@ -58,7 +59,7 @@ internal sealed class WriteScheduler(
         return hasFailed || sentCount < queue.Count ? WritePassResult.NeedsRetry : WritePassResult.Complete;
     }
 
-    private static (string Kind, string Name) GetKey(ApiWrite write) => (write.Kind, write.Name);
+    private static (string Kind, ObjectKey Key) GetKey(ApiWrite write) => (write.Kind, write.Key);
 
     /// <summary>Returns the number of the pass that last sent a write, or 0 if none did.</summary>
     private long GetLastPass(ApiWrite write) => lastPasses.GetValueOrDefault(GetKey(write));

@@ -6,12 +6,12 @@ internal static class ObjectCells
     /// <summary>
     /// Creates a cell for an object reference, with a link if <c>clarion explain</c> supports the kind.
     /// </summary>
-    /// <param name="name">The reference, as KIND/NAME or KIND/NAMESPACE/NAME.</param>
-    public static Cell CreateLink(string name)
+    public static Cell CreateLink(ObjectId id)
     {
+        var name = id.ToString();
         Cell cell = name;
-        if (name.Split('/') is ["Service", var ns, var service])
-            return cell with { Subject = $"{ns}/{service}" };
+        if (id is { Kind: "Service", Namespace: not "", Name: not "" })
+            return cell with { Subject = $"{id.Namespace}/{id.Name}" };
         return RoutingObjectArgument.Parse(name) is null ? cell : cell with { Subject = name };
     }
 }

@@ -42,7 +42,7 @@ internal sealed class ListenerState
         tenancy = objects.Tenancy;
         Auth = new ListenerAuth(listener, gateway, set, backends);
         Hostname = listener.Hostname?.ToLowerInvariant() ?? "";
-        var qualifiedName = set is null ? listener.Name : $"{set.Metadata.Key}/{listener.Name}";
+        var qualifiedName = new ListenerName(set?.Metadata.Key, listener.Name).ToString();
         Id = new ListenerId(gateway.Metadata.Key.ToString(), listener.Port, qualifiedName);
         var owner = (
             Kind: set is null ? "Gateway" : "ListenerSet",

@@ -75,7 +75,7 @@ internal sealed class RuleDescriber(GatewayObjects objects, TranslationResult re
             from set in objects.ListenerSets
             where set.GetParentKey() == gateway.Metadata.Key
             from listener in set.Spec.Listeners
-            select $"{set.Metadata.Key}/{listener.Name}";
+            select new ListenerName(set.Metadata.Key, listener.Name).ToString();
         return gateway.Spec.Listeners.Select(listener => listener.Name).Concat(setListeners)
             .Select(name => new ServedScope($"listener {name}", ExplainSettings(GetListenerPath(gateway, name))));
     }
@@ -140,8 +140,8 @@ internal sealed class RuleDescriber(GatewayObjects objects, TranslationResult re
     {
         var gatewayClass = new PolicyTarget("GatewayClass", new ObjectKey("", gateway.Spec.GatewayClassName));
         var target = new PolicyTarget("Gateway", gateway.Metadata.Key);
-        return listenerName.Split('/') is [var ns, var set, var name]
-            ? [gatewayClass, target, new PolicyTarget("ListenerSet", new ObjectKey(ns, set), name)]
+        return ListenerName.Parse(listenerName) is ({ } set, var name)
+            ? [gatewayClass, target, new PolicyTarget("ListenerSet", set, name)]
             : [gatewayClass, target with { Section = listenerName }];
     }
 

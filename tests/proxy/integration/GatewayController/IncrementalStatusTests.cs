@@ -78,7 +78,7 @@ public sealed class IncrementalStatusTests : IAsyncDisposable
         List<string> GetRouteWrites(TranslationResult desired) =>
         [
             .. reconciler.GetWrites(desired, ProxyHealth.Unknown, DateTimeOffset.UnixEpoch)
-                .Where(write => write.Kind == "HTTPRoute").Select(write => write.Name).Order(),
+                .Where(write => write.Kind == "HTTPRoute").Select(write => write.Key.ToString()).Order(),
         ];
     }
 

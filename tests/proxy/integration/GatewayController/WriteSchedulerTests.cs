@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Clarion.Api.Meta;
 using Clarion.GatewayController;
 using Clarion.Kubernetes.Client;
 using Clarion.Testing.Clocks;
@@ -13,7 +14,7 @@ public sealed class WriteSchedulerTests
     private readonly ManualTime time = new();
     private readonly Lock gate = new();
     private readonly ConcurrentQueue<string> sent = [];
-    private readonly ConcurrentDictionary<(string Kind, string Name), ApiError> errors = [];
+    private readonly ConcurrentDictionary<(string Kind, ObjectKey Key), ApiError> errors = [];
     private readonly WriteScheduler scheduler;
     private bool doWritesFail;
 
@@ -22,11 +23,11 @@ public sealed class WriteSchedulerTests
     [Fact]
     public async Task Flood_of_writes_delays_another_namespace_by_at_most_one_short_pass()
     {
-        var flood = CreateWrites(5_000, i => $"hostile/{i}");
+        var flood = CreateWrites(5_000, i => new ObjectKey("hostile", $"{i}"));
 
         Assert.Equal(WritePassResult.Interrupted, await RunPassAsync(flood));
         Assert.InRange(sent.Count, WritesPerPass, WritesPerPass + WriteScheduler.MaxConcurrentWrites);
-        await RunPassAsync([.. flood, .. CreateWrites(3, i => $"victim/{i}")]);
+        await RunPassAsync([.. flood, .. CreateWrites(3, i => new ObjectKey("victim", $"{i}"))]);
 
         Assert.Equal(3, sent.Count(name => name.StartsWith("victim/", StringComparison.Ordinal)));
     }
@@ -34,7 +35,9 @@ public sealed class WriteSchedulerTests
     [Fact]
     public async Task Every_namespace_gets_a_turn_in_a_pass_that_takes_too_long()
     {
-        Assert.Equal(WritePassResult.Complete, await RunPassAsync(CreateWrites(500, i => $"n{i}/route")));
+        var writes = CreateWrites(500, i => new ObjectKey($"n{i}", "route"));
+
+        Assert.Equal(WritePassResult.Complete, await RunPassAsync(writes));
         Assert.Equal(500, sent.Count);
     }
 
@@ -42,7 +45,7 @@ public sealed class WriteSchedulerTests
     public async Task Failing_writes_do_not_starve_later_writes_and_are_retried_with_a_backoff()
     {
         doWritesFail = true;
-        var writes = CreateWrites(WritesPerPass * 5 / 2, i => $"a/{i}");
+        var writes = CreateWrites(WritesPerPass * 5 / 2, i => new ObjectKey("a", $"{i}"));
 
         Assert.Equal(WritePassResult.Interrupted, await RunPassAsync(writes));
         Assert.Equal(WritePassResult.Interrupted, await RunPassAsync(writes));
@@ -54,18 +57,20 @@ public sealed class WriteSchedulerTests
     public async Task Error_is_forgotten_when_its_write_is_no_longer_needed()
     {
         doWritesFail = true;
-        errors[("HTTPRoute", "a/deleted")] = new ApiError(ApiErrorReason.Forbidden, 403, "Forbidden.");
-        errors[("HTTPRoute", "a/failing")] = new ApiError(ApiErrorReason.Forbidden, 403, "Forbidden.");
+        errors[("HTTPRoute", new ObjectKey("a", "deleted"))] =
+            new ApiError(ApiErrorReason.Forbidden, 403, "Forbidden.");
+        errors[("HTTPRoute", new ObjectKey("a", "failing"))] =
+            new ApiError(ApiErrorReason.Forbidden, 403, "Forbidden.");
 
-        await RunPassAsync(CreateWrites(1, _ => "a/failing"));
+        await RunPassAsync(CreateWrites(1, _ => new ObjectKey("a", "failing")));
 
-        Assert.Equal("a/failing", Assert.Single(errors.Keys).Name);
+        Assert.Equal(new ObjectKey("a", "failing"), Assert.Single(errors.Keys).Key);
     }
 
-    private static List<ApiWrite> CreateWrites(int count, Func<int, string> getName) =>
+    private static List<ApiWrite> CreateWrites(int count, Func<int, ObjectKey> getKey) =>
     [
         .. Enumerable.Range(0, count)
-            .Select(i => new ApiWrite("HTTPRoute", getName(i), (_, _) => throw new NotSupportedException())),
+            .Select(i => new ApiWrite("HTTPRoute", getKey(i), (_, _) => throw new NotSupportedException())),
     ];
 
     private Task<WritePassResult> RunPassAsync(List<ApiWrite> writes) =>
@@ -73,7 +78,7 @@ public sealed class WriteSchedulerTests
 
     private Task<bool> SendAsync(ApiWrite write, CancellationToken cancellationToken)
     {
-        sent.Enqueue(write.Name);
+        sent.Enqueue(write.Key.ToString());
         lock (gate)
             time.Advance(WriteScheduler.MaxPassDuration / WritesPerPass);
         return Task.FromResult(!doWritesFail);

@@ -1,5 +1,4 @@
 using Clarion.Api.Core;
-using Clarion.Api.Meta;
 using Clarion.Commands.Bgp;
 using Clarion.Commands.Layer2;
 using Clarion.Placement.Reasons;
@@ -61,7 +60,7 @@ internal static class DetailTables
                {
                    Cell.FromAge(item.LastTimestamp, now),
                    ObjectCells.CreateLink(
-                       $"{involvedObject.Kind}/{new ObjectKey(involvedObject.Namespace ?? "", involvedObject.Name)}"),
+                       new ObjectId(involvedObject.Kind, involvedObject.Namespace ?? "", involvedObject.Name)),
                    ((Cell)item.Reason).WithTone(item.Type == "Warning" ? Tone.Warning : Tone.Plain),
                    RecordedText.Redact(item.Message),
                },

@@ -49,7 +49,7 @@ internal sealed record SitePage(Site Site, TrafficPath Path, IReadOnlyList<SiteT
             .Take(SiteTrafficView.MaxFailedRequests).Select(request => CreateFailureRow(request, snapshot));
         var rules = Site.Rules.Select(rule => new Cell[]
         {
-            ObjectCells.CreateLink(rule.Route.ToString()), $"{rule.Protocol.ToString().ToUpperInvariant()} {rule.Port}",
+            ObjectCells.CreateLink(rule.Route), $"{rule.Protocol.ToString().ToUpperInvariant()} {rule.Port}",
             rule.Match, rule.Action.ToString(),
             Cell.FromList(rule.Backends.Select(backend => backend.Name?.Text ?? "invalid")), rule.Protection,
         });

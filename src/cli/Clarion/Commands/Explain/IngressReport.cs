@@ -58,7 +58,8 @@ internal static class IngressReport
                orderby state.Tone == Tone.Good
                select new Cell[]
                {
-                   ObjectCells.CreateLink($"Ingress/{ingress.Metadata.Key}"), view.FindClass(ingress)?.Metadata.Name,
+                   ObjectCells.CreateLink(ingress.Metadata.Key.ToObjectId("Ingress")),
+                   view.FindClass(ingress)?.Metadata.Name,
                    Cell.FromList(ingress.Spec.Rules.Select(rule => rule.Host ?? "*").Distinct()), state,
                },
         ])

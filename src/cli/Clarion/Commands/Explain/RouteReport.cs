@@ -72,7 +72,7 @@ internal static class RouteReport
                from parent in entry.Route.ParentRefs
                select (Cell[])
                [
-                   ObjectCells.CreateLink($"{entry.Kind}/{entry.Route.Metadata.Key}"),
+                   ObjectCells.CreateLink(entry.Route.Metadata.Key.ToObjectId(entry.Kind)),
                    Cell.FromList(entry.Route.Hostnames),
                    .. AddTrafficState(
                        view, entry.Kind, entry.Route, CreateParentRow(view, entry.Kind, entry.Route, parent)),

@@ -48,7 +48,7 @@ internal static class TrafficPolicyReport
         [
             .. from policy in view.TrafficPolicies
                from row in CreateTargetRows(view, policy)
-               select (Cell[])[ObjectCells.CreateLink($"TrafficPolicy/{policy.Metadata.Key}"), .. row],
+               select (Cell[])[ObjectCells.CreateLink(policy.Metadata.Key.ToObjectId("TrafficPolicy")), .. row],
         ])
     {
         Title = "TrafficPolicies",
@@ -65,10 +65,7 @@ internal static class TrafficPolicyReport
         };
 
     /// <summary>A policy without targets reports on itself.</summary>
-    private static Cell CreateTargetCell(ParentReference target) => target switch
-    {
-        { Kind: "TrafficPolicy" } => Cell.None,
-        { Namespace: null } => ObjectCells.CreateLink($"{target.Kind}/{target.Name}"),
-        _ => ObjectCells.CreateLink($"{target.Kind}/{target.Namespace}/{target.Name}"),
-    };
+    private static Cell CreateTargetCell(ParentReference target) => target.Kind == "TrafficPolicy"
+        ? Cell.None
+        : ObjectCells.CreateLink(new ObjectId(target.Kind ?? "", target.Namespace ?? "", target.Name));
 }

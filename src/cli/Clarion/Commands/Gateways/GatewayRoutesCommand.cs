@@ -51,7 +51,7 @@ internal static class GatewayRoutesCommand
                let rule = match.Rule
                select new Cell[]
                {
-                   rule.Owner.ToString(), $"{rule.Listener}:{rule.Port}", ObjectCells.CreateLink($"{rule.Route}"),
+                   rule.Owner.ToString(), $"{rule.Listener}:{rule.Port}", ObjectCells.CreateLink(rule.Route),
                    rule.Match, FormatBackends(rule), DescribeResult(match),
                },
         ])

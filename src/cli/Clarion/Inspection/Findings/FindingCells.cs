@@ -28,8 +28,8 @@ internal static class FindingCells
     {
         var subject = diagnostic.Subject;
         var count = subject.Name.Length == 0 ? diagnostic.Affected.Count(item => item.Kind == subject.Kind) : 0;
-        var text = count > 0 ? FindingGroups.FormatCount(count, subject.Kind) : subject.ToString();
-        return ObjectCells.CreateLink(text) with { Value = ToJson(subject) };
+        var cell = count > 0 ? FindingGroups.FormatCount(count, subject.Kind) : ObjectCells.CreateLink(subject);
+        return cell with { Value = ToJson(subject) };
     }
 
     /// <summary>Creates a cell with the field, the detail and the fix. JSON adds the other properties.</summary>

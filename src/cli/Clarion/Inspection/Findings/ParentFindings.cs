@@ -1,5 +1,6 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
+using Clarion.Routing.Snapshots;
 using Clarion.Translation.Reasons;
 
 namespace Clarion.Inspection.Findings;
@@ -23,7 +24,7 @@ internal static class ParentFindings
             from listener in set?.Spec.Listeners ?? gateway.Spec.Listeners
             where (parent.SectionName ?? listener.Name) == listener.Name
             where (parent.Port ?? listener.Port) == listener.Port
-            select set is null ? listener.Name : $"{parentKey}/{listener.Name}").ToList();
+            select new ListenerName(set?.Metadata.Key, listener.Name).ToString()).ToList();
         var rules = view.Served.RulesByRoute[route.Metadata.Key.ToObjectId(kind)]
             .Where(rule => rule.Owner == gateway.Metadata.Key.ToObjectId("Gateway") && selected.Contains(rule.Listener))
             .ToList();
@@ -52,11 +53,11 @@ internal static class ParentFindings
 
         (ObjectId Owner, string Field) Locate(string name)
         {
-            if (name.Split('/') is not [var ns, var setName, var ownName])
+            if (ListenerName.Parse(name) is not ({ } setKey, var ownName))
                 return (gatewayId, GetField(gateway.Spec.Listeners, name));
 
-            var set = view.ListenerSets.FirstOrDefault(entry => entry.Metadata.Key == new ObjectKey(ns, setName));
-            return (new ObjectId("ListenerSet", ns, setName), GetField(set?.Spec.Listeners ?? [], ownName));
+            var set = view.ListenerSets.FirstOrDefault(entry => entry.Metadata.Key == setKey);
+            return (setKey.ToObjectId("ListenerSet"), GetField(set?.Spec.Listeners ?? [], ownName));
         }
     }
 

@@ -12,9 +12,9 @@ public sealed class TableTests
     private static readonly TableSection Table = new(
         "t", [new Column("", "name"), new Column("", "count"), new Column("", "age"), new Column("", "object")],
         [
-            ["n10", 9, CreateAge(TimeSpan.FromSeconds(90)), ObjectCells.CreateLink("Service/shop/web")],
-            ["n2", Cell.None, CreateAge(TimeSpan.FromDays(2)), ObjectCells.CreateLink("Ingress/blog/www")],
-            ["n1", 10, CreateAge(TimeSpan.FromHours(5)), ObjectCells.CreateLink("IngressClass/clarion")],
+            ["n10", 9, CreateAge(TimeSpan.FromSeconds(90)), ObjectCells.CreateLink(new("Service", "shop", "web"))],
+            ["n2", Cell.None, CreateAge(TimeSpan.FromDays(2)), ObjectCells.CreateLink(new("Ingress", "blog", "www"))],
+            ["n1", 10, CreateAge(TimeSpan.FromHours(5)), ObjectCells.CreateLink(new("IngressClass", "clarion"))],
         ]);
 
     [Theory]
