@@ -77,6 +77,8 @@ class RehearsalTests(LifecycleTestCase):
         self.run_as_maintainer(pages.get_script("development.md#first-release"))
         readme = (CLONE / "README.md").read_text()
         self.assertNotRegex(readme, "deploy/install|<!--|-->")
+        for page in ["index.md", "getting-started/installation.md"]:
+            self.assertNotIn("RELEASED", (CLONE / "docs" / page).read_text())
         blocks = re.findall(r"^```(?:sh|yaml)\n(.*?)^```$", readme, re.MULTILINE | re.DOTALL)
         # The lab and the tests need a clone.
         return [block for block in blocks if not block.startswith("./")]
