@@ -20,9 +20,6 @@ internal sealed class RuleSelector(NamespaceQueue queue)
     /// <summary>The limit on the loop, in <see cref="MatchMeter"/> steps.</summary>
     internal const int MaxInlineSteps = 50_000;
 
-    /// <summary>The limit on the thread pool, in <see cref="MatchMeter"/> steps.</summary>
-    internal const int MaxSteps = 5_000_000;
-
     /// <summary>Creates the queue for the matches that exceed <see cref="MaxInlineSteps"/>.</summary>
     public static NamespaceQueue CreateQueue() =>
         new NamespaceQueue(slotsPerNamespace: 1, totalSlots: int.MaxValue, maxWaiting: 128);
@@ -54,7 +51,7 @@ internal sealed class RuleSelector(NamespaceQueue queue)
         var owner = exchange.MatchMeter.ExhaustingRoute?.Text ?? exchange.Route.Port.Gateway;
         var ns = Quota.GetNamespace(owner).ToString();
         var selection = await queue.RunAsync(
-            ns, () => Task.Run(() => Select(exchange, MaxSteps)), exchange.Context.RequestAborted);
+            ns, () => Task.Run(() => Select(exchange, MatchMeter.MaxRequestSteps)), exchange.Context.RequestAborted);
         return selection ?? new RuleSelection(exchange.Route, Failure.MatchQueueFull);
     }
 }

@@ -7,6 +7,9 @@ namespace Clarion.Routing.Patterns;
 /// <param name="steps">The number of steps that matching may take.</param>
 public sealed class MatchMeter(long steps)
 {
+    /// <summary>The number of steps after which a proxy rejects a request.</summary>
+    public const int MaxRequestSteps = 5_000_000;
+
     /// <summary>The number of characters that a step covers when text is copied, compared or hashed.</summary>
     internal const int CharactersPerStep = 8;
 

@@ -67,9 +67,9 @@ public sealed class MatchCostTests : ProxyTest
             };
             var table = new RouteTable(CreatePort(CreateRule() with { Matches = [match] }));
             var host = kind == "host" ? path.Replace('/', '.') : "a";
-            var meter = new MatchMeter(RuleSelector.MaxSteps);
+            var meter = new MatchMeter(MatchMeter.MaxRequestSteps);
             table.Find(new CanonicalRequest("GET", host, $"{path}/y"), meter);
-            return RuleSelector.MaxSteps - meter.RemainingSteps;
+            return MatchMeter.MaxRequestSteps - meter.RemainingSteps;
         }
     }
 

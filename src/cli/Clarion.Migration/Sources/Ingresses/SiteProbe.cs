@@ -12,9 +12,6 @@ namespace Clarion.Migration.Sources.Ingresses;
 /// <summary>Matches the requests that the old proxy serves against the routes of a plan, as a proxy would.</summary>
 internal sealed class SiteProbe(TranslationResult result, ClassPlan plan)
 {
-    /// <summary>A proxy's limit for matching one request.</summary>
-    private const int MaxSteps = 5_000_000;
-
     private readonly Dictionary<(string Gateway, int Port), (GatewayPort Port, RouteTable Table)> ports =
         result.Snapshot.Ports.ToDictionary(port => (port.Gateway, port.Port), port => (port, new RouteTable(port)));
 
@@ -97,7 +94,8 @@ internal sealed class SiteProbe(TranslationResult result, ClassPlan plan)
         var (port, table) = ports[($"{service.PortOwner}", scheme == "http" ? 80 : 443)];
         var host = pattern.Length == 0 ? "unknown.invalid" : pattern.Replace("*", "any-name", StringComparison.Ordinal);
         var request = new CanonicalRequest("GET", host, PathEncoding.Canonicalize($"/{path.TrimStart('/')}"));
-        var match = SimulatedMatch.Find(table, request, result.Snapshot.Policies, new MatchMeter(MaxSteps));
+        var meter = new MatchMeter(MatchMeter.MaxRequestSteps);
+        var match = SimulatedMatch.Find(table, request, result.Snapshot.Policies, meter);
         var (listener, rule) = match;
         if (table.FindStream(request.Host) is { } stream)
             rule = new HttpRule(stream.Route, [], [], [], stream.Backends) { Policies = stream.Policies };

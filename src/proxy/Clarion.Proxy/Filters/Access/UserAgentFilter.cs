@@ -31,7 +31,8 @@ internal sealed class UserAgentFilter(List<PatternList> lists, string owner, Nam
         if (exchange.MatchMeter.IsExhausted)
         {
             isBlocked = await queue.RunAsync(
-                Quota.GetNamespace(owner).ToString(), () => Task.Run(() => IsBlocked(exchange, RuleSelector.MaxSteps)),
+                Quota.GetNamespace(owner).ToString(),
+                () => Task.Run(() => IsBlocked(exchange, MatchMeter.MaxRequestSteps)),
                 exchange.Context.RequestAborted);
         }
 

@@ -3,6 +3,7 @@ using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Matching;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Matching;
+using Clarion.Routing.Patterns;
 
 namespace Clarion.Proxy.Filters.Rewriting;
 
@@ -44,7 +45,8 @@ internal abstract class RegexFilter(RegexSubstitution? substitution, string owne
     private async Task SubstituteOnThreadPoolAsync(Exchange exchange, FilterChain next)
     {
         var result = await queue.RunAsync(
-            Quota.GetNamespace(owner).ToString(), () => Task.Run(() => Substitute(exchange, RuleSelector.MaxSteps)),
+            Quota.GetNamespace(owner).ToString(),
+            () => Task.Run(() => Substitute(exchange, MatchMeter.MaxRequestSteps)),
             exchange.Context.RequestAborted);
         if (result is null)
             exchange.Fail(Failure.MatchQueueFull);

@@ -17,10 +17,7 @@ namespace Clarion.Translation.Ingresses.Linking;
 /// <param name="ingress">The protected Ingress.</param>
 internal sealed class AuthServerFinder(IngressState ingress)
 {
-    /// <summary>The limit for one search, which equals a proxy's limit for matching one request.</summary>
-    private const int MaxSteps = 5_000_000;
-
-    private readonly MatchMeter steps = new(MaxSteps);
+    private readonly MatchMeter steps = new(MatchMeter.MaxRequestSteps);
     private readonly IngressAuthUrl auth = ingress.AuthUrl!;
 
     /// <param name="host">The protected host.</param>
