@@ -70,7 +70,7 @@ internal sealed class RunningLab(
     public LabServices Services => field ??= new(this);
 
     /// <summary>The LAN client that measures the availability of the first Service.</summary>
-    public HttpProbe Probe { get; private set; } = null!;
+    public AvailabilityProbe Probe { get; private set; } = null!;
 
     public ArpScanner ArpScanner { get; private set; } = null!;
 
@@ -203,7 +203,7 @@ internal sealed class RunningLab(
 
     private void StartClients()
     {
-        Probe = new HttpProbe(Network.Client, time);
+        Probe = new AvailabilityProbe(Network.Client, time);
         ArpScanner = new(Network.Client, IpAddress.ParseOrThrow(LabAddresses.Client), time);
         OwnerMonitor = new OwnerMonitor(ArpScanner, Cluster.Layer2Statuses, FirstService, Events, time);
         clientsTask = Supervisor.RunAsync("clients", RunClientsAsync, time, log, stopSource.Token);

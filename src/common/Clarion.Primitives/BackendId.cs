@@ -45,8 +45,6 @@ public sealed record BackendId
     /// <param name="label">The text that identifies the TLS settings.</param>
     public BackendId CreateVariant(string label) => new($"{Text} ({label})");
 
-    public override int GetHashCode() => Text.GetHashCode(StringComparison.Ordinal);
-
     public override string ToString() => Text;
 
     private ReadOnlySpan<char> GetPart(int index)

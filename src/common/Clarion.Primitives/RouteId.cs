@@ -47,8 +47,6 @@ public sealed record RouteId
     /// <param name="routeKind">The kind to use unless this is an Ingress, such as <c>HTTPRoute</c>.</param>
     public ObjectId ToObjectId(string routeKind) => Parts.ToObjectId(IsIngress ? IngressKind : routeKind);
 
-    public override int GetHashCode() => Text.GetHashCode(StringComparison.Ordinal);
-
     public override string ToString() => Text;
 }
 

@@ -30,11 +30,12 @@ public sealed partial class ReasonTests
         ["BfdPacketError"] = "Ignored packets are not explained to users.",
         ["DropReason"] = "Dropped packets are counted but not explained.",
         ["GossipFault"] = "It is reported as a DatagramDropReason.",
-        ["HtpasswdProblem"] = "It is reported as the detail of SettingIgnored.",
+        ["HtpasswdProblem"] = "It is reported as the detail of SettingIgnored or UserLocked.",
         ["NotificationCode"] = "It is a protocol field that is shown with the names from RFC 4271 and related RFCs.",
         ["SampleFailure"] = "Only the comparison of proxies uses it. Users see the error of the connection.",
         ["SessionCloseCause"] = "Only the code uses it. Users see a detail text that quotes the peer or the kernel.",
         ["StopReason"] = "It is not a problem, so it has no fix.",
+        ["VisitFault"] = "It is reported as a FindingReason.",
     };
 
     [Fact]

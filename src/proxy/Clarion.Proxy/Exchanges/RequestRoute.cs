@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Configuration;
 using Clarion.Routing.Matching;
@@ -16,6 +15,16 @@ namespace Clarion.Proxy.Exchanges;
 internal readonly record struct RequestRoute(
     ServedSnapshot Snapshot, GatewayPort Port, RouteTable Table, GatewayListener Listener, HttpRule? Rule = null)
 {
+    private readonly ByReference<GatewayPort> port = new(Port);
+    private readonly ByReference<GatewayListener> listener = new(Listener);
+    private readonly ByReference<HttpRule?> rule = new(Rule);
+
+    public GatewayPort Port => port.Value;
+
+    public GatewayListener Listener => listener.Value;
+
+    public HttpRule? Rule { get => rule.Value; init => rule = new ByReference<HttpRule?>(value); }
+
     /// <summary>The NAMESPACE/NAME of the route or Gateway that the work of the filters counts toward.</summary>
     public string Owner => Rule?.Route.Text ?? Port.Gateway;
 
@@ -24,11 +33,4 @@ internal readonly record struct RequestRoute(
 
     /// <summary>Returns the shared client for a backend, which depends on the Gateway's client certificate.</summary>
     public Upstream GetUpstream(BackendId backend) => Snapshot.GetUpstream(backend, Port);
-
-    public bool Equals(RequestRoute other) => ReferenceEquals(Snapshot, other.Snapshot)
-        && ReferenceEquals(Port, other.Port) && ReferenceEquals(Listener, other.Listener)
-        && ReferenceEquals(Rule, other.Rule);
-
-    public override int GetHashCode() => HashCode.Combine(
-        RuntimeHelpers.GetHashCode(Port), RuntimeHelpers.GetHashCode(Listener), RuntimeHelpers.GetHashCode(Rule));
 }

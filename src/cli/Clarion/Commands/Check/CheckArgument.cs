@@ -9,13 +9,13 @@ internal abstract record CheckArgument
     public static CheckArgument? Parse(string text)
     {
         if (IpAddress.TryParse(text, out var address))
-            return new Address(address);
+            return new ForAddress(address);
         var service = ServiceArgument.Parse(text);
         if (RoutingObjectArgument.Parse(text) is { Kind: "Ingress" or "HTTPRoute" } route)
-            return new Route(route, service);
+            return new ForRoute(route, service);
         if (service is not null)
-            return new Service(service);
-        return SiteArgument.Parse(text) is { } site ? new Site(site) : null;
+            return new ForService(service);
+        return SiteArgument.Parse(text) is { } site ? new ForSite(site) : null;
     }
 
     /// <summary>Applies <c>-n</c>, and decides whether <c>ingress/NAME</c> is an Ingress or a Service.</summary>
@@ -24,27 +24,27 @@ internal abstract record CheckArgument
     {
         switch (this)
         {
-            case Service(var service):
-                return new Service(service with { Namespace = service.Namespace ?? ns });
-            case Route(var route, var namesake):
+            case ForService(var service):
+                return new ForService(service with { Namespace = service.Namespace ?? ns });
+            case ForRoute(var route, var namesake):
                 route = route with { Namespace = route.Namespace ?? ns };
                 return namesake is not null && route.YieldsToService($"{namesake}", cluster)
-                    ? new Service(namesake)
-                    : new Route(route, Namesake: null);
+                    ? new ForService(namesake)
+                    : new ForRoute(route, Namesake: null);
             default:
                 return this;
         }
     }
 
     /// <summary>A load balancer IP.</summary>
-    public sealed record Address(IpAddress Value) : CheckArgument;
+    public sealed record ForAddress(IpAddress Value) : CheckArgument;
 
-    public sealed record Service(ServiceArgument Value) : CheckArgument;
+    public sealed record ForService(ServiceArgument Value) : CheckArgument;
 
     /// <summary>An Ingress or an HTTPRoute.</summary>
     /// <param name="Namesake">The Service that the same text names as NAMESPACE/NAME, or null.</param>
-    public sealed record Route(RoutingObjectArgument Value, ServiceArgument? Namesake) : CheckArgument;
+    public sealed record ForRoute(RoutingObjectArgument Value, ServiceArgument? Namesake) : CheckArgument;
 
     /// <summary>A hostname or a URL.</summary>
-    public sealed record Site(SiteArgument Value) : CheckArgument;
+    public sealed record ForSite(SiteArgument Value) : CheckArgument;
 }

@@ -16,11 +16,11 @@ internal sealed class CheckRunner(
     public async Task<CommandOutcome> RunAsync(CheckArgument? argument, string? ns) =>
         argument?.Resolve(ns, cluster) switch
         {
-            CheckArgument.Address(var address) => await CheckAddressAsync(address, ns),
-            CheckArgument.Service(var service) => await CheckServiceAsync(service),
-            CheckArgument.Route(var route, _) => await CheckSitesAsync(
+            CheckArgument.ForAddress(var address) => await CheckAddressAsync(address, ns),
+            CheckArgument.ForService(var service) => await CheckServiceAsync(service),
+            CheckArgument.ForRoute(var route, _) => await CheckSitesAsync(
                 await SiteCheck.CreateAsync(session, cluster, route, connects, cancellationToken)),
-            CheckArgument.Site(var site) => await CheckSitesAsync(
+            CheckArgument.ForSite(var site) => await CheckSitesAsync(
                 await SiteCheck.CreateAsync(session, cluster, site, connects, cancellationToken)),
             _ => await CheckEverythingAsync(ns),
         };

@@ -4,7 +4,7 @@ using Clarion.Lab.Pages;
 
 namespace Clarion.Lab.Clients;
 
-/// <summary>A snapshot of the measurements of <see cref="HttpProbe"/>.</summary>
+/// <summary>A snapshot of the measurements of <see cref="AvailabilityProbe"/>.</summary>
 /// <param name="TimeSinceLastResponse">The time since the last response, or <c>null</c> if there has been none.</param>
 /// <param name="Backend">The node whose web server sent the last response.</param>
 /// <param name="LongestGap">The longest time without a response in the current measurement.</param>
@@ -15,7 +15,7 @@ internal readonly record struct ClientView(
 /// <summary>
 /// An HTTP client that measures outages by sending a request every 10 ms, each over a new connection.
 /// </summary>
-internal sealed class HttpProbe(Machine client, TimeProvider time)
+internal sealed class AvailabilityProbe(Machine client, TimeProvider time)
 {
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(10);
 
