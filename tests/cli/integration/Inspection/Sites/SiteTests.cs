@@ -263,11 +263,11 @@ public sealed class SiteTests
     [InlineData("dvL1LEtfLNzOk", "has an unsupported or damaged hash in line 2", 1)]
     public async Task User_who_cannot_log_in_is_a_problem_unless_the_line_is_locked(string hash, string text, int code)
     {
-        const string Prefix = "nginx.ingress.kubernetes.io/";
         await using var api = await StartAsync();
+        var annotations = IngressCluster.Nginx("auth-type=basic", "auth-secret=staff");
         var file = Convert.ToBase64String(Encoding.ASCII.GetBytes($"ann:{{PLAIN}}secret\nbob:{hash}"));
-        api.Set("Ingress/narrow/metadata/annotations", $"{{ {Prefix}auth-type: basic, {Prefix}auth-secret: users }}")
-            .Add($$"""{kind: Secret, metadata: {name: users, namespace: shop}, data: {auth: '{{file}}'} }""");
+        api.Set("Ingress/narrow/metadata/annotations", $"{{{annotations}}}")
+            .Add($$"""{kind: Secret, metadata: {name: staff, namespace: shop}, data: {auth: '{{file}}'} }""");
 
         var run = await RecordedCli.RunAsync(api, "explain narrow.example -o json");
 
