@@ -1,4 +1,4 @@
-namespace Clarion.Hosting.Loops;
+namespace Clarion.Primitives;
 
 /// <summary>
 /// A token source that is canceled by a timeout or by another token. A source from

@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Net.Security;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Clarion.Hosting.Loops;
 using Clarion.Routing.Distribution;
 
 namespace Clarion.Distribution;

@@ -38,6 +38,14 @@ internal static class CoreAllowList
         "System.GC", "System.Random", "System.TimeProvider", "System.TimeZoneInfo",
     ];
 
+    // Clarion.Primitives has Instant.Now and TimeoutSource for the projects with I/O. The rest of the core can use
+    // neither, because both take a TimeProvider.
+    private static readonly HashSet<string> ClockTypes =
+    [
+        "System.TimeProvider", "System.Threading.CancellationToken", "System.Threading.CancellationTokenRegistration",
+        "System.Threading.CancellationTokenSource",
+    ];
+
     private static readonly HashSet<string> BannedMembers =
     [
         "System.DateTime.get_Now", "System.DateTime.get_UtcNow", "System.DateTime.get_Today",
@@ -67,8 +75,7 @@ internal static class CoreAllowList
         if (ns.StartsWith("Clarion", StringComparison.Ordinal) || AllowedTypes.Contains(outermost))
             return true;
 
-        // Instant.Now is the only conversion from a clock to an Instant. No state machine in the core calls it.
-        if (outermost == "System.TimeProvider" && assembly == "Clarion.Primitives")
+        if (assembly == "Clarion.Primitives" && ClockTypes.Contains(outermost))
             return true;
         return ns == "System" ? !BannedSystemTypes.Contains(outermost) : AllowedNamespaces.Contains(ns);
     }

@@ -1,4 +1,3 @@
-using Clarion.Hosting.Loops;
 using Microsoft.AspNetCore.Http;
 
 namespace Clarion.EmbeddedApiServer.Http;

@@ -4,7 +4,6 @@ using System.Net.Sockets;
 using Clarion.EmbeddedApiServer.Http;
 using Clarion.EmbeddedApiServer.Kinds;
 using Clarion.EmbeddedApiServer.Storage;
-using Clarion.Hosting.Loops;
 using Clarion.Schemas;
 
 namespace Clarion.EmbeddedApiServer.Proxy;

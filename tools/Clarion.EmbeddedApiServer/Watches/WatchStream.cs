@@ -1,6 +1,5 @@
 using Clarion.EmbeddedApiServer.Kinds;
 using Clarion.EmbeddedApiServer.Storage;
-using Clarion.Hosting.Loops;
 
 namespace Clarion.EmbeddedApiServer.Watches;
 

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Clarion.Hosting.Loops;
 using Clarion.Lab.Networks;
 using Clarion.Lab.Pages;
 

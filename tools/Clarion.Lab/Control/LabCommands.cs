@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using System.Text;
-using Clarion.Hosting.Loops;
 using Clarion.Lab.Connections;
 using Clarion.Lab.Display;
 using Clarion.Lab.Nodes;

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using Clarion.Hosting.Loops;
 using Clarion.Lab.Networks;
 using Clarion.Lab.Objects;
 using Clarion.Lab.Pages;

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using Clarion.Hosting.Loops;
 using Clarion.Lab.Networks;
 
 namespace Clarion.Lab.Pages;

@@ -1,5 +1,4 @@
 using System.Net;
-using Clarion.Hosting.Loops;
 using Clarion.Lab.Networks;
 using Clarion.Lab.Nodes;
 using Clarion.Lab.Pages;

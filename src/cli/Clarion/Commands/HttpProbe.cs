@@ -2,7 +2,6 @@ using System.IO.Compression;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
-using Clarion.Hosting.Loops;
 using Clarion.Tls;
 
 namespace Clarion.Commands;

@@ -95,18 +95,16 @@ internal sealed class RequestSender(ApiTransport transport, TimeProvider time, J
     {
         if (timeout <= TimeSpan.Zero)
             return ApiResult<T>.Failure(ErrorReader.CreateTimeoutError(request.Operation, TimeSpan.Zero));
-        using var timeoutSource = new CancellationTokenSource(timeout, time);
-        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(
-            timeoutSource.Token, cancellationToken);
+        using var timeoutSource = new TimeoutSource(timeout, time, cancellationToken);
         try
         {
-            var response = await transport.SendAsync(request, linkedSource.Token);
+            var response = await transport.SendAsync(request, timeoutSource.Token);
             if (response.IsSuccessStatusCode
                 || (request.IsUpgrade && response.StatusCode == HttpStatusCode.SwitchingProtocols))
-                return ApiResult<T>.Success(await readBody(response, linkedSource.Token));
+                return ApiResult<T>.Success(await readBody(response, timeoutSource.Token));
             using (response)
                 return ApiResult<T>.Failure(
-                    await ErrorReader.ReadAsync(request.Operation, response, linkedSource.Token));
+                    await ErrorReader.ReadAsync(request.Operation, response, timeoutSource.Token));
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

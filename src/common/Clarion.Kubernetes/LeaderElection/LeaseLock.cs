@@ -30,12 +30,10 @@ internal sealed class LeaseLock(KubernetesClient client, LeaderElectionOptions o
     /// <summary>Reads the Lease. Returns null on success or if the Lease does not exist, otherwise the error.</summary>
     public async Task<ApiError?> ReadAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
-        using var timeoutSource = new CancellationTokenSource(timeout, time);
-        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(
-            timeoutSource.Token, cancellationToken);
+        using var timeoutSource = new TimeoutSource(timeout, time, cancellationToken);
         try
         {
-            var result = await client.GetAsync(Kinds.Lease, options.Lease, linkedSource.Token);
+            var result = await client.GetAsync(Kinds.Lease, options.Lease, timeoutSource.Token);
             if (result.TryGet(out var current, out var error))
                 Observe(current);
             else if (error.Reason == ApiErrorReason.NotFound)

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
-using Clarion.Hosting.Loops;
 using Clarion.Routing.Distribution;
 
 namespace Clarion.Distribution.Client;

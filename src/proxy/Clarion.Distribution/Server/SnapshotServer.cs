@@ -3,7 +3,6 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Clarion.Hosting.Http;
-using Clarion.Hosting.Loops;
 using Clarion.Tls;
 using Microsoft.Extensions.Logging;
 

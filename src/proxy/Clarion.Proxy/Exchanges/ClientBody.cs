@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
-using Clarion.Hosting.Loops;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Telemetry;
 using Microsoft.AspNetCore.Http;

@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using Clarion.Checks.Evaluation;
 using Clarion.Checks.Planning;
 using Clarion.Checks.Probes;
-using Clarion.Hosting.Loops;
 using Clarion.Linux.Streams;
 
 namespace Clarion.Commands.Check;

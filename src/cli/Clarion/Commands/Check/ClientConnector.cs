@@ -7,7 +7,6 @@ using Clarion.Api.Discovery;
 using Clarion.Checks.Evaluation;
 using Clarion.Checks.Planning;
 using Clarion.Checks.Probes;
-using Clarion.Hosting.Loops;
 using Clarion.Linux.Streams;
 using Clarion.Speaker.Probing;
 

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using Clarion.Checks.Planning;
-using Clarion.Hosting.Loops;
 
 namespace Clarion.Commands.Check;
 

@@ -3,7 +3,6 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Text;
 using Clarion.Api.Vocabulary;
-using Clarion.Hosting.Loops;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Telemetry;
 using Clarion.Proxy.Tls;

@@ -1,6 +1,5 @@
 using System.Buffers;
 using Clarion.Api.Vocabulary;
-using Clarion.Hosting.Loops;
 using Clarion.Proxy.Backends;
 using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Capacity.Memory;
