@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Clarion.Api.Vocabulary;
 using Clarion.Proxy.Backends;
@@ -6,7 +5,6 @@ using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
-using Clarion.Proxy.Tls;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
@@ -21,10 +19,9 @@ namespace Clarion.Proxy.Exchanges;
 /// </summary>
 internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IRequestInFlight
 {
-    private static readonly CanonicalRequest InvalidRequest = new("", "", "");
-
     private Quota.Permit permit;
     private ClientBody? body;
+    private RoutingResult routing = RoutingResult.None;
     private volatile bool isRouted;
 
     public DefaultHttpContext Context { get; } = channel.Context;
@@ -78,12 +75,6 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// <summary>The start of the body, which has already been read from the client, or null.</summary>
     public BufferedBody? BufferedBody { get; set; }
 
-    /// <summary>The client's certificate under the validation settings of its listener, or null.</summary>
-    public ClientIdentity? ClientIdentity { get; set; }
-
-    /// <summary>The request as rules, policies and filters see it. It is empty until it has been validated.</summary>
-    public CanonicalRequest RoutableRequest { get; set; } = InvalidRequest;
-
     /// <summary>Limits the work of <c>RuleSelector</c> for this request.</summary>
     public MatchMeter MatchMeter { get; } = new(0);
 
@@ -94,28 +85,37 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     [AllowNull]
     public ClientAddress Client { get => field ?? Downstream.Peer; set; }
 
-    /// <summary>
-    /// The configuration that serves the request. It is set when the listener has been selected, and again with the
-    /// rule. Use it only if <see cref="IsRouted"/> is true, as it is for every filter.
-    /// </summary>
-    public RequestRoute Route
+    /// <summary>The result of routing. It is set with the listener, and again with the rule.</summary>
+    public RoutingResult Routing
     {
-        get;
+        get => routing;
         set
         {
-            field = value;
-            isRouted = true;
+            routing = value;
+            isRouted = value.HasListener;
         }
     }
 
-    /// <summary>Whether <see cref="Route"/> has been set. If so, another thread also sees all of its parts.</summary>
+    /// <summary>Whether the request has a <see cref="Route"/>. If so, another thread sees all of its parts.</summary>
     public bool IsRouted => isRouted;
 
-    /// <summary>The matched rule, or null if there is none so far.</summary>
-    public HttpRule? Rule => Route.Rule;
+    /// <summary>The configuration that serves the request. Every filter can use it.</summary>
+    public RequestRoute Route => routing.Route;
 
-    /// <summary>The <c>Host</c> value that selected the listener, before any rewrite.</summary>
-    public string Host { get; set; } = "";
+    /// <summary>The matched rule, or null if there is none so far.</summary>
+    public HttpRule? Rule => routing.Route.Rule;
+
+    /// <summary>The request as rules, policies and filters see it. It is empty until it has been validated.</summary>
+    public CanonicalRequest RoutableRequest => routing.Request;
+
+    /// <inheritdoc cref="RoutingResult.Host"/>
+    public string Host => routing.Host;
+
+    /// <inheritdoc cref="RoutingResult.Target"/>
+    public string Target => routing.Target;
+
+    /// <summary>The path and query for the backend, which filters can rewrite.</summary>
+    public string UpstreamTarget { get => field ?? routing.UpstreamTarget; set; }
 
     /// <summary>The memory that the request line and the headers occupied on arrival, in bytes.</summary>
     public long HeaderBytes { get; init; }
@@ -124,18 +124,18 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     public long TrailerBytes { get; private set; }
 
     /// <summary>Whether another request was in flight on the connection when this one arrived.</summary>
-    public bool SharesConnection { get; set; }
+    public bool SharesConnection { get; private set; }
 
     public string Owner => Rule?.Route.Text ?? Downstream.Gateway;
 
     /// <summary>The meters for the responses of authorization servers. They stay charged until the end.</summary>
-    public ResponseMeter[] AuthMeters { get; set; } = [];
+    public ResponseMeter[] AuthMeters { get; private set; } = [];
 
     public long AdmittedBytes => permit.Bytes + AuthMeters.Sum(meter => meter.ChargedBytes);
 
     public long ChargedBytes => permit.ChargedBytes + AuthMeters.Sum(meter => meter.ChargedBytes);
 
-    public long EvictedBytes { get; set; }
+    long IRequestInFlight.EvictedBytes { get; set; }
 
     public ClientTransfer Transfer { get; } = new(time, time.GetTimestamp());
 
@@ -157,41 +157,20 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// </summary>
     public long MaxBodyLength { get; set; } = long.MaxValue;
 
-    /// <summary>The headers that authorization servers and token claims have set, or null if there are none.</summary>
-    public HashSet<string>? TrustedHeaders { get; set; }
-
     /// <summary>The values of the <c>CDN-Loop</c> header on arrival, before any filter has changed them.</summary>
     public StringValues LoopEntries { get; init; }
 
-    /// <summary>The user whose password all policies have accepted, or null.</summary>
-    public string? BasicAuthUser { get; set; }
-
-    /// <summary>The bearer token as each policy has verified it, or null until all policies have accepted it.</summary>
-    public List<VerifiedToken>? VerifiedTokens { get; set; }
+    /// <summary>The results of the authentication filters, or null if there are none.</summary>
+    public Authentication? Authentication { get; private set; }
 
     /// <summary>The protocol upgrade that the client requests, or null for an ordinary request.</summary>
     public ProtocolUpgrade? Upgrade { get; set; }
-
-    /// <summary>The tracing span, or null if the request is not traced.</summary>
-    public Activity? Span { get; set; }
 
     /// <summary>The arrival time of the request, in <see cref="TimeProvider"/> timestamp ticks.</summary>
     public long StartTimestamp => Transfer.StartTimestamp;
 
     /// <summary>The time since the request arrived.</summary>
     public TimeSpan Elapsed => time.GetElapsedTime(StartTimestamp);
-
-    /// <summary>The normalized path and query, which authorization servers receive.</summary>
-    public string Target { get => field ?? RoutableRequest.Target; set; }
-
-    /// <summary>
-    /// The path and query for the backend, before any rewrite. It is the client's spelling unless
-    /// <c>RuleSelection</c> replaces it with <see cref="Target"/>.
-    /// </summary>
-    public string ForwardedTarget { get; set; } = "";
-
-    /// <summary>The path and query for the backend. It is <see cref="ForwardedTarget"/> until a rewrite.</summary>
-    public string UpstreamTarget { get => field ?? ForwardedTarget; set; }
 
     /// <summary>The selected backend of the rule, or null if none was selected.</summary>
     public ResolvedBackend? Backend { get; set; }
@@ -246,6 +225,16 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
 
     /// <summary>Whether an error page replaces the body that belongs to the response's status and headers.</summary>
     public bool HasErrorPage => ErrorPageMatcher?.Invoke(Context.Response) == true;
+
+    /// <summary>Registers the request with its connection, after its headers have been measured.</summary>
+    /// <param name="isNewStream">Whether Kestrel had no pooled stream for the request.</param>
+    public void JoinConnection(bool isNewStream) =>
+        SharesConnection = Downstream.Connection.AddRequest(this, isNewStream) > 1;
+
+    /// <summary>Returns <see cref="Authentication"/>, and creates it for the first filter that needs it.</summary>
+    public Authentication BeginAuthentication() => Authentication ??= new Authentication();
+
+    public void AddAuthMeter(ResponseMeter meter) => AuthMeters = [.. AuthMeters, meter];
 
     /// <summary>Sets the capacity that the request holds, and releases the previous one. It is thread-safe.</summary>
     public void ReplacePermit(Quota.Permit next)

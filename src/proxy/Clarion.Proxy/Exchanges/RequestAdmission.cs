@@ -14,10 +14,6 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
     /// <summary>The size above which a finished request's headers are not kept for the next request.</summary>
     private const int MaxReusedHeaderBytes = 8 * 1024;
 
-    /// <summary>Registers a request with its connection, after its headers have been measured.</summary>
-    public static void Begin(Exchange exchange, bool isNewStream) =>
-        exchange.SharesConnection = exchange.Downstream.Connection.AddRequest(exchange, isNewStream) > 1;
-
     /// <summary>
     /// Admits a request to the authorization servers of its listener or policies, before it has a backend.
     /// </summary>

@@ -6,8 +6,8 @@ using Clarion.Routing.Snapshots;
 namespace Clarion.Proxy.Exchanges;
 
 /// <summary>
-/// The result of routing: the configuration that serves a request. It holds nothing of the request itself, so it also
-/// identifies the filters that requests share. Values are equal if they refer to the same objects.
+/// The configuration that serves a request. It holds nothing of the request itself, so it also identifies the filters
+/// that requests share. Values are equal if they refer to the same objects.
 /// </summary>
 /// <param name="Snapshot">The snapshot. Later configuration changes do not affect a request in flight.</param>
 /// <param name="Table">The listeners and rules of the port.</param>

@@ -1,7 +1,6 @@
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Telemetry;
-using Clarion.Routing.Matching;
 using Clarion.Routing.Patterns;
 
 namespace Clarion.Proxy.Matching;
@@ -26,7 +25,7 @@ internal sealed class RuleSelector(NamespaceQueue queue)
 
     /// <summary>Matches a request against the rules of its listener.</summary>
     /// <returns>A completed task, unless matching is expensive.</returns>
-    public ValueTask<RuleSelection> SelectAsync(Exchange exchange)
+    public ValueTask<RoutingResult> SelectAsync(Exchange exchange)
     {
         var selection = Select(exchange, MaxInlineSteps);
         return selection.Failure == Failure.MatchTooExpensive
@@ -34,24 +33,23 @@ internal sealed class RuleSelector(NamespaceQueue queue)
             : ValueTask.FromResult(selection);
     }
 
-    private static RuleSelection Select(Exchange exchange, int steps)
+    private static RoutingResult Select(Exchange exchange, int steps)
     {
-        var route = exchange.Route;
+        var routing = exchange.Routing;
         var meter = exchange.MatchMeter;
         meter.Reset(steps);
-        var match = route.Table.Select(exchange.RoutableRequest, route.Snapshot.Policies, meter);
-        if (match.Rule is null)
-            return new RuleSelection(route, meter.IsExhausted ? Failure.MatchTooExpensive : null);
-        var failure = match.Spelling == SafeSpelling.None ? Failure.AmbiguousRequest : null;
-        return new RuleSelection(route with { Rule = match.Rule }, failure, match.Spelling, match.Rewritten);
+        var match = routing.Route.Table.Select(routing.Request, routing.Route.Snapshot.Policies, meter);
+        if (match.Rule is not null)
+            return routing.WithRule(match);
+        return meter.IsExhausted ? routing with { Failure = Failure.MatchTooExpensive } : routing;
     }
 
-    private async ValueTask<RuleSelection> SelectOnThreadPoolAsync(Exchange exchange)
+    private async ValueTask<RoutingResult> SelectOnThreadPoolAsync(Exchange exchange)
     {
         var owner = exchange.MatchMeter.ExhaustingRoute?.Text ?? exchange.Route.Port.Gateway;
         var ns = Quota.GetNamespace(owner).ToString();
         var selection = await queue.RunAsync(
             ns, () => Task.Run(() => Select(exchange, MatchMeter.MaxRequestSteps)), exchange.Context.RequestAborted);
-        return selection ?? new RuleSelection(exchange.Route, Failure.MatchQueueFull);
+        return selection ?? exchange.Routing with { Failure = Failure.MatchQueueFull };
     }
 }

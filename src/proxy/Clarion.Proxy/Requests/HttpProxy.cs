@@ -8,10 +8,8 @@ using Clarion.Proxy.Forwarding;
 using Clarion.Proxy.Matching;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
-using Clarion.Proxy.Tls;
 using Clarion.Proxy.Transport.Kestrel;
 using Clarion.Routing.Matching;
-using Clarion.Routing.Paths;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Abstractions;
@@ -32,7 +30,7 @@ namespace Clarion.Proxy.Requests;
 /// <item>Remove hop-by-hop and spoofed headers, and determine the client address.</item>
 /// <item>Compute the <see cref="CanonicalRequest"/>.</item>
 /// <item>Find the listener by host name, and run its external authorization.</item>
-/// <item>Find the rule, which completes the <see cref="RequestRoute"/>.</item>
+/// <item>Find the rule, which completes the <see cref="RoutingResult"/>.</item>
 /// <item>Run the rule's filters, the last of which forwards the request (<see cref="FilterPipeline"/>).</item>
 /// </list>
 /// Every request then passes through <see cref="ResponseEnd"/>, and <see cref="DisposeContext"/> records it.
@@ -80,7 +78,7 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         if (isNewStream && channel.IsHttp2)
             KestrelThreads.StartStreamsInline(contextFeatures);
         channel.Exchange = RequestSanitizer.CreateExchange(channel, time);
-        RequestAdmission.Begin(channel.Exchange, isNewStream);
+        channel.Exchange.JoinConnection(isNewStream);
         return channel;
     }
 
@@ -154,10 +152,8 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
             context.Request.Method = HttpMethods.Get;
         }
 
-        var rawTarget = exchange.RawTarget;
-        if (!RequestTarget.IsValid(rawTarget) || !RequestSanitizer.HasUnambiguousFraming(exchange))
+        if (!RequestTarget.IsValid(exchange.RawTarget) || !RequestSanitizer.HasUnambiguousFraming(exchange))
             return exchange.FailAsync(Failure.BadRequest);
-        exchange.ForwardedTarget = RequestTarget.ToOriginForm(rawTarget);
         var snapshot = getSnapshot();
         return exchange.Downstream.Connection.ReviewedGeneration == snapshot.Generation
             ? ServeAsync(exchange, snapshot)
@@ -180,26 +176,16 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
     /// <summary>Serves a request whose snapshot allows its connection, and therefore has its port.</summary>
     private Task ServeAsync(Exchange exchange, ServedSnapshot snapshot)
     {
-        var grant = exchange.Downstream.Connection.Grant!;
-        var (port, table) = snapshot.FindPort(grant.ProxyPort)!.Value;
+        var (port, table) = snapshot.FindPort(exchange.Downstream.Connection.Grant!.ProxyPort)!.Value;
         RequestSanitizer.Sanitize(exchange, port);
-        if (!TryCanonicalize(exchange))
-            return exchange.FailAsync(Failure.BadRequest);
-        if (table.FindListener(exchange.RoutableRequest.Host) is not { } listener)
-            return exchange.FailAsync(Failure.NoRoute);
-        if (port.Protocol == PortProtocol.Tls && IsMisdirected(grant, port, table, listener))
-            return exchange.FailAsync(Failure.Misdirected);
+        var routing = ListenerSelector.Select(exchange, snapshot, port, table);
+        exchange.Routing = routing;
+        if (routing.Failure is { } failure)
+            return exchange.FailAsync(failure);
+        var listener = routing.Route.Listener;
         RequestSanitizer.AddUnderscoreHeaders(exchange, port, listener);
-        exchange.RoutableRequest = exchange.RoutableRequest.ForListener(listener);
-        if (exchange.RoutableRequest.LeavesNginxRoot)
-            return exchange.FailAsync(Failure.BadRequest);
-        if (listener.AuthServers is not null && PathSteps.CanHaveDotSegments(exchange.RoutableRequest.NormalizedPath))
-            return exchange.FailAsync(Failure.AmbiguousRequest);
-        exchange.ClientIdentity = grant.Handshake?.GetIdentity(listener.ClientValidation);
-        if (exchange.ClientIdentity?.ClientCertHeader is { } certificate)
+        if (routing.ClientIdentity?.ClientCertHeader is { } certificate)
             exchange.Headers[ForwardedHeaders.ClientCertificateHeader] = certificate;
-        exchange.Host = exchange.Context.Request.Headers.Host.ToString();
-        exchange.Route = new RequestRoute(snapshot, port, table, listener);
         return listener.AuthServers is { } servers ? AuthorizeAndRouteAsync(exchange, servers) : RouteAsync(exchange);
     }
 
@@ -226,45 +212,20 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         return Task.CompletedTask;
     }
 
-    /// <summary>Sets the canonical request, whose method is also the one that filters and backends see.</summary>
-    /// <returns>False for another spelling of HEAD, for which Kestrel would expect a response with a body.</returns>
-    private static bool TryCanonicalize(Exchange exchange)
-    {
-        var request = exchange.Context.Request;
-        exchange.RoutableRequest = new RoutableRequest(request, exchange.ForwardedTarget);
-        var method = exchange.RoutableRequest.Method;
-        if (method == request.Method)
-            return true;
-        if (method == HttpMethods.Head)
-            return false;
-        request.Method = method;
-        return true;
-    }
-
     private Task RouteAsync(Exchange exchange)
     {
         var selection = ruleSelector.SelectAsync(exchange);
         return selection.IsCompletedSuccessfully
-            ? ApplySelectionAsync(exchange, selection.Result)
+            ? RunFiltersAsync(exchange, selection.Result)
             : AwaitSelectionAsync(exchange, selection);
     }
 
-    private async Task AwaitSelectionAsync(Exchange exchange, ValueTask<RuleSelection> selection) =>
-        await ApplySelectionAsync(exchange, await selection);
+    private async Task AwaitSelectionAsync(Exchange exchange, ValueTask<RoutingResult> selection) =>
+        await RunFiltersAsync(exchange, await selection);
 
-    private Task ApplySelectionAsync(Exchange exchange, RuleSelection selection)
+    private Task RunFiltersAsync(Exchange exchange, RoutingResult routing)
     {
-        selection.ApplyTo(exchange);
-        return selection.Failure is { } failure ? exchange.FailAsync(failure) : Filters.RunAsync(exchange);
+        exchange.Routing = routing;
+        return routing.Failure is { } failure ? exchange.FailAsync(failure) : Filters.RunAsync(exchange);
     }
-
-    /// <summary>
-    /// Detects HTTP/2 connection coalescing across listeners. Browsers reuse a connection for all names in its
-    /// certificate, and retry on a new connection after a 421 response.
-    /// </summary>
-    private static bool IsMisdirected(
-        ConnectionGrant grant, GatewayPort port, RouteTable table, GatewayListener listener) =>
-        grant.Handshake is not { } handshake
-            || !TlsListeners.AllowsRequest(port, table, handshake.ServerName, listener)
-            || !TlsRequirements.Allows(listener.Tls, grant.Negotiated);
 }

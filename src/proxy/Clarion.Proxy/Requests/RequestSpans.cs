@@ -23,16 +23,20 @@ internal static class RequestSpans
             return;
         var headers = exchange.Context.Request.Headers;
         _ = ActivityContext.TryParse(headers.TraceParent, null, isRemote: true, out var parent);
-        exchange.Span = Source.StartActivity("HTTP", ActivityKind.Server, parent);
+        var span = Source.StartActivity("HTTP", ActivityKind.Server, parent);
+        // Kestrel removes the feature before the next request.
+        exchange.Context.Features.Set(span);
         // Otherwise the next request on this connection would become a child of this span.
         Activity.Current = null;
-        if (exchange.Span is { Recorded: true } span)
+        if (span is { Recorded: true })
             headers.TraceParent = span.Id;
     }
 
     public static void End(Exchange exchange)
     {
-        using var span = exchange.Span;
+        if (!Source.HasListeners())
+            return;
+        using var span = exchange.Context.Features.Get<Activity>();
         if (span is not { Recorded: true })
             return;
         var request = exchange.Context.Request;

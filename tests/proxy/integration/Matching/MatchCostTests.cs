@@ -205,7 +205,7 @@ public sealed class MatchCostTests : ProxyTest
         ],
     };
 
-    private static string Describe(RuleSelection selection) =>
+    private static string Describe(RoutingResult selection) =>
         selection.Failure?.Reason ?? (selection.Route.Rule is null ? "NoRoute" : Selected);
 
     private RequestRoute CreateRoute(HttpRule rule)
@@ -218,9 +218,11 @@ public sealed class MatchCostTests : ProxyTest
     private static Exchange CreateExchange(RequestRoute route, string target, ManualResetEventSlim? release = null) =>
         new Exchange(new RequestChannel(new DefaultHttpContext().Features), TimeProvider.System)
         {
-            RoutableRequest = new BlockingRequest(target, Environment.CurrentManagedThreadId, release),
-            ForwardedTarget = target,
-            Route = route,
+            Routing = new RoutingResult(
+                new BlockingRequest(target, Environment.CurrentManagedThreadId, release), target)
+            {
+                Route = route,
+            },
         };
 
     /// <summary>Makes other threads wait when they read a header, so that they cannot finish early.</summary>

@@ -18,7 +18,7 @@ internal static class AcmeChallenges
     /// </summary>
     public static bool IsChallenge(Exchange exchange)
     {
-        var path = RequestTarget.GetPath(exchange.ForwardedTarget);
+        var path = RequestTarget.GetPath(exchange.Routing.ForwardedTarget);
         return path.StartsWith($"{Directory}/", StringComparison.Ordinal) && PathSteps.IsPlain(path)
             && exchange.RoutableRequest.Path.StartsWith($"{Directory}/");
     }

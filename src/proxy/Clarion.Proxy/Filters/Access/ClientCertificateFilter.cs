@@ -29,7 +29,7 @@ internal sealed class ClientCertificateFilter(GatewayListener listener) : IFilte
 
         var validation = listener.ClientValidation!;
         var options = validation.Options;
-        var identity = exchange.ClientIdentity;
+        var identity = exchange.Routing.ClientIdentity;
         if (!ClientIdentity.IsAccepted(identity, validation) && options?.ErrorPageUrl is { } url)
         {
             exchange.Context.Response.Headers.Location = url;

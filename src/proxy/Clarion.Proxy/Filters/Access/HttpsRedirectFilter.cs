@@ -26,7 +26,7 @@ internal sealed class HttpsRedirectFilter : IFilter
         if (host.Length == 0)
             return exchange.FailAsync(Failure.BadRequest);
         exchange.Context.Response.Headers.Location =
-            $"https://{host}{RequestTarget.EscapeNonAscii(exchange.ForwardedTarget)}";
+            $"https://{host}{RequestTarget.EscapeNonAscii(exchange.Routing.ForwardedTarget)}";
         return exchange.FailAsync(Failure.HttpsRedirect);
     }
 }

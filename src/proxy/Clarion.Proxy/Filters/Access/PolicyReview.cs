@@ -19,8 +19,8 @@ internal sealed class PolicyReview
     /// <param name="original">The policies that the request started with.</param>
     /// <param name="current">The policies that apply to the request now.</param>
     public bool IsAuthenticated(Exchange exchange, EffectivePolicy original, EffectivePolicy current) =>
-        HasValidPassword(exchange.BasicAuthUser, original, current)
-        && HasValidToken(exchange.VerifiedTokens, original, current);
+        HasValidPassword(exchange.Authentication?.BasicAuthUser, original, current)
+        && HasValidToken(exchange.Authentication?.VerifiedTokens, original, current);
 
     /// <summary>Returns false if a change excludes all clients or the protocol of an upgrade.</summary>
     /// <param name="upgrade">The upgrade, or null for an ordinary request, which is allowed to finish.</param>

@@ -27,7 +27,7 @@ internal sealed class PreservedHeaderFilter(List<string> names) : IFilter
     {
         foreach (var name in names)
         {
-            var isVerified = exchange.TrustedHeaders?.Contains(name) == true;
+            var isVerified = exchange.Authentication?.TrustedHeaders.Contains(name) == true;
             if (!isVerified && exchange.ReceivedHeaders.TryGetValue(name, out var values))
                 exchange.Headers[name] = values;
         }

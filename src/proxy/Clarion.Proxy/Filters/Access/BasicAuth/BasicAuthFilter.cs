@@ -61,7 +61,7 @@ internal sealed class BasicAuthFilter(
             }
         }
 
-        exchange.BasicAuthUser = credentials.User;
+        exchange.BeginAuthentication().BasicAuthUser = credentials.User;
         // Either the review of a new snapshot sees the user, or ForwardFilter sees that snapshot.
         Interlocked.MemoryBarrier();
         await next.RunAsync(exchange);

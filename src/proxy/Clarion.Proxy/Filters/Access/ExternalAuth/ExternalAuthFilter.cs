@@ -55,11 +55,11 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
         AuthServer[] servers = [.. ownServers, .. exchange.Backend?.Reference.AuthServers ?? []];
         // The request keeps the headers that the servers return, so they stay charged until it ends.
         var meter = admission.CreateMeter(exchange, servers.FirstOrDefault()?.Name);
-        exchange.AuthMeters = [.. exchange.AuthMeters, meter];
+        exchange.AddAuthMeter(meter);
         var headers = exchange.Context.Request.Headers;
-        exchange.TrustedHeaders ??= new HashSet<string>(CanonicalHeaderName.Comparer);
+        var trustedHeaders = exchange.BeginAuthentication().TrustedHeaders;
         foreach (var server in servers.Where(server => server.Settings.Protocol == "HTTP"))
-            HttpAuth.RemoveSpoofedHeaders(headers, server.Settings.Http, exchange.TrustedHeaders);
+            HttpAuth.RemoveSpoofedHeaders(headers, server.Settings.Http, trustedHeaders);
         var originalHeaders = headers.ToDictionary(CanonicalHeaderName.Comparer);
         foreach (var server in servers)
         {
@@ -69,7 +69,7 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
 
         // Trust the headers that a server set or replaced. A header that a server only appended to still starts with
         // the client's value, so it is not trusted.
-        exchange.TrustedHeaders.UnionWith(headers.Keys.Where(name =>
+        trustedHeaders.UnionWith(headers.Keys.Where(name =>
             !originalHeaders.TryGetValue(name, out var original)
             || !headers[name].ToString().StartsWith(original.ToString(), StringComparison.Ordinal)));
         return true;

@@ -1,7 +1,6 @@
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
-using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Proxy.Filters.Access.Jwt;
@@ -78,7 +77,7 @@ internal sealed class JwtFilter(List<(JwtRule Rule, TokenVerifier Verifier)> pol
             return;
         }
 
-        exchange.VerifiedTokens = tokens;
+        exchange.BeginAuthentication().VerifiedTokens = tokens;
         // Either the review of a new snapshot sees the tokens, or ForwardFilter sees that snapshot.
         Interlocked.MemoryBarrier();
         await next.RunAsync(exchange);
@@ -88,11 +87,11 @@ internal sealed class JwtFilter(List<(JwtRule Rule, TokenVerifier Verifier)> pol
     {
         if (TokenClaims.CreateHeaders(token, claims) is not { } headers)
             return false;
-        exchange.TrustedHeaders ??= new HashSet<string>(CanonicalHeaderName.Comparer);
+        var trustedHeaders = exchange.BeginAuthentication().TrustedHeaders;
         foreach (var (name, value) in headers)
         {
             exchange.Context.Request.Headers[name] = value;
-            exchange.TrustedHeaders.Add(name);
+            trustedHeaders.Add(name);
         }
 
         return true;
