@@ -31,9 +31,9 @@ internal sealed record ProxyFailures(
     /// <summary>The last requests of <c>clarion check</c> on all proxies, if these were requested.</summary>
     public IReadOnlyList<CheckRequestView> CheckRequests { get; private init; } = [];
 
-    private ILookup<string, (string? Node, FailingRouteView Route)> FailingRoutes { get; init; } = Index([]);
+    private ILookup<ReportedRouteId, (string? Node, FailingRouteView Route)> FailingRoutes { get; init; } = Index([]);
 
-    private ILookup<string, (string? Node, FailingRouteView Route)> QuietOutages { get; init; } = Index([]);
+    private ILookup<ReportedRouteId, (string? Node, FailingRouteView Route)> QuietOutages { get; init; } = Index([]);
 
     /// <summary>The entries of <see cref="ProxyFailuresView.SuccessAges"/> from all proxies, by site.</summary>
     private ILookup<string, long> SuccessAges { get; init; } = Array.Empty<long>().ToLookup(_ => "");
@@ -53,18 +53,21 @@ internal sealed record ProxyFailures(
     public static Task<ProxyFailures> QueryAsync(
         ClusterSession session, GatewayView view, IEnumerable<ObjectId> objects, CancellationToken cancellationToken)
     {
-        var parameters = objects.Select(
-            id => $"{ProxyFailuresView.ObjectParameter}={Uri.EscapeDataString(GetName(id))}");
+        var parameters = objects.Select(ReportedRouteId.ForObject)
+            .Select(id => $"{ProxyFailuresView.ObjectParameter}={Uri.EscapeDataString(id.ToString())}");
         return view.IsInUse
             ? QueryAsync(session, view.Pods, string.Join('&', parameters), cancellationToken)
             : Task.FromResult(None);
     }
 
     /// <summary>Returns the proxies' reports about a Gateway, route or Ingress whose requests often fail.</summary>
-    public IEnumerable<(string? Node, FailingRouteView Route)> FindReports(ObjectId id) =>
-        FailingRoutes[GetName(id)].Select(report => (report.Node, Route: ApplySuccesses(report.Route)))
-            .Concat(QuietOutages[GetName(id)].Where(report => ApplySuccesses(report.Route).Outage is not null))
+    public IEnumerable<(string? Node, FailingRouteView Route)> FindReports(ObjectId id)
+    {
+        var route = ReportedRouteId.ForObject(id);
+        return FailingRoutes[route].Select(report => (report.Node, Route: ApplySuccesses(report.Route)))
+            .Concat(QuietOutages[route].Where(report => ApplySuccesses(report.Route).Outage is not null))
             .Where(report => Site is null || (report.Route.Site ?? Site) == Site);
+    }
 
     /// <summary>Returns whether the latest requests for <see cref="Site"/> have failed on every proxy.</summary>
     public bool IsSiteDown(IEnumerable<ObjectId> routes)
@@ -76,9 +79,6 @@ internal sealed record ProxyFailures(
         return reports.Count > 0 && !counts.Contains(0)
             && (counts.Sum() >= threshold || reports.Exists(report => report.Outage is not null));
     }
-
-    private static string GetName(ObjectId id) =>
-        id.Kind == "Ingress" ? $"{id.Kind}/{RouteId.ForIngress(id.Namespace, id.Name)}" : $"{id}";
 
     /// <summary>Reads the token, and then sends one request to each running proxy.</summary>
     /// <param name="gatewayPods">The pods of the Gateway components, or null if they could not be listed.</param>
@@ -156,7 +156,7 @@ internal sealed record ProxyFailures(
             ? report with { Outage = null }
             : report;
 
-    private static ILookup<string, (string? Node, FailingRouteView Route)> Index(
+    private static ILookup<ReportedRouteId, (string? Node, FailingRouteView Route)> Index(
         List<(string? Node, FailingRouteView Route)> reports) => reports.ToLookup(report => report.Route.Route);
 
     private static ProxyFailures CreateNotQueried(ApiError error) => CreateNotQueried(

@@ -7,7 +7,7 @@ public sealed record ProxyFailuresView(IReadOnlyList<ProxyFailureView>? Failures
     /// <summary>The URL path on the proxy's health port.</summary>
     public const string Path = "/failures";
 
-    /// <summary>The query parameter that selects a route or Gateway, as KIND/NAMESPACE/NAME. It can repeat.</summary>
+    /// <summary>The query parameter that selects a <see cref="ReportedRouteId"/>. It can repeat.</summary>
     public const string ObjectParameter = "object";
 
     /// <summary>The query parameter that requests <see cref="Traffic"/>.</summary>
@@ -56,13 +56,12 @@ public sealed record ProxyFailuresView(IReadOnlyList<ProxyFailureView>? Failures
 }
 
 /// <summary>A route for which many of the latest requests or connections failed on one proxy.</summary>
-/// <param name="Route">The route, in the format of <see cref="ProxyFailuresView.ObjectParameter"/>.</param>
 /// <param name="Failures">The number of failures among the last <paramref name="Total"/> requests.</param>
 /// <param name="AgeSeconds">The time since the last failure.</param>
 /// <param name="Cause">The cause of the last failure, as in <see cref="ProxyFailureView"/>.</param>
 /// <param name="Detail">A sentence that describes the last failure.</param>
 public sealed record FailingRouteView(
-    string Route, int Failures, int Total, long AgeSeconds, string Cause, string Detail)
+    ReportedRouteId Route, int Failures, int Total, long AgeSeconds, string Cause, string Detail)
 {
     /// <summary>The site of the requests, or null for the connections of a stream route.</summary>
     public string? Site { get; init; }

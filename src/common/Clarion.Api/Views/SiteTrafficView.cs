@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Clarion.Api.Views;
 
 /// <summary>The recent HTTP traffic of one site on one proxy.</summary>
@@ -45,8 +47,9 @@ public sealed record TrafficInterval(IReadOnlyList<int> Statuses, IReadOnlyList<
 /// <param name="Path">The first segment of the path. The rest is omitted, because it can contain a token.</param>
 public sealed record RequestView(DateTimeOffset Time, int Status, string Path)
 {
-    /// <summary>The route or Ingress as KIND/NAMESPACE/NAME, or null if no rule matched.</summary>
-    public string? Route { get; init; }
+    /// <summary>The route or Ingress, or null if no rule matched.</summary>
+    [JsonConverter(typeof(ObjectIdConverter))]
+    public ObjectId? Route { get; init; }
 
     /// <summary>Why the proxy responded itself, as in the access log, or null.</summary>
     public string? Reason { get; init; }

@@ -45,9 +45,7 @@ internal static class RequestOutcomes
         var printable = FailureLog.ToPrintable($"/{segment}");
         return new RequestView(exchange.Time.GetUtcNow(), GetStatus(exchange), printable)
         {
-            Route = exchange.Rule is { } rule
-                ? $"{FailureKey.GetKind(rule)}/{rule.Route.WithoutKind}"
-                : null,
+            Route = exchange.Rule is { } rule ? rule.Route.ToObjectId(FailureKey.GetKind(rule)) : null,
             Reason = GetReason(exchange, failure),
             Cause = failure?.Cause,
             Endpoint = exchange.EndpointAddress,

@@ -142,8 +142,9 @@ internal sealed class FailingRoutes(TimeProvider time)
                 .. from entry in histories
                    let history = entry.Value
                    where isReported(history)
+                   let route = new ReportedRouteId(entry.Key.Kind, RouteId.Parse(entry.Key.Name))
                    select new FailingRouteView(
-                       $"{entry.Key.Kind}/{entry.Key.Name}", history.Failures, history.Length,
+                       route, history.Failures, history.Length,
                        (long)time.GetElapsedTime(history.LastFailureAt).TotalSeconds, history.Cause, history.Detail)
                    {
                        Site = entry.Key.Site,

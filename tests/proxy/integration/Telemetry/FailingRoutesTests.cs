@@ -69,7 +69,7 @@ public sealed class FailingRoutesTests
             routes.RecordFailure(new SiteRoute("HTTPRoute", $"a/{i}"), Failure.InvalidBackend);
         for (var i = 0; i < FailingRoutes.MinFailures; i++)
             routes.RecordFailure(new SiteRoute("HTTPRoute", "b/www"), Failure.InvalidBackend);
-        Assert.Equal("HTTPRoute/b/www", Assert.Single(routes.Find()).Route);
+        Assert.Equal("HTTPRoute/b/www", Assert.Single(routes.Find()).Route.ToString());
         Assert.False(routes.IsComplete);
 
         // A route that recovers makes room for another route of its namespace.

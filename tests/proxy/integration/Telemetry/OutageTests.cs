@@ -113,7 +113,7 @@ public sealed class OutageTests
 
         routes.EndOutages(sites => sites);
 
-        Assert.Equal("HTTPRoute/a/partial", Assert.Single(routes.Find()).Route);
+        Assert.Equal("HTTPRoute/a/partial", Assert.Single(routes.Find()).Route.ToString());
     }
 
     [Theory]

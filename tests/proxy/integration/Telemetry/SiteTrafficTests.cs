@@ -109,7 +109,7 @@ public sealed class SiteTrafficTests : ProxyTest
         var record = Assert.Single(Statistics.CheckRequests.ToList());
         Assert.Equal(
             ("0123456789ABCDEF", "127.0.0.1", "SourceNotAllowed", "HTTPRoute/a/www"),
-            (record.Id, record.Client, record.Request.Reason, record.Request.Route));
+            (record.Id, record.Client, record.Request.Reason, record.Request.Route.ToString()));
     }
 
     [Fact]

@@ -5,12 +5,9 @@ namespace Clarion.Migration.Sources.Ingresses;
 internal sealed class ConfigJudge(
     NginxInstallation installation, ObjectReport report, IReadOnlyList<LostSetting> problems)
 {
-    /// <summary>The place of the settings in the report, before the entries about the controller's Services.</summary>
-    private readonly int position = report.Lost.Count;
-
     /// <summary>Adds the verdicts to the report. Call this method once, with the outages of all sites.</summary>
     public void Report(IReadOnlyList<Outage> outages) =>
-        report.Lost.InsertRange(position, problems.Select(problem => Judge(problem, outages)));
+        report.Lost.AddRange(problems.Select(problem => Judge(problem, outages)));
 
     /// <summary>Returns the setting whose loss causes an outage, or null.</summary>
     public LossCause? FindCause(Outage outage) => problems.FirstOrDefault(problem => Causes(problem, outage)) is { } key

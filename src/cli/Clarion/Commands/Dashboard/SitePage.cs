@@ -62,7 +62,7 @@ internal sealed record SitePage(Site Site, TrafficPath Path, IReadOnlyList<SiteT
     private static Cell[] CreateFailureRow(RequestView request, ClusterSnapshot snapshot)
     {
         var pod = IPEndPoint.TryParse(request.Endpoint ?? "", out var endpoint)
-            ? snapshot.FindPod($"{endpoint.Address}", ObjectId.Parse(request.Route).Namespace)
+            ? snapshot.FindPod($"{endpoint.Address}", request.Route?.Namespace ?? "")
             : null;
         return
         [

@@ -44,7 +44,7 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
     {
         var address = first.Request.Address;
         var hasReachedSite = first.Record?.Request.Route is { } route
-            && site.Routes.Any(entry => $"{entry.Id}" == route);
+            && site.Routes.Any(entry => entry.Id == route);
         if (hasReachedSite || site.GetAddresses(view).Contains(address))
             return null;
 
@@ -194,7 +194,7 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
 
     private VisitProblem BlameRoute(VisitFault fault, FindingReason reason, SiteResponse response)
     {
-        var route = response.Record?.Request.Route is { } recorded ? ObjectId.Parse(recorded) : visit.Rule.Route;
+        var route = response.Record?.Request.Route ?? visit.Rule.Route;
         return new VisitProblem(fault, reason, response, route);
     }
 
