@@ -1,13 +1,13 @@
 namespace Clarion.Tests.Tooling.Scripts;
 
-/// <summary>Checks how <c>.ci/run</c> combines the results of its two calls of <c>./test</c>.</summary>
+/// <summary>Checks how <c>.ci/run</c> judges the result of <c>./test --full</c>.</summary>
 public sealed class CiScriptTests
 {
-    /// <summary>The two arguments are the commands that replace the basic level and the remainder.</summary>
+    /// <summary>The argument is the command that replaces the full level.</summary>
     private const string RunWithFakeTests = """
         folder=$(mktemp -d) && trap 'rm -r "$folder"' EXIT
         install -D "$0" "$folder/.ci/run"
-        printf '#!/bin/sh\ncase "$*" in "") %s ;; --remainder) %s ;; esac\n' "$1" "$2" >"$folder/test"
+        printf '#!/bin/sh\ncase "$*" in --full) %s ;; esac\n' "$1" >"$folder/test"
         chmod +x "$folder/test"
         "$folder/.ci/run"
         echo "exit code $?"
@@ -19,17 +19,15 @@ public sealed class CiScriptTests
     private const string Crash = "kill -9 $$";
 
     [Theory]
-    [InlineData(Pass, Pass, "20 passed, 0 failed, 0 skipped", 0)]
-    [InlineData(Skip, Pass, "15 passed, 0 failed, 1 skipped", 1)]
-    [InlineData(Pass, Skip, "15 passed, 0 failed, 1 skipped", 1)]
-    [InlineData(Fail, Pass, "5 passed, 2 failed, 0 skipped", 1)]
-    [InlineData(Pass, Fail, "15 passed, 2 failed, 0 skipped", 1)]
-    [InlineData(Pass, Crash, "10 passed, 1 failed, 0 skipped", 1)]
+    [InlineData(Pass, "10 passed, 0 failed, 0 skipped", 0)]
+    [InlineData(Skip, "5 passed, 0 failed, 1 skipped", 1)]
+    [InlineData(Fail, "5 passed, 2 failed, 0 skipped", 1)]
+    [InlineData(Crash, "0 passed, 1 failed, 0 skipped", 1)]
+    [InlineData($"{Pass}; {Crash}", "10 passed, 1 failed, 0 skipped", 1)]
     public async Task Run_prints_one_summary_and_succeeds_only_if_all_tests_pass(
-        string basic, string remainder, string summary, int exitCode)
+        string fullLevel, string summary, int exitCode)
     {
-        var lines = await Script.RunAsync(
-            "/bin/sh", "-c", RunWithFakeTests, Repository.GetPath(".ci/run"), basic, remainder);
+        var lines = await Script.RunAsync("/bin/sh", "-c", RunWithFakeTests, Repository.GetPath(".ci/run"), fullLevel);
 
         Assert.Equal([summary], lines.Where(line => line.Contains(" passed", StringComparison.Ordinal)));
         Assert.Equal($"exit code {exitCode}", lines[^1]);
