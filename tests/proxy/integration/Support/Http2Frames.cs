@@ -10,9 +10,11 @@ internal static class Http2Frames
     public const byte HeadersFrame = 1;
     public const byte ResetFrame = 3;
     public const byte SettingsFrame = 4;
+    public const byte PingFrame = 6;
     public const byte GoAwayFrame = 7;
     public const byte WindowUpdateFrame = 8;
     public const byte ContinuationFrame = 9;
+    public const byte AckFlag = 1;
     public const byte EndStreamFlag = 1;
     public const byte EndHeadersFlag = 4;
 
@@ -42,11 +44,19 @@ internal static class Http2Frames
     public static async Task<(byte Type, int Stream, byte[] Payload)> ReadAsync(
         Stream input, CancellationToken cancellation)
     {
+        var (type, _, stream, payload) = await ReadWithFlagsAsync(input, cancellation);
+        return (type, stream, payload);
+    }
+
+    /// <exception cref="EndOfStreamException">The peer has closed the connection.</exception>
+    public static async Task<(byte Type, byte Flags, int Stream, byte[] Payload)> ReadWithFlagsAsync(
+        Stream input, CancellationToken cancellation)
+    {
         var header = new byte[9];
         await input.ReadExactlyAsync(header, cancellation);
         var payload = new byte[BinaryPrimitives.ReadUInt32BigEndian(header) >> 8];
         await input.ReadExactlyAsync(payload, cancellation);
-        return (header[3], BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(5)), payload);
+        return (header[3], header[4], BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(5)), payload);
     }
 
     /// <summary>Encodes an integer of up to 16,384 with a 7-bit prefix (RFC 7541, section 5.1).</summary>

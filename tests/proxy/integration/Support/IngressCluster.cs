@@ -121,10 +121,15 @@ internal sealed class IngressCluster : IAsyncDisposable
 
     /// <summary>Creates a Service with port 80, which is named <c>http</c>.</summary>
     /// <param name="targetPorts">The loopback port of each endpoint.</param>
-    public void PutService(string name, params int[] targetPorts)
+    public void PutService(string name, params int[] targetPorts) =>
+        PutService(name, new ServicePort("http", "TCP", 80), targetPorts);
+
+    /// <summary>Creates a Service with one port.</summary>
+    /// <param name="targetPorts">The loopback port of each endpoint.</param>
+    public void PutService(string name, ServicePort servicePort, IEnumerable<int> targetPorts)
     {
         var metadata = CreateMetadata(name);
-        var spec = new ServiceSpec { Ports = [new ServicePort("http", "TCP", 80)] };
+        var spec = new ServiceSpec { Ports = [servicePort] };
         Put(Informers.Services, new Service { Metadata = metadata, Spec = spec });
         foreach (var (index, port) in targetPorts.Index())
         {
@@ -136,7 +141,7 @@ internal sealed class IngressCluster : IAsyncDisposable
                     Labels = new Dictionary<string, string> { [EndpointSlice.ServiceNameLabel] = metadata.Name },
                 },
                 AddressType = "IPv4",
-                Ports = [new EndpointPort("http", "TCP", port)],
+                Ports = [new EndpointPort(servicePort.Name, servicePort.Protocol, port)],
                 Endpoints = [new Endpoint(Addresses: ["127.0.0.1"])],
             });
         }

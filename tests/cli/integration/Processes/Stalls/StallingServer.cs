@@ -92,7 +92,6 @@ internal sealed class StallingServer : IDisposable
     private async Task ServeStreamsAsync(Stream stream)
     {
         const int MagicLength = 24;
-        const byte AckFlag = 1;
         await stream.ReadExactlyAsync(new byte[MagicLength]);
         await stream.WriteAsync(Encode(SettingsFrame, 0, 0, []));
         await stream.WriteAsync(Encode(SettingsFrame, AckFlag, 0, []));
