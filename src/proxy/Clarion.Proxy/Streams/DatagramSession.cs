@@ -13,11 +13,22 @@ internal sealed partial class DatagramSession : IDisposable
 {
     public const int MaxDatagramLength = 64 * 1024;
 
+    /// <summary>A resolver queries for A and then for AAAA records, and never uses the session again.</summary>
+    private const int LookupRoundTrips = 2;
+
+    /// <summary>A session that is active for this long is not a lookup. Resolvers retry after five seconds.</summary>
+    private static readonly TimeSpan LookupDuration = TimeSpan.FromSeconds(10);
+
+    private readonly long createdAt;
     private readonly Socket clientSocket;
     private readonly LoopSocket endpointSocket;
     private readonly ILogger logger;
     private readonly Action<Failure> onFailed;
-    private bool hasReply;
+    private bool hasNewReply;
+
+    /// <summary>How often the client has responded to a new reply, up to <see cref="LookupRoundTrips"/>.</summary>
+    private int followUps;
+
     private long lastActivity;
     private int isDisposed;
 
@@ -39,7 +50,8 @@ internal sealed partial class DatagramSession : IDisposable
         Client = client;
         Backend = backend;
         Endpoint = endpoint;
-        lastActivity = endpoint.Time.GetTimestamp();
+        createdAt = endpoint.Time.GetTimestamp();
+        lastActivity = createdAt;
         var address = IPEndPoint.Parse(endpoint.Address);
         var socket = new Socket(address.AddressFamily, SocketType.Dgram, ProtocolType.Udp) { Blocking = false };
         try
@@ -78,16 +90,20 @@ internal sealed partial class DatagramSession : IDisposable
     /// <summary>Whether a socket error occurred, typically because the endpoint closed its port.</summary>
     public bool HasFailed { get; private set; }
 
-    /// <summary>Whether the client has sent another datagram after a reply from the endpoint.</summary>
-    public bool IsEstablished { get; private set; }
+    /// <summary>Whether the client has continued after a reply, and the session is more than a lookup.</summary>
+    public bool IsEstablished => followUps == LookupRoundTrips
+        || (followUps > 0 && ActiveTime >= LookupDuration);
 
     public TimeSpan IdleTime => Endpoint.Time.GetElapsedTime(Volatile.Read(ref lastActivity));
+
+    private TimeSpan ActiveTime => Endpoint.Time.GetElapsedTime(createdAt, Volatile.Read(ref lastActivity));
 
     /// <summary>Sends a datagram to the endpoint. Like a router, it drops the datagram if the queue is full.</summary>
     public void Send(ReadOnlySpan<byte> datagram)
     {
         Volatile.Write(ref lastActivity, Endpoint.Time.GetTimestamp());
-        IsEstablished |= Volatile.Read(ref hasReply);
+        if (followUps < LookupRoundTrips && Interlocked.Exchange(ref hasNewReply, false))
+            followUps++;
         try
         {
             endpointSocket.Socket.Send(datagram, SocketFlags.None, out var error);
@@ -123,7 +139,7 @@ internal sealed partial class DatagramSession : IDisposable
     private void Reply(ReadOnlySpan<byte> datagram)
     {
         Volatile.Write(ref lastActivity, Endpoint.Time.GetTimestamp());
-        Volatile.Write(ref hasReply, true);
+        Volatile.Write(ref hasNewReply, true);
         try
         {
             clientSocket.SendTo(datagram, SocketFlags.None, Client);
