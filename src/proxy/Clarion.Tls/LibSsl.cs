@@ -38,6 +38,9 @@ internal static unsafe partial class LibSsl
     private const string Library = "libssl.so.3";
 
     [LibraryImport(Library)] public static partial nuint OpenSSL_version_num();
+    [LibraryImport(Library)] public static partial nint OPENSSL_sk_new_null();
+    [LibraryImport(Library)] public static partial int OPENSSL_sk_push(nint stack, nint value);
+    [LibraryImport(Library)] public static partial void OPENSSL_sk_zero(nint stack);
     [LibraryImport(Library)] public static partial int OPENSSL_sk_num(nint stack);
     [LibraryImport(Library)] public static partial nint OPENSSL_sk_value(nint stack, int index);
     [LibraryImport(Library)] public static partial nint d2i_AutoPrivateKey(nint target, byte** position, nint length);
@@ -59,6 +62,7 @@ internal static unsafe partial class LibSsl
     [LibraryImport(Library)] public static partial nuint ERR_peek_last_error();
     [LibraryImport(Library)] public static partial nint ERR_reason_error_string(nuint error);
 
+    [LibraryImport(Library)] public static partial nint X509_get_subject_name(nint certificate);
     [LibraryImport(Library)] public static partial nint X509_STORE_CTX_get0_untrusted(nint store);
     [LibraryImport(Library)] public static partial nint X509_STORE_CTX_get_ex_data(nint store, int index);
     [LibraryImport(Library)] public static partial void X509_STORE_CTX_set_error(nint store, int error);
@@ -84,6 +88,7 @@ internal static unsafe partial class LibSsl
     [LibraryImport(Library)] public static partial ulong SSL_set_options(SslHandle ssl, ulong options);
     [LibraryImport(Library)] public static partial int SSL_set_num_tickets(SslHandle ssl, nuint count);
     [LibraryImport(Library)] public static partial void SSL_set_verify(SslHandle ssl, int mode, nint callback);
+    [LibraryImport(Library)] public static partial void SSL_set_client_CA_list(SslHandle ssl, nint names);
 
     [LibraryImport(Library)]
     public static partial int SSL_set_session_id_context(SslHandle ssl, ReadOnlySpan<byte> id, int length);

@@ -30,6 +30,9 @@ public sealed record TlsServerOptions(
     /// </summary>
     public Func<nint, bool>? AcceptsClientChain { get; init; }
 
+    /// <summary>The CAs that the request for a certificate names, or null for none.</summary>
+    public ClientCaNames? ClientCaNames { get; init; }
+
     /// <summary>Whether a client can decline the request for a certificate.</summary>
     public bool AllowsAnonymousClient { get; init; }
 }

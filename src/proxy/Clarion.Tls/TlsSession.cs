@@ -81,6 +81,7 @@ public sealed class TlsSession(SslFactory factory, TlsServerOptions options, Mem
     /// <exception cref="IOException">The handshake has failed. <see cref="Output"/> can contain an alert.</exception>
     public bool TryHandshake()
     {
+        using var caNames = options.ClientCaNames?.LendTo(ssl);
         var result = 0;
         while (result != 1 && (offeredLength = GetRecordLength()) > 0)
         {

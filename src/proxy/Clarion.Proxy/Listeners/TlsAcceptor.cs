@@ -17,7 +17,8 @@ namespace Clarion.Proxy.Listeners;
 internal sealed partial class TlsAcceptor(
     Func<ServedSnapshot> getSnapshot, TimeProvider time, ILogger logger, Action<string> onError) : IDisposable
 {
-    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(10);
+    /// <summary>The value of nginx. A browser pauses the handshake while its user chooses a certificate.</summary>
+    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(60);
 
     private readonly SslFactory factory = new(time);
 
@@ -111,7 +112,12 @@ internal sealed partial class TlsAcceptor(
     private TlsServerOptions AddClientValidation(
         TlsServerOptions options, ClientValidation validation, HttpsHandshake handshake, ClientConnection connection)
     {
-        return options with { AcceptsClientChain = AcceptsChain, AllowsAnonymousClient = Accepts(null) };
+        return options with
+        {
+            AcceptsClientChain = AcceptsChain,
+            AllowsAnonymousClient = Accepts(null),
+            ClientCaNames = TrustedCas.FindNames(validation.CaCertificates),
+        };
 
         // With an error page, ClientCertificateFilter redirects the clients that are not accepted.
         bool Accepts(ClientIdentity? identity) =>

@@ -5,18 +5,32 @@ using Clarion.Tls;
 
 namespace Clarion.Proxy.Tls;
 
-/// <summary>Builds certificate chain policies from CA bundles.</summary>
+/// <summary>Derives certificate chain policies and CA names from CA bundles.</summary>
 internal static class TrustedCas
 {
     /// <summary>
     /// Caches parsed bundles by string identity, so an entry is collected together with its snapshot.
     /// </summary>
-    private static readonly ConditionalWeakTable<string, X509Certificate2Collection> ParsedBundles = new();
+    private static readonly ConditionalWeakTable<string, Bundle> ParsedBundles = new();
 
     /// <param name="certificates">A PEM bundle, or null to use the system trust store.</param>
     /// <exception cref="CryptographicException">The bundle is invalid.</exception>
     public static X509ChainPolicy CreateChainPolicy(string? certificates) => ChainPolicies.Create(
-        certificates is null ? null : ParsedBundles.GetValue(certificates, Parse));
+        certificates is null ? null : ParsedBundles.GetValue(certificates, Parse).Certificates);
+
+    /// <summary>Returns the names of a PEM bundle, or null if it is invalid and therefore verifies no client.</summary>
+    public static ClientCaNames? FindNames(string certificates)
+    {
+        try
+        {
+            return ParsedBundles.GetValue(certificates, Parse).Names;
+        }
+        catch (CryptographicException)
+        {
+            // The verification of a client's certificate reports the same exception.
+            return null;
+        }
+    }
 
     /// <summary>
     /// Parses the bundles that are not cached yet, so that no handshake has to do so on the loop. Bundles with
@@ -45,10 +59,12 @@ internal static class TrustedCas
     public static bool ExceedsDepth(X509Chain? chain, int? maxIntermediates) =>
         chain?.ChainElements.Count - 2 > maxIntermediates;
 
-    private static X509Certificate2Collection Parse(string text)
+    private static Bundle Parse(string text)
     {
         var bundle = new X509Certificate2Collection();
         bundle.ImportFromPem(text);
-        return bundle;
+        return new Bundle(bundle, new ClientCaNames(bundle));
     }
+
+    private sealed record Bundle(X509Certificate2Collection Certificates, ClientCaNames Names);
 }

@@ -6,7 +6,7 @@ using Clarion.Tls;
 
 namespace Clarion.Tests.Integration.Proxy.Tls;
 
-/// <summary>Tests resumption and the messages after a handshake, with <c>openssl s_client</c> as the client.</summary>
+/// <summary>Tests CA names, resumption and later messages, with <c>openssl s_client</c> as the client.</summary>
 [NeedsTools]
 public sealed class TlsSessionTests : ProxyTest
 {
@@ -32,6 +32,33 @@ public sealed class TlsSessionTests : ProxyTest
         authority.Dispose();
         sessions.Delete(recursive: true);
         await base.DisposeAsync();
+    }
+
+    [Theory]
+    [MemberData(nameof(Versions))]
+    public async Task Certificate_request_names_each_CA_of_the_host_once(string version)
+    {
+        await ServeAsync(
+            RequestCertificate("0.example", "first", "second", "first"),
+            RequestCertificate("1.example", "third"),
+            CreateListener("2.example"));
+
+        Assert.Equal(["first", "second"], await GetCaNamesAsync("0.example", version));
+        Assert.Equal(["third"], await GetCaNamesAsync("1.example", version));
+        Assert.Empty(await GetCaNamesAsync("2.example", version));
+        // In TLS 1.3, this client needs a HelloRetryRequest.
+        Assert.Equal(["third"], await GetCaNamesAsync("1.example", version, "-groups", "X448:P-256"));
+    }
+
+    [Theory]
+    [InlineData(200, 200)]
+    [InlineData(500, 0)]
+    public async Task Certificate_request_names_all_CAs_of_a_large_bundle_or_none(int count, int expected)
+    {
+        var names = Enumerable.Range(0, count).Select(index => $"{index}".PadLeft(60, 'x'));
+        await ServeAsync(RequestCertificate("0.example", [.. names]));
+
+        Assert.Equal(expected, (await GetCaNamesAsync("0.example", "-tls1_3")).Count);
     }
 
     [Fact]
@@ -125,6 +152,25 @@ public sealed class TlsSessionTests : ProxyTest
     {
         certificates[host] = authority.Issue(host);
         return new GatewayListener(host, host, [CreateRule()], [host]);
+    }
+
+    /// <summary>Creates a listener that requests an optional certificate from CAs with the given names.</summary>
+    private GatewayListener RequestCertificate(string host, params string[] caNames)
+    {
+        var bundle = caNames.Select(name =>
+        {
+            using var issuer = new TestCertificateAuthority(name);
+            return issuer.CertificatePem;
+        });
+        return CreateListener(host) with { ClientValidation = new ClientValidation(string.Join('\n', bundle), true) };
+    }
+
+    private async Task<List<string>> GetCaNamesAsync(string host, params string[] options)
+    {
+        var output = await RunClientAsync(Request, ["-ign_eof", "-servername", host, .. options]);
+        Assert.Contains("HTTP/1.1 ", output, StringComparison.Ordinal);
+        return [.. output.Split('\n').Where(line => line.StartsWith("CN", StringComparison.Ordinal))
+            .Select(line => line.Split('=')[1].Trim())];
     }
 
     private Task ServeAsync(params GatewayListener[] listeners) => Proxy.ApplySnapshotAsync(new RoutingSnapshot(
