@@ -25,8 +25,8 @@ public sealed unsafe class SslFactory(TimeProvider time) : IDisposable
 
     private static ReadOnlySpan<byte> DefaultTls12Suites =>
         "ECDHE-ECDSA-AES256-GCM-SHA384:ECDHE-ECDSA-AES128-GCM-SHA256:ECDHE-RSA-AES256-GCM-SHA384:"u8
-        + "ECDHE-RSA-AES128-GCM-SHA256:ECDHE-ECDSA-AES256-SHA384:ECDHE-ECDSA-AES128-SHA256:"u8
-        + "ECDHE-RSA-AES256-SHA384:ECDHE-RSA-AES128-SHA256\0"u8;
+        + "ECDHE-RSA-AES128-GCM-SHA256:ECDHE-ECDSA-CHACHA20-POLY1305:ECDHE-RSA-CHACHA20-POLY1305:"u8
+        + "ECDHE-ECDSA-AES256-SHA384:ECDHE-ECDSA-AES128-SHA256:ECDHE-RSA-AES256-SHA384:ECDHE-RSA-AES128-SHA256\0"u8;
 
     /// <exception cref="IOException">OpenSSL has rejected a setting, for example a key that is too short.</exception>
     internal SslHandle Create(TlsServerOptions options)

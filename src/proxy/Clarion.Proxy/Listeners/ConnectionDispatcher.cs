@@ -38,8 +38,8 @@ internal sealed class ConnectionDispatcher(
     /// </summary>
     private static readonly TimeSpan TcpProxyHeaderTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>The time that a client has to send its first bytes before the connection is closed.</summary>
-    private static readonly TimeSpan FirstBytesTimeout = TimeSpan.FromSeconds(10);
+    /// <summary>The time for a client's first bytes. It is nginx's <c>client_header_timeout</c>.</summary>
+    private static readonly TimeSpan FirstBytesTimeout = TimeSpan.FromSeconds(60);
 
     /// <summary>Serves a connection. Closes it unless the HTTP server has taken ownership.</summary>
     /// <param name="port">The local port that accepted the connection.</param>
@@ -129,6 +129,8 @@ internal sealed class ConnectionDispatcher(
         if (hello is null || FindListener(grant.ProxyPort, hello.ServerName) is not { } match)
         {
             capacity.CountClosed(CloseReason.TlsHandshakeFailed);
+            if (hello is null)
+                await CleartextOnTlsPort.RespondIfHttpAsync(connection, time, timeout);
             return false;
         }
 

@@ -79,10 +79,12 @@ internal ref struct TlsOffer
     {
         TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256
             or TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384
+            or TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256
             or TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA256
             or TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA384 => KeyTypes.EllipticCurve,
         TlsCipherSuite.TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256
             or TlsCipherSuite.TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384
+            or TlsCipherSuite.TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256
             or TlsCipherSuite.TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA256
             or TlsCipherSuite.TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA384 => KeyTypes.Rsa,
         _ => KeyTypes.None,

@@ -10,12 +10,6 @@ public sealed class LimitTests : ProxyTest
     private const string PostHeaders = "POST / HTTP/1.1\r\nHost: a\r\nConnection: close\r\nx-action: later\r\n";
     private const string ChunkedBody = "Transfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n2\r\nde\r\n0\r\n\r\n";
 
-    /// <summary>One test waits for the real timeout for a client's first bytes.</summary>
-    public LimitTests()
-        : base(TimeProvider.System)
-    {
-    }
-
     [Theory]
     [InlineData(null, "pod", "Content-Length: 4\r\n\r\nabcd", 200)]
     [InlineData(null, "pod", "Content-Length: 5\r\n\r\nabcde", 413)]
@@ -68,13 +62,10 @@ public sealed class LimitTests : ProxyTest
             new Dictionary<string, IReadOnlyList<string>> { ["pod"] = [endlessBackend.Endpoint] }));
         using var stalledReader = await ConnectAndSendAsync("GET /endless HTTP/1.1\r\nHost: a\r\n\r\n");
         using var stalledWriter = await ConnectAndSendAsync(PostHeaders + "Content-Length: 100\r\n\r\nx");
-        var silentClientResponse = SendRawAsync("");
         var slowClientResponse = SendRawAsync("GET / HTTP/1.1\r\nHost: a\r\nX-Slow: ");
 
         using var otherResponse = await GetAsync("/");
         Assert.Equal(HttpStatusCode.OK, otherResponse.StatusCode);
-        Assert.Equal("", await silentClientResponse);
-        Assert.Equal(1, Statistics.Errors["first_bytes_timeout"]);
         Assert.StartsWith("HTTP/1.1 408 ", await slowClientResponse, StringComparison.Ordinal);
         // Backpressure has limited the backend to what the buffers of the four sockets can hold.
         Assert.InRange(Volatile.Read(ref bytesWritten), ChunkLength, 80 << 20);

@@ -99,8 +99,8 @@ public sealed class TlsTests : ProxyTest
     public async Task Https_listener_rejects_cleartext_HTTP()
     {
         using var client = new HttpClient();
-        await Assert.ThrowsAsync<HttpRequestException>(
-            () => client.GetAsync($"http://127.0.0.1:{Port}/", Cancellation));
+        using var response = await client.GetAsync($"http://127.0.0.1:{Port}/", Cancellation);
+        Assert.Equal(HttpStatusCode.BadRequest, response.StatusCode);
     }
 
     private static TlsCertificate CreateCertificate(string name)
