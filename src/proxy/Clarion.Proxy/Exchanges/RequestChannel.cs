@@ -1,3 +1,4 @@
+using Clarion.Proxy.Transport.Kestrel;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -16,6 +17,9 @@ internal sealed class RequestChannel(IFeatureCollection features)
     public bool IsHttp2 { get; } = features.GetRequiredFeature<IHttpRequestFeature>().Protocol == "HTTP/2";
 
     public IHttpRequestBodyDetectionFeature? BodyDetection { get; } = features.Get<IHttpRequestBodyDetectionFeature>();
+
+    /// <summary>The mask of an HTTP/1.x connection, or null.</summary>
+    public RequestLineMask? Mask { get; } = features.Get<RequestLineMask>();
 
     public DownstreamConnection Downstream => field ??= features.GetRequiredFeature<DownstreamConnection>();
 

@@ -73,7 +73,8 @@ internal sealed class HttpServer : IDisposable
         var client = downstream.Connection;
         if (isHttp2)
             client.Charge(MemoryCosts.Http2Connection);
-        var connection = new SocketConnection(client.Socket, new MeteredMemoryPool(client), isHttp2)
+        var mask = isHttp2 ? null : new RequestLineMask(client.Charge);
+        var connection = new SocketConnection(client.Socket, new MeteredMemoryPool(client), isHttp2, mask)
         {
             CanLingerAfterAbort = () => !isHttp2 && !client.HasRequests && !stopToken.IsCancellationRequested,
         };

@@ -1,3 +1,4 @@
+using System.Text;
 using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Forwarding;
@@ -37,6 +38,8 @@ internal static class RequestSanitizer
     /// </summary>
     public static Exchange CreateExchange(RequestChannel channel, TimeProvider time)
     {
+        if (channel.Mask?.TakeTarget(channel.Request) is { } target)
+            channel.Request.RawTarget = RequestTarget.EscapeNonAscii(Encoding.Latin1.GetString(target));
         var received = CopyToBuffer(channel.Request.Headers);
         var connectionOptions = ReadConnectionOptions(channel.Request.Headers.Connection);
         var headers = new RequestHeaders(received.Length + AddedHeaderCount);

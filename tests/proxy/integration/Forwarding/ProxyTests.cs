@@ -22,7 +22,6 @@ public sealed class ProxyTests : ManualTimeProxyTest
 
     [Theory]
     [InlineData("/admin#x")]
-    [InlineData("/admin\u00e9")]
     [InlineData("/public/%%32e%%32e/admin")]
     [InlineData("/..%2Fadmin")]
     [InlineData("/..\\admin")]

@@ -37,7 +37,7 @@ internal static class Http2Frames
     [
         0,
         .. EncodeLength(name.Length), .. Encoding.ASCII.GetBytes(name),
-        .. EncodeLength(value.Length), .. Encoding.ASCII.GetBytes(value),
+        .. EncodeLength(value.Length), .. Encoding.Latin1.GetBytes(value),
     ];
 
     /// <exception cref="EndOfStreamException">The peer has closed the connection.</exception>

@@ -1,5 +1,4 @@
 using Clarion.Proxy.Exchanges;
-using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 
@@ -25,8 +24,7 @@ internal sealed class HttpsRedirectFilter : IFilter
         var host = exchange.RoutableRequest.Host.ToString();
         if (host.Length == 0)
             return exchange.FailAsync(Failure.BadRequest);
-        exchange.Context.Response.Headers.Location =
-            $"https://{host}{RequestTarget.EscapeNonAscii(exchange.Routing.ForwardedTarget)}";
+        exchange.Context.Response.Headers.Location = $"https://{host}{exchange.Routing.ForwardedTarget}";
         return exchange.FailAsync(Failure.HttpsRedirect);
     }
 }

@@ -5,21 +5,20 @@ using Clarion.Routing.Paths;
 namespace Clarion.Proxy.Protocols.Http;
 
 /// <summary>Validates the request target (the path and query) as the client sent it.</summary>
+/// <remarks>
+/// Bytes above 127 are percent-encoded when a request arrives, so rules and backends never see them. A server that
+/// removes the bytes 0x85 and 0xA0 as whitespace would otherwise read another target than the rules.
+/// </remarks>
 internal static class RequestTarget
 {
     /// <summary>
-    /// Returns whether a target has no fragment, spaces or control characters, and whether its path is ASCII with valid
-    /// percent-encoding (RFC 3986). Some backends end the path at such characters, but route matching does not. An
-    /// invalid percent-encoding enables double decoding.
+    /// Returns whether a target is ASCII without a fragment, spaces or control characters, and whether its path has
+    /// valid percent-encoding (RFC 3986). Some backends end the path at such characters, but route matching does not.
+    /// An invalid percent-encoding enables double decoding.
     /// </summary>
-    public static bool IsValid(string rawTarget)
-    {
-        var path = GetPath(rawTarget);
-        var query = rawTarget.AsSpan(path.Length);
-        return !path.ContainsAnyExceptInRange('!', '~') && !path.Contains('#')
-            && PathEncoding.HasValidPercentEncoding(path)
-            && !query.ContainsAnyInRange('\0', ' ') && !query.ContainsAny('#', '\u007f');
-    }
+    public static bool IsValid(string rawTarget) =>
+        !rawTarget.AsSpan().ContainsAnyExceptInRange('!', '~') && !rawTarget.Contains('#', StringComparison.Ordinal)
+        && PathEncoding.HasValidPercentEncoding(GetPath(rawTarget));
 
     /// <summary>Returns the path and query of a target (RFC 9112, section 3.2).</summary>
     /// <param name="rawTarget">The target from the request line, in origin form or absolute form.</param>

@@ -6,7 +6,7 @@ namespace Clarion.Proxy.Protocols.Http;
 /// <summary>The canonical form of an ASP.NET Core request, with access to its current headers.</summary>
 /// <param name="target">A valid target in origin form.</param>
 internal sealed class RoutableRequest(HttpRequest request, string target)
-    : CanonicalRequest(request.Method, request.Headers.Host.ToString(), RequestTarget.EscapeNonAscii(target))
+    : CanonicalRequest(request.Method, request.Headers.Host.ToString(), target)
 {
     public override bool IsGrpc =>
         request.ContentType?.StartsWith("application/grpc", StringComparison.OrdinalIgnoreCase) == true;

@@ -14,17 +14,19 @@ internal sealed class SocketConnection : ConnectionContext, IDuplexPipe, IMemory
     private readonly SocketPipeWriter output;
 
     /// <param name="pool">The source of all buffers, including those of Kestrel's HTTP/2 streams.</param>
-    public SocketConnection(ClientSocket socket, MemoryPool<byte> pool, bool isHttp2)
+    /// <param name="mask">The mask for the request lines of HTTP/1.x, which becomes a feature, or null.</param>
+    public SocketConnection(ClientSocket socket, MemoryPool<byte> pool, bool isHttp2, RequestLineMask? mask = null)
     {
         this.socket = socket;
         // Like nginx, the proxy abandons the requests of a client that half-closes its connection.
         socket.DisconnectEvents = SocketEvents.HungUp | SocketEvents.Failed;
-        input = new SocketPipeReader(socket, pool);
+        input = new SocketPipeReader(socket, pool) { Mask = mask };
         output = new SocketPipeWriter(socket, pool) { IsHttp2 = isHttp2 };
         MemoryPool = pool;
         Transport = this;
         ConnectionClosed = socket.Disconnected;
         Features.Set<IMemoryPoolFeature>(this);
+        Features.Set(mask);
     }
 
     public bool IsHttp2 => output.IsHttp2;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using Microsoft.AspNetCore.Connections;
 
 namespace Clarion.Proxy.Transport.Kestrel;
@@ -30,6 +31,9 @@ internal sealed class SocketPipeReader : PipeReader
         operation = new SocketOperation<ReadResult>(socket, TryReceive);
         receive = socket.TryReceive;
     }
+
+    /// <summary>The mask of an HTTP/1.x connection, or null.</summary>
+    public RequestLineMask? Mask { get; init; }
 
     private bool HasResult => examinedLength < queue.Length || isAtEnd || isCanceled || IsAborted;
 
@@ -62,6 +66,7 @@ internal sealed class SocketPipeReader : PipeReader
         result = default;
         if (!HasResult)
             return false;
+        Mask?.Apply(MemoryMarshal.AsMemory(queue.Data).Span);
         var wasCanceled = isCanceled && Interlocked.Exchange(ref isCanceled, false);
         result = new ReadResult(new ReadOnlySequence<byte>(queue.Data), wasCanceled, isAtEnd);
         return true;

@@ -57,6 +57,12 @@ internal static class ClientScripts
     public static ClientScript PartialCertificate =>
         RawTls([.. CreateClientHello(), .. CreatePartialHandshake(type: 11, records: 2)]) with { Connections = 576 };
 
+    public static ClientScript CleartextOnTlsPort => RawTls([.. "POST / HTTP/1.1\r\n"u8]);
+
+    /// <summary>A complete request line with 60,000 bytes above 127, and no headers.</summary>
+    public static ClientScript LongRawTarget =>
+        Raw([.. "GET /?"u8, .. Enumerable.Repeat((byte)0xff, 60_000), .. " HTTP/1.1\r\n"u8]);
+
     public static ClientScript PartialPreface => Raw(Preface[..20]);
 
     public static ClientScript PartialHeaderBlock => Http2Attack(Attack.IncompleteHeaderBlock) with

@@ -16,8 +16,10 @@ internal static class StallStates
         new("client/tls-hello", Streamed, PartialClientHello),
         new("client/tls-certificate", ClientCertificate, PartialCertificate, Reply: "ServerHello"),
         new("client/tls-first-request", Streamed, OverTls(NoBytes)),
+        new("client/tls-cleartext", Streamed, CleartextOnTlsPort) { MayEnd = true },
         new("client/h2-preface", Streamed, PartialPreface),
         new("client/h1-request-line", Streamed, Http1Attack(Attack.IncompleteRequestLine)),
+        new("client/h1-raw-target", Streamed, LongRawTarget),
         new("client/h1-headers", Streamed, Http1Attack(Attack.IncompleteHeaders)),
         new("client/h2-continuation", Streamed, PartialHeaderBlock),
 

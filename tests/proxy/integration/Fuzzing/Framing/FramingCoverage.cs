@@ -21,6 +21,7 @@ internal sealed class FramingCoverage
         Count($"{request.Protocol}: complete responses", isAnswered);
         Count($"{request.Server}: complete responses", isAnswered);
         Count($"{version}: 100 Continue", response.HasContinue);
+        Count($"{version}: raw bytes in the target", request.Suffix.Length > 0 && isAnswered);
         Count(
             $"{version}: refused upgrades",
             request.Upgrade is not null && request.Reply == ReplyKind.Early && isAnswered);

@@ -107,7 +107,14 @@ internal sealed record FuzzRequest(int Seed, int Client, int Number, ClientProto
 
     public (string Name, string Value)? Trailer { get; init; }
 
-    public string Target => $"/{Server}/{Route}/{Reply}/{Status}/{Seed}-{Number}";
+    /// <summary>The end of the target, in which each character above 127 is sent as a raw byte.</summary>
+    public string Suffix { get; init; } = "";
+
+    public string SentTarget => $"/{Server}/{Route}/{Reply}/{Status}/{Seed}-{Number}{Suffix}";
+
+    /// <summary>The target that the server must receive.</summary>
+    public string Target => string.Concat(SentTarget.Select(
+        character => char.IsAscii(character) ? $"{character}" : Uri.HexEscape(character)));
 
     public bool IsExtendedConnect => Upgrade is not null && Protocol != ClientProtocol.Http1;
 
@@ -126,9 +133,11 @@ internal sealed record FuzzRequest(int Seed, int Client, int Number, ClientProto
     /// </summary>
     public string CreateBody()
     {
+        // The proxy must not treat these lines as request lines. nginx cannot report raw bytes as valid JSON.
+        var suffix = Server == ServerKind.Nginx ? "" : Suffix;
         var body = new StringBuilder();
         while (body.Length < BodyLength)
-            body.Append(CreateGet($"/{Server}/Plain/Early/body-{Seed}-{Number}-{body.Length}"));
+            body.Append(CreateGet($"/{Server}/Plain/Early/body-{Seed}-{Number}-{body.Length}{suffix}"));
         return body.ToString(0, BodyLength);
     }
 

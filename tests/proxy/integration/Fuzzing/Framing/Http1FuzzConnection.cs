@@ -48,7 +48,7 @@ internal sealed class Http1FuzzConnection(Random random, CancellationToken cance
 
     private static string EncodeHeaders(FuzzRequest request, bool isChunked)
     {
-        List<string> lines = [$"{request.Method} {request.Target} HTTP/1.1", $"host: {FuzzRequest.Host}"];
+        List<string> lines = [$"{request.Method} {request.SentTarget} HTTP/1.1", $"host: {FuzzRequest.Host}"];
         if (isChunked)
             lines.Add("transfer-encoding: chunked");
         if (request.Upgrade is { } protocol)

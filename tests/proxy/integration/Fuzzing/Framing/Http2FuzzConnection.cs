@@ -96,7 +96,7 @@ internal sealed class Http2FuzzConnection(Random random, CancellationToken cance
         yield return (":method", request.IsExtendedConnect ? "CONNECT" : request.Method);
         yield return (":scheme", request.Protocol == ClientProtocol.H2c ? "http" : "https");
         yield return (":authority", FuzzRequest.Host);
-        yield return (":path", request.Target);
+        yield return (":path", request.SentTarget);
         if (request.Upgrade is { } protocol)
             yield return (":protocol", protocol);
     }

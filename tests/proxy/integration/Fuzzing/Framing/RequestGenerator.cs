@@ -13,6 +13,10 @@ internal sealed class RequestGenerator(int seed, int client, ServerKind server, 
     private static readonly string[] Upgrades = ["websocket", "websocket", "websocket", "h2c", "SPDY/3.1"];
     private static readonly int[] MaxBodyLengths = [3, 100, 100, 600, 600, 600, 5_000, 100_000];
 
+    /// <summary>UTF-8, whitespace in Latin-1, and a line break and a space with the highest bit set.</summary>
+    private static readonly string[] RawSuffixes =
+        ["\u00c3\u00bc", "?\u00c3\u00bc", "\u0085", "\u00a0?\u00a0", "\u008d\u008a\u00a0", "?\u00ff"];
+
     /// <summary>The statuses that accept an extended CONNECT, forbid a body or cause a retry.</summary>
     private static readonly int[] SpecialStatuses = [200, 204, 205, 304, 404, 503];
 
@@ -68,6 +72,7 @@ internal sealed class RequestGenerator(int seed, int client, ServerKind server, 
             Method = Pick(IsChosen(8) ? RareMethods : Methods),
             ExpectsContinue = IsChosen(15),
             Header = IsChosen(20) ? Pick(ConfusingHeaders) : null,
+            Suffix = IsChosen(25) ? Pick(RawSuffixes) : "",
         };
         // Only Node.js accepts an upgrade in HTTP/1.1.
         if (IsChosen(server == ServerKind.Node ? 30 : 15))

@@ -8,7 +8,8 @@ namespace Clarion.Tests.Integration.Proxy.Fuzzing.Paths;
 /// <summary>
 /// Sends disguised requests for a protected resource through the proxy. For each target that the proxy forwards, the
 /// <see cref="PathOracles"/> decide which resource it names. Each seed then removes the difference in protection to
-/// find needless rejections. Odd seeds use a listener that reads paths as nginx does.
+/// find needless rejections. Odd seeds use a listener that reads paths as nginx does. Raw bytes above 127 must have
+/// the same result as their percent-encoding.
 /// </summary>
 [NeedsTools]
 public sealed class PathFuzzTests : ProxyTest
@@ -72,8 +73,16 @@ public sealed class PathFuzzTests : ProxyTest
         var forwardedCount = 0;
         for (var i = 0; i < RequestsPerSeed; i++)
         {
-            var target = generator.Disguise(segments);
-            if (await ForwardAsync(oracles, target) is not { } forwarded)
+            var target = generator.AddStrayBytes(generator.Disguise(segments));
+            var forwarded = await ForwardAsync(oracles, target);
+            if (generator.Unescape(target) is var raw && raw != target)
+            {
+                var usesHttp2 = generator.IsChosen(50);
+                var actual = await RawTargetClient.ForwardAsync(Port, raw, usesHttp2);
+                Assert.True(actual == forwarded, $"{raw} was sent as {actual}, not as {forwarded}. {context}");
+            }
+
+            if (forwarded is null)
                 continue;
             forwardedCount++;
             foreach (var (server, path) in await oracles.InterpretAsync(forwarded))

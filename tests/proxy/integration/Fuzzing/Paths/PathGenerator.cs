@@ -5,7 +5,7 @@ using Clarion.Api.Gateways;
 namespace Clarion.Tests.Integration.Proxy.Fuzzing.Paths;
 
 /// <summary>Generates the paths of rules, and request targets that some server may read as such a path.</summary>
-internal sealed class PathGenerator(int seed)
+internal sealed partial class PathGenerator(int seed)
 {
     private static readonly string[] Words = ["admin", "Api", "a", "v1.0", ".git", "my files", "café", "🔒", "a%b"];
     private static readonly string[] Types =
@@ -14,7 +14,13 @@ internal sealed class PathGenerator(int seed)
     private static readonly string[] Separators = ["/", "/", "/", "//", "%2F", "%2f", "\\", "%5C", ";x/", "%3B/", ";"];
     private static readonly string[] Detours = ["x", "x", ".", "..", "..", "%2e", "%2E%2e", ".%2e", ""];
 
+    /// <summary>Whitespace in Latin-1, the start of an overlong encoding, and other bytes.</summary>
+    private static readonly string[] StrayBytes = ["%85", "%A0", "%C0", "%C0%AF", "%AE", "%FF"];
+
     private readonly Random random = new(seed);
+
+    [GeneratedRegex("%[89A-F][0-9A-F]")]
+    private static partial Regex EncodedHighByte { get; }
 
     public bool IsChosen(int percent) => random.Next(100) < percent;
 
@@ -51,6 +57,14 @@ internal sealed class PathGenerator(int seed)
         AddDetours(parts);
         return $"/{parts[0]}{string.Concat(parts.Skip(1).Select(part => Pick(Separators) + part))}";
     }
+
+    /// <summary>Adds an encoded byte that is not UTF-8 to the end of some segments.</summary>
+    public string AddStrayBytes(string target) => "/" + string.Join('/', target.Split('/').Skip(1).Select(
+        segment => IsChosen(10) ? segment + Pick(StrayBytes) : segment));
+
+    /// <summary>Replaces most uppercase encodings of bytes above 127 with those bytes.</summary>
+    public string Unescape(string target) => EncodedHighByte.Replace(
+        target, match => IsChosen(80) ? $"{(char)Convert.ToByte(match.Value[1..], 16)}" : match.Value);
 
     private void AddDetours(List<string> parts)
     {
