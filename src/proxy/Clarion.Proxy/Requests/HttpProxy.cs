@@ -143,11 +143,7 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         if (HttpMethods.IsConnect(context.Request.Method))
         {
             if (!ProtocolUpgrade.IsExtendedConnect(context))
-            {
-                exchange.SetLocalReply(Failure.BadRequest, StatusCodes.Status405MethodNotAllowed);
-                return Task.CompletedTask;
-            }
-
+                return RejectMethodAsync(exchange);
             // Routes match a WebSocket handshake as a GET request, as in HTTP/1.1.
             context.Request.Method = HttpMethods.Get;
         }
@@ -158,6 +154,12 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         return exchange.Downstream.Connection.ReviewedGeneration == snapshot.Generation
             ? ServeAsync(exchange, snapshot)
             : ReviewAndServeAsync(exchange);
+    }
+
+    private static Task RejectMethodAsync(Exchange exchange)
+    {
+        exchange.SetLocalReply(Failure.BadRequest, StatusCodes.Status405MethodNotAllowed);
+        return Task.CompletedTask;
     }
 
     private async Task ReviewAndServeAsync(Exchange exchange)
@@ -183,6 +185,9 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         if (routing.Failure is { } failure)
             return exchange.FailAsync(failure);
         var listener = routing.Route.Listener;
+        // A backend would echo the headers that logins add, so nginx never forwards this method.
+        if (listener.UsesNginxPaths && HttpMethods.IsTrace(exchange.Context.Request.Method))
+            return RejectMethodAsync(exchange);
         RequestSanitizer.AddUnderscoreHeaders(exchange, port, listener);
         if (routing.ClientIdentity?.ClientCertHeader is { } certificate)
             exchange.Headers[ForwardedHeaders.ClientCertificateHeader] = certificate;

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Text;
-using Clarion.Api.Gateways;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Tests.Integration.Proxy.Requests;
@@ -14,26 +13,13 @@ public sealed class UnusualRequestTests : ProxyTest
     private const string RawUtf8Target = "/?q=k\u00c3\u00b6ln";
 
     [Theory]
-    [InlineData($"GET {RawUtf8Target} HTTP/1.1\r\nHost: a\r\n\r\n")]
     [InlineData("POST / HTTP/1.0\r\nHost: a\r\n\r\n")]
-    public async Task Kestrel_rejects_raw_UTF_8_over_HTTP_1_and_an_HTTP_1_0_POST_without_a_length(string request)
+    [InlineData("GET / HTTP/1.1\nHost: a\n\n")]
+    [InlineData("GET http://b/ HTTP/1.1\r\nHost: a\r\n\r\n")]
+    public async Task Kestrel_rejects_a_request_that_nginx_accepts(string request)
     {
         await ServeAsync(CreateRule());
         Assert.StartsWith("HTTP/1.1 400", await SendRawAsync(request), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task Raw_UTF_8_in_an_HTTP_2_query_matches_rules_and_is_forwarded_unchanged()
-    {
-        var received = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        using var backend = new LoopbackListener(async socket =>
-        {
-            using var reader = new StreamReader(new NetworkStream(socket, ownsSocket: true), Encoding.Latin1);
-            received.TrySetResult(await reader.ReadLineAsync());
-        });
-        var rule = CreateRule() with { Matches = [new HttpRouteMatch(QueryParams: [new HttpValueMatch("q", "köln")])] };
-        await ServeEndpointAsync(rule, backend.Endpoint);
-        Assert.Equal($"GET {RawUtf8Target} HTTP/1.1", await SendHttp2Async("http", RawUtf8Target, received.Task));
     }
 
     [Theory]
@@ -52,6 +38,56 @@ public sealed class UnusualRequestTests : ProxyTest
             CreateRule() with { Backends = [new WeightedBackend("pod", 1, [], UsesHttp2: true)] },
             backend.Http2Endpoint);
         Assert.Equal(expected, await SendHttp2Async(scheme, target, received.Task));
+    }
+
+    [Fact]
+    public async Task Request_with_two_framing_headers_is_the_last_of_its_connection()
+    {
+        await ServeAsync(CreateRule());
+        var response = await SendRawAsync(
+            "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 99\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n"
+            + "GET /second HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
+        Assert.StartsWith("HTTP/1.1 200", response, StringComparison.Ordinal);
+        Assert.DoesNotContain("/second", response, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Response_header_without_a_value_is_forwarded(bool usesHttp2)
+    {
+        await using var backend = await TestBackend.StartAsync(context =>
+        {
+            context.Response.Headers["X-Empty"] = "";
+            return Task.CompletedTask;
+        });
+        await ServeEndpointAsync(
+            CreateRule() with { Backends = [new WeightedBackend("pod", 1, [], usesHttp2)] },
+            usesHttp2 ? backend.Http2Endpoint : backend.Endpoint);
+        using var response = await GetAsync("/");
+        Assert.True(response.Headers.Contains("X-Empty"));
+    }
+
+    [Fact]
+    public async Task HTTP_2_client_can_have_128_requests_in_flight_on_one_connection()
+    {
+        const int Count = 128;
+        var arrived = 0;
+        var allArrived = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var backend = await TestBackend.StartAsync(context =>
+        {
+            if (Interlocked.Increment(ref arrived) == Count)
+                allArrived.SetResult();
+            return allArrived.Task.WaitAsync(TimeSpan.FromSeconds(30), context.RequestAborted);
+        });
+        await ServeEndpointAsync(CreateRule(), backend.Endpoint);
+        Client.DefaultRequestVersion = HttpVersion.Version20;
+        Client.DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact;
+
+        var responses = await Task.WhenAll(Enumerable.Range(0, Count)
+            .Select(_ => Client.GetAsync(new Uri($"http://127.0.0.1:{Port}/"), Cancellation)));
+
+        Assert.All(responses, response => Assert.Equal(HttpStatusCode.OK, response.StatusCode));
     }
 
     [Fact]

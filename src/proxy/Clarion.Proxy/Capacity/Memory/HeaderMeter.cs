@@ -23,8 +23,8 @@ namespace Clarion.Proxy.Capacity.Memory;
 /// </remarks>
 internal sealed class HeaderMeter
 {
-    /// <summary>The limit on concurrent requests on one HTTP/2 connection.</summary>
-    public const int MaxStreams = 100;
+    /// <summary>The limit on concurrent requests on one HTTP/2 connection, as in nginx.</summary>
+    public const int MaxStreams = 128;
 
     /// <summary>The size of the objects and collection entries for one header, without the characters.</summary>
     private const int BytesPerHeader = 160;

@@ -17,6 +17,16 @@ internal sealed class NginxHeaderFilter : IFilter
     private static readonly HeaderName OriginalFor = HeaderName.Get("X-Original-Forwarded-For");
     private static readonly HeaderName OriginalHost = HeaderName.Get("X-Original-Forwarded-Host");
 
+    /// <summary>
+    /// The response headers that nginx hides. Following <c>X-Accel-Redirect</c> would let a backend reach the paths of
+    /// other Ingresses.
+    /// </summary>
+    private static readonly string[] HiddenHeaders =
+    [
+        "Server", "X-Accel-Redirect", "X-Accel-Buffering", "X-Accel-Charset", "X-Accel-Expires", "X-Accel-Limit-Rate",
+        "X-Pad",
+    ];
+
     public static NginxHeaderFilter? Create(HttpRule? rule) =>
         rule is { UsesNginxHeaders: true } ? new NginxHeaderFilter() : null;
 
@@ -43,9 +53,8 @@ internal sealed class NginxHeaderFilter : IFilter
 
     private static Task HideHeadersAsync(HttpResponse response)
     {
-        response.Headers.Remove("Server");
-        // The header names an internal path. Following it would let a backend reach the paths of other Ingresses.
-        response.Headers.Remove("X-Accel-Redirect");
+        foreach (var name in HiddenHeaders)
+            response.Headers.Remove(name);
         return Task.CompletedTask;
     }
 }

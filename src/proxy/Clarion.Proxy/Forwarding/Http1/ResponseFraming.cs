@@ -2,6 +2,7 @@ using System.Globalization;
 using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Protocols.Http;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Primitives;
 
 namespace Clarion.Proxy.Forwarding.Http1;
 
@@ -56,8 +57,9 @@ internal readonly record struct ResponseFraming(long? Length, bool IsChunked, bo
         var headers = context.Response.Headers;
         foreach (var header in connection.ResponseHeaders)
         {
+            // Append would drop a header with an empty value.
             if (header.Kind == ResponseHeaderKind.EndToEnd && connectionOptions?.Contains(header.Name) != true)
-                headers.Append(header.Name, header.Value);
+                headers[header.Name] = StringValues.Concat(headers[header.Name], header.Value);
         }
 
         if (!isChunked && response.Status is not (101 or 204 or 205))

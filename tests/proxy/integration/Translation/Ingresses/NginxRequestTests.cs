@@ -85,6 +85,37 @@ public sealed class NginxRequestTests : AnnotationTest
     }
 
     [Theory]
+    [InlineData("nginx", "")]
+    [InlineData("clarion", "no")]
+    public async Task Class_nginx_hides_the_headers_that_control_nginx(string className, string expected)
+    {
+        string[] names = ["X-Accel-Buffering", "X-Accel-Charset", "X-Accel-Expires", "X-Accel-Limit-Rate", "X-Pad"];
+        PutInClass(className, "proxy-body-size=0");
+        await StartServiceAsync("a/web", handler: context =>
+        {
+            foreach (var name in names)
+                context.Response.Headers[name] = "no";
+            return Task.CompletedTask;
+        });
+
+        using var response = await SendAsync(Url);
+
+        Assert.All(names, name => Assert.Equal(expected, GetHeader(response, name)));
+    }
+
+    [Theory]
+    [InlineData("nginx", 405)]
+    [InlineData("clarion", 200)]
+    public async Task Class_nginx_rejects_TRACE(string className, int status)
+    {
+        PutInClass(className, "proxy-body-size=0");
+
+        using var response = await SendAsync(Url, request => request.Method = HttpMethod.Trace);
+
+        Assert.Equal(status, (int)response.StatusCode);
+    }
+
+    [Theory]
     [Covers("proxy-request-buffering")]
     [InlineData("nginx", "proxy-body-size=0", "text/plain", "Content-Length: 7")]
     [InlineData("nginx", "proxy-body-size=0", "application/grpc", "Content-Length: 7")]
