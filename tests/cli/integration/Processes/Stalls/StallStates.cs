@@ -16,7 +16,7 @@ internal static class StallStates
         new("client/tls-hello", Streamed, PartialClientHello),
         new("client/tls-certificate", ClientCertificate, PartialCertificate, Reply: "ServerHello"),
         new("client/tls-first-request", Streamed, OverTls(NoBytes)),
-        new("client/tls-cleartext", Streamed, CleartextOnTlsPort) { MayEnd = true },
+        new("client/tls-cleartext", Streamed, CleartextOnTlsPort, Reply: "400(closed)") { MayEnd = true },
         new("client/h2-preface", Streamed, PartialPreface),
         new("client/h1-request-line", Streamed, Http1Attack(Attack.IncompleteRequestLine)),
         new("client/h1-raw-target", Streamed, LongRawTarget),
