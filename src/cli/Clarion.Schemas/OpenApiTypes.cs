@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
@@ -22,23 +23,24 @@ public static class OpenApiTypes
         };
     }
 
-    /// <summary>Returns the OpenAPI name of a value's type.</summary>
-    public static string GetTypeName(JsonNode? value) => value?.GetValueKind() switch
+    /// <summary>
+    /// Returns whether the text is an RFC 3339 timestamp, with any number of fractional digits. Go accepts year 0 but
+    /// .NET does not, so year 0 is checked as year 4, which is also a leap year.
+    /// </summary>
+    public static bool IsValidTime(string text)
     {
-        null or JsonValueKind.Null => "null",
-        JsonValueKind.Object => "object",
-        JsonValueKind.Array => "array",
-        JsonValueKind.String => "string",
-        JsonValueKind.Number => value.AsInt64() is null ? "number" : "integer",
-        _ => "boolean",
-    };
+        if (text.Length < 20 || text[10] != 'T')
+            return false;
+        var parsable = text.StartsWith("0000", StringComparison.Ordinal) ? $"0004{text[4..]}" : text;
+        return DateTimeOffset.TryParse(parsable, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out _);
+    }
 
     /// <summary>
     /// Returns whether a string matches an OpenAPI format. Unknown formats are ignored, as on the API server.
     /// </summary>
     internal static bool HasFormat(string text, string? format) => format switch
     {
-        "date-time" => WireTime.IsValidTime(text),
+        "date-time" => IsValidTime(text),
         "ipv4" => IpAddress.TryParse(text, out var address) && address.Family == IpFamily.IPv4,
         "ipv6" => IpAddress.TryParse(text, out var address) && address.Family == IpFamily.IPv6,
         _ => true,

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Clarion.EmbeddedApiServer.Kinds;
+using Clarion.EmbeddedApiServer.Schemas;
 using Clarion.EmbeddedApiServer.Selectors;
 using Clarion.EmbeddedApiServer.Storage;
 using Clarion.EmbeddedApiServer.Writes;

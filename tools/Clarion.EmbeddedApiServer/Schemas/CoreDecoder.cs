@@ -148,7 +148,7 @@ internal sealed class CoreDecoder(string rootTypeName)
     private static string? ValidateFormat(string text, string? format) => format switch
     {
         "byte" => ValidateBase64(text),
-        "date-time" when text.Length > 0 && !WireTime.IsValidTime(text) =>
+        "date-time" when text.Length > 0 && !OpenApiTypes.IsValidTime(text) =>
             $"parsing time {FieldFailureList.FormatValue(text)} as \"2006-01-02T15:04:05Z07:00\": "
                 + $"cannot parse {FieldFailureList.FormatValue(text)} as \"2006\"",
         "date-time-micro" when text.Length > 0 && !WireTime.IsValidMicroTime(text) =>
@@ -158,7 +158,7 @@ internal sealed class CoreDecoder(string rootTypeName)
     };
 
     // Go reports the part of the input at which parsing failed.
-    private static string DescribeMicroTimeError(string text) => text.Length >= 19 && WireTime.IsValidTime(text)
+    private static string DescribeMicroTimeError(string text) => text.Length >= 19 && OpenApiTypes.IsValidTime(text)
         ? $"cannot parse {FieldFailureList.FormatValue(text[19..])} as \".000000\""
         : $"cannot parse {FieldFailureList.FormatValue(text)} as \"2006\"";
 

@@ -63,7 +63,7 @@ internal sealed class FieldFailureList
                 AddRequired(path);
                 break;
             case ViolationKind.Type:
-                var type = OpenApiTypes.GetTypeName(value);
+                var type = GetTypeName(value);
                 causes.Add(new FieldFailure(
                     "FieldValueTypeInvalid",
                     $"Invalid value: \"{type}\": {path} in body must be of type {schema.TypeName}: \"{type}\"", path));
@@ -143,6 +143,17 @@ internal sealed class FieldFailureList
             _ => $"should match '{schema.PatternText}'",
         };
     }
+
+    /// <summary>Returns the OpenAPI name of a value's type.</summary>
+    private static string GetTypeName(JsonNode? value) => value?.GetValueKind() switch
+    {
+        null or JsonValueKind.Null => "null",
+        JsonValueKind.Object => "object",
+        JsonValueKind.Array => "array",
+        JsonValueKind.String => "string",
+        JsonValueKind.Number => value.AsInt64() is null ? "number" : "integer",
+        _ => "boolean",
+    };
 
     private static int CountItems(JsonNode? value) =>
         value is JsonArray list ? list.Count : (value as JsonObject)?.Count ?? 0;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using Clarion.EmbeddedApiServer.Kinds;
+using Clarion.EmbeddedApiServer.Schemas;
 using Clarion.Schemas;
 
 namespace Clarion.EmbeddedApiServer.Storage;

@@ -1,4 +1,4 @@
-using Clarion.Schemas;
+using Clarion.EmbeddedApiServer.Schemas;
 
 namespace Clarion.EmbeddedApiServer.Tables;
 

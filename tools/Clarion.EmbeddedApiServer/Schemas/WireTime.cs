@@ -1,28 +1,16 @@
 using System.Globalization;
 
-namespace Clarion.Schemas;
+namespace Clarion.EmbeddedApiServer.Schemas;
 
 /// <summary>
 /// Parses and formats the two timestamp types in Kubernetes JSON: Time, in whole seconds, and MicroTime, with exactly
 /// six fractional digits.
 /// </summary>
-public static class WireTime
+internal static class WireTime
 {
     private const string MicroTimeFormat = "yyyy-MM-dd'T'HH:mm:ss.ffffff";
 
     private static readonly string[] MicroTimeFormats = [MicroTimeFormat + "'Z'", MicroTimeFormat + "zzz"];
-
-    /// <summary>
-    /// Returns whether the text is an RFC 3339 timestamp, with any number of fractional digits. Go accepts year 0 but
-    /// .NET does not, so year 0 is checked as year 4, which is also a leap year.
-    /// </summary>
-    public static bool IsValidTime(string text)
-    {
-        if (text.Length < 20 || text[10] != 'T')
-            return false;
-        var parsable = text.StartsWith("0000", StringComparison.Ordinal) ? $"0004{text[4..]}" : text;
-        return DateTimeOffset.TryParse(parsable, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out _);
-    }
 
     public static bool IsValidMicroTime(string text) => DateTimeOffset.TryParseExact(
         text, MicroTimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out _);
