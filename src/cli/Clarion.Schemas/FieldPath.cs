@@ -11,7 +11,4 @@ public static class FieldPath
 
     public static string AppendIndex(string path, int index) =>
         string.Create(CultureInfo.InvariantCulture, $"{path}[{index}]");
-
-    /// <summary>Appends a map key to a path.</summary>
-    public static string AppendKey(string path, string key) => $"{path}[{key}]";
 }

@@ -40,15 +40,6 @@ public static class Re2
     public static Regex Compile(string pattern) =>
         new Regex(Translate(pattern), RegexOptions.NonBacktracking | RegexOptions.CultureInvariant);
 
-    /// <summary>Like <see cref="Compile"/>, but anchors the pattern so that it must match the entire value.</summary>
-    public static Regex CompileAnchored(string pattern)
-    {
-        // Validate the pattern by itself first: an unbalanced pattern such as a)|(b would become valid inside the
-        // group.
-        _ = new Regex(Translate(pattern));
-        return Compile($"^(?:{pattern})$");
-    }
-
     private static string Translate(string pattern) => TokenPattern.Replace(pattern, token => token.Value switch
     {
         ['[', .. var members] => $"[{ClassMemberPattern.Replace(members, ExpandClassMember)}",

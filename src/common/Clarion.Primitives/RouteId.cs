@@ -27,9 +27,6 @@ public sealed record RouteId
 
     public ReadOnlySpan<char> Name => Parts.Name;
 
-    /// <inheritdoc cref="QualifiedName.WithoutKind"/>
-    public ReadOnlySpan<char> WithoutKind => Parts.WithoutKind;
-
     private QualifiedName Parts => new(Text);
 
     [Obsolete("Only tests convert text implicitly. Call Parse.", DiagnosticId = "CLARION1")]

@@ -33,9 +33,6 @@ public sealed class SnapshotDictionary<TKey, TValue> : IReadOnlyDictionary<TKey,
 
     public int Count { get; }
 
-    /// <summary>Whether the dictionary has no entries.</summary>
-    public bool IsEmpty => Count == 0;
-
     public IEnumerable<TKey> Keys => GetEntries(root).Select(entry => entry.Key);
 
     public IEnumerable<TValue> Values => GetEntries(root).Select(entry => entry.Value);

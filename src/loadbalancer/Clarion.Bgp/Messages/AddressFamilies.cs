@@ -8,8 +8,6 @@ internal static class AddressFamilies
     /// <summary>The unicast SAFI, which is the only supported one.</summary>
     public const byte Unicast = 1;
 
-    public static readonly ImmutableArray<IpFamily> All = [IpFamily.IPv4, IpFamily.IPv6];
-
     public static ushort ToAfi(this IpFamily family) => family == IpFamily.IPv4 ? (ushort)1 : (ushort)2;
 
     /// <returns>The IP family, or null if the AFI or SAFI is not supported.</returns>

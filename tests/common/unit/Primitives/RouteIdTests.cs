@@ -41,7 +41,7 @@ public sealed class RouteIdTests
         var route = RouteId.Parse("shop/www (Ingress)");
         var other = RouteId.ForIngress("shop", "www");
         bool Read() => route == other && route.GetHashCode() == other.GetHashCode() && route.Namespace is "shop"
-            && route.Name is "www" && route.WithoutKind is "shop/www";
+            && route.Name is "www";
         Read();
 
         var before = GC.GetAllocatedBytesForCurrentThread();

@@ -54,8 +54,6 @@ internal static class ServicesCommand
         return command;
     }
 
-    public static CommandOutcome Report(ClusterView cluster) => Report(cluster, null, null);
-
     /// <summary>Builds the output of the command for the selected Services.</summary>
     /// <param name="ns">The namespace to list, or null for all namespaces.</param>
     /// <param name="subject">The Service to show, or null for all Services.</param>

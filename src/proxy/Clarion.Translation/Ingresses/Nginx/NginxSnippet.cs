@@ -74,7 +74,7 @@ internal sealed class NginxSnippet
 /// <summary>A part of a snippet that responds to some requests or rewrites them. It never has a backend.</summary>
 /// <param name="Match">The paths of a location. It is the prefix <c>/</c> for the other kinds.</param>
 /// <param name="Policy">The response. It is empty for a rewrite that does not redirect.</param>
-internal sealed record SnippetRule(string Text, SnippetRuleKind Kind, HttpPathMatch Match, ProxyPolicy Policy)
+internal sealed record SnippetRule(SnippetRuleKind Kind, HttpPathMatch Match, ProxyPolicy Policy)
 {
     /// <summary>The step for a rule that is not a location, without its response.</summary>
     public RewriteStep? Step { get; init; }

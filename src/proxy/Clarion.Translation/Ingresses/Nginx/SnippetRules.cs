@@ -23,12 +23,12 @@ internal static class SnippetRules
     public static SnippetRule? Read(SnippetDirective directive, bool isServer, string defaultType)
     {
         if (directive.Block is (["location", .. var arguments], var body))
-            return ReadLocation(directive.Text, arguments, SnippetParser.Parse(body), defaultType);
+            return ReadLocation(arguments, SnippetParser.Parse(body), defaultType);
         var words = directive.Words;
         if (ReadResponse(words, "^", defaultType) is { } response)
         {
             var kind = words[0] == "return" ? SnippetRuleKind.Return : SnippetRuleKind.Rewrite;
-            return new SnippetRule(directive.Text, kind, AllPaths, response)
+            return new SnippetRule(kind, AllPaths, response)
             {
                 Step = new RewriteStep(new RegexRewriteRule(response.RegexRedirect?.Pattern ?? "^", "/")),
                 IsDenial = response.DirectResponse?.StatusCode >= 400,
@@ -39,7 +39,7 @@ internal static class SnippetRules
             return null;
         var step = new RewriteStep(new RegexRewriteRule(pattern, target), IsLast: flag.Length > 0);
         return RegexSubstitution.Create(step.Rewrite).Error is null
-            ? new SnippetRule(directive.Text, SnippetRuleKind.Rewrite, AllPaths, new ProxyPolicy()) { Step = step }
+            ? new SnippetRule(SnippetRuleKind.Rewrite, AllPaths, new ProxyPolicy()) { Step = step }
             : null;
     }
 
@@ -47,8 +47,7 @@ internal static class SnippetRules
     public static string? ReadDefaultType(string[] words) =>
         words is ["default_type", { Length: > 0 and <= MaxTypeLength } type] && IsFixedText(type) ? type : null;
 
-    private static SnippetRule? ReadLocation(
-        string text, string[] arguments, List<SnippetDirective> body, string defaultType)
+    private static SnippetRule? ReadLocation(string[] arguments, List<SnippetDirective> body, string defaultType)
     {
         var (modifier, path) = SplitModifier(arguments);
         if (CreateMatch(modifier, path) is not { } match)
@@ -81,7 +80,7 @@ internal static class SnippetRules
             DirectResponse = returns ? response!.DirectResponse : new DirectResponseRule(404),
         };
         var kind = modifier == "^~" ? SnippetRuleKind.PriorityLocation : SnippetRuleKind.Location;
-        return new SnippetRule(text, kind, match, policy)
+        return new SnippetRule(kind, match, policy)
         {
             IsUnlogged = body.Exists(directive => directive.Words is ["access_log", "off"]),
             AddsHeaders = body.Exists(directive => directive.Words is ["add_header", ..]),

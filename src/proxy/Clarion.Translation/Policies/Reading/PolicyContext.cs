@@ -28,8 +28,6 @@ internal sealed class PolicyContext(string kind, ObjectMeta metadata, TrackedObj
     private readonly List<Diagnostic> warnings = [];
     private readonly List<Backend> backends = [];
 
-    public string Kind => kind;
-
     public (string Kind, string Namespace) Owner => (kind, metadata.Key.Namespace);
 
     public TrackedObjects Objects => objects;
