@@ -2,7 +2,7 @@ using Clarion.Routing.Matching;
 
 namespace Clarion.Proxy.Exchanges;
 
-/// <summary>What the authentication filters have established about one request.</summary>
+/// <summary>The results of the authentication filters for one request.</summary>
 internal sealed class Authentication
 {
     /// <summary>The user whose password all policies have accepted, or null.</summary>

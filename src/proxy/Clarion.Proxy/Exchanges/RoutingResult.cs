@@ -4,7 +4,7 @@ using Clarion.Routing.Matching;
 
 namespace Clarion.Proxy.Exchanges;
 
-/// <summary>What routing has determined for one request: first with its listener, and then with its rule.</summary>
+/// <summary>The result of routing one request. It first has the listener, and then also the rule.</summary>
 /// <param name="Request">The request as rules, policies and filters see it.</param>
 /// <param name="ForwardedTarget">
 /// The path and query for the backend, before any rewrite. It is the client's spelling if that is safe, and otherwise
