@@ -3142,6 +3142,20 @@ spec:
                     x-kubernetes-validations:
                     - rule: "self.matches('^(([0-9]+[.]?[0-9]*|[.][0-9]+)(ns|us|µs|ms|s|m|h))+$|^0$')"
                       message: "must be a duration such as 30s"
+                  failoverAfter:
+                    type: string
+                    description: "The failures after which an idempotent request without a response goes to another endpoint. Defaults to ErrorOrTimeout. Unless the value is Never, any request leaves an endpoint that is unreachable."
+                    enum:
+                    - ErrorOrTimeout
+                    - Error
+                    - Timeout
+                    - Never
+                  failoverAttempts:
+                    type: integer
+                    format: int32
+                    description: "The number of different endpoints that a request tries. Defaults to 3."
+                    minimum: 1
+                    maximum: 10
                   hashBy:
                     type: array
                     items:

@@ -110,9 +110,11 @@ public static class SnapshotMessages
         }
     }
 
-    private static byte[] Encode<T>(T value, JsonTypeInfo<T> json)
+    private static byte[] Encode<T>(T value, JsonTypeInfo<T> json) =>
+        AddHeader(JsonSerializer.SerializeToUtf8Bytes(value, json));
+
+    internal static byte[] AddHeader(byte[] body)
     {
-        var body = JsonSerializer.SerializeToUtf8Bytes(value, json);
         var message = new byte[HeaderLength + body.Length];
         BinaryPrimitives.WriteInt32BigEndian(message, body.Length);
         body.CopyTo(message, HeaderLength);

@@ -65,6 +65,11 @@ public sealed record TlsPolicy(
 /// Whether the proxy reads the whole request body before it contacts an HTTP/1.1 backend. By default, an Ingress
 /// buffers every body, and a route only a body without Content-Length.
 /// </param>
+/// <param name="FailoverAfter">
+/// The failures after which an idempotent request without a response goes to another endpoint. Defaults to
+/// ErrorOrTimeout. Unless the value is Never, any request leaves an endpoint that is unreachable.
+/// </param>
+/// <param name="FailoverAttempts">The number of different endpoints that a request tries. Defaults to 3.</param>
 public sealed record UpstreamPolicy(
     [property: Length(1, 32), Rule(1, PolicyRules.Duration, PolicyRules.DurationMessage)] string? ConnectTimeout = null,
     [property: Length(1, 32), Rule(1, PolicyRules.Duration, PolicyRules.DurationMessage)] string? ReadTimeout = null,
@@ -73,7 +78,9 @@ public sealed record UpstreamPolicy(
     [property: OneOf("Never", "Safe", "Always")] string? ReuseConnections = null,
     HealthCheckPolicy? HealthCheck = null,
     [property: Items(1, 8)] IReadOnlyList<HashByPolicy>? HashBy = null,
-    bool? BufferRequestBody = null);
+    bool? BufferRequestBody = null,
+    [property: OneOf("ErrorOrTimeout", "Error", "Timeout", "Never")] string? FailoverAfter = null,
+    [property: Between(1, 10)] int? FailoverAttempts = null);
 
 /// <summary>An active health check.</summary>
 /// <param name="Path">

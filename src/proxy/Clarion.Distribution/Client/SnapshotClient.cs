@@ -164,7 +164,8 @@ public sealed class SnapshotClient(ControllerConnector connector, string pod, Ti
             SnapshotMessages.HeartbeatInterval);
         while (true)
         {
-            await stream.WriteAsync(SnapshotMessages.Encode(report), cancellationToken);
+            var message = SnapshotMessages.Encode(report with { Format = SnapshotFormat.Current });
+            await stream.WriteAsync(message, cancellationToken);
             await reportSignal.Reader.ReadAsync(cancellationToken);
         }
     }

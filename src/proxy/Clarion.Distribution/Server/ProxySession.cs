@@ -35,7 +35,7 @@ public sealed class ProxySession(Stream proxy, SnapshotSource source, ProxyRegis
             registry.OnReport(this, first);
             await Supervisor.RunTogetherAsync(
                 cancellationToken,
-                token => SendChangesAsync(first.Version, token),
+                token => SendChangesAsync(first, token),
                 token => ReceiveReportsAsync(first.Pod, token));
         }
         catch (Exception exception) when (exception is IOException or InvalidDataException)
@@ -67,19 +67,20 @@ public sealed class ProxySession(Stream proxy, SnapshotSource source, ProxyRegis
     }
 
     /// <summary>Sends the full snapshot unless the proxy already has it, then streams deltas and heartbeats.</summary>
-    /// <param name="proxyVersion">The snapshot version that the proxy has, or empty if it has none.</param>
-    private async Task SendChangesAsync(string proxyVersion, CancellationToken cancellationToken)
+    /// <param name="first">The report with the proxy's snapshot version and format.</param>
+    private async Task SendChangesAsync(ProxyReport first, CancellationToken cancellationToken)
     {
         var version = source.Version;
         byte[]? message = null;
-        if (version.Name != proxyVersion)
+        if (version.Name != first.Version)
             (message, version) = source.GetFullSnapshot();
         Task? heartbeatTimer = null;
 
         // A former leader disconnects its proxies, so that they look for the new leader.
         while (!isLeader || registry.IsLeader)
         {
-            await WriteAsync(message ?? SnapshotMessages.Heartbeat, cancellationToken);
+            var bytes = message is null ? SnapshotMessages.Heartbeat : SnapshotFormat.Convert(message, first.Format);
+            await WriteAsync(bytes, cancellationToken);
             message = null;
             // Keep the heartbeat timer across changes, so that a busy cluster does not start a timer for each change.
             heartbeatTimer ??= Task.Delay(SnapshotMessages.HeartbeatInterval, time, cancellationToken);

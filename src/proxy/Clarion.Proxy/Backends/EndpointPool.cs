@@ -100,32 +100,18 @@ internal sealed class EndpointPool : IEndpointSelector
     /// <summary>Returns the endpoint with the given address, or null if it is not in the pool.</summary>
     public BackendEndpoint? Find(string address) => endpointsByAddress.GetValueOrDefault(address);
 
-    /// <summary>Returns whether the pool has an endpoint other than the given one.</summary>
-    public bool HasAlternativeTo(BackendEndpoint endpoint) => readyEndpoints.Any(other => other != endpoint);
-
-    /// <summary>Returns whether all endpoints other than the given one are ejected.</summary>
-    public bool IsLastResort(BackendEndpoint endpoint)
-    {
-        foreach (var candidate in readyEndpoints)
-        {
-            if (candidate != endpoint && !candidate.IsEjected)
-                return false;
-        }
-
-        return true;
-    }
-
     /// <summary>
     /// Selects the less loaded of two random endpoints, avoiding ejected endpoints where possible. This "power of two
     /// choices" balances almost as well as picking the least loaded endpoint (Mitzenmacher, 2001).
     /// </summary>
-    /// <param name="excluded">An endpoint to avoid if there are others, or null.</param>
-    /// <returns>The endpoint, or null if the pool is empty.</returns>
-    public BackendEndpoint? Choose(BackendEndpoint? excluded = null) => Choose(readyEndpoints, excluded);
+    /// <inheritdoc/>
+    public BackendEndpoint? Choose(params BackendEndpoint[] failed) => Choose(readyEndpoints, failed);
 
-    /// <summary>Selects one of the given endpoints in the same way as <see cref="Choose(BackendEndpoint)"/>.</summary>
-    public static BackendEndpoint? Choose(BackendEndpoint[] endpoints, BackendEndpoint? excluded)
+    /// <summary>Selects one of the given endpoints like <see cref="Choose(BackendEndpoint[])"/>.</summary>
+    public static BackendEndpoint? Choose(BackendEndpoint[] endpoints, BackendEndpoint[] failed)
     {
+        if (failed.Length > 0)
+            return Choose([.. endpoints.Except(failed)], []) ?? Choose(endpoints, failed[1..]);
         if (endpoints.Length <= 1)
             return endpoints.Length == 0 ? null : endpoints[0];
         var first = Random.Shared.Next(endpoints.Length);
@@ -133,20 +119,20 @@ internal sealed class EndpointPool : IEndpointSelector
         var chosen = endpoints[second].ActiveCount < endpoints[first].ActiveCount
             ? endpoints[second]
             : endpoints[first];
-        if (!chosen.IsEjected && chosen != excluded)
+        if (!chosen.IsEjected)
             return chosen;
         // Try the other random candidate before scanning, because the scan is biased toward the endpoint that follows
         // an unusable one.
         var alternative = chosen == endpoints[first] ? endpoints[second] : endpoints[first];
-        if (!alternative.IsEjected && alternative != excluded)
+        if (!alternative.IsEjected)
             return alternative;
         for (var i = 0; i < endpoints.Length; i++)
         {
-            if (endpoints[(first + i) % endpoints.Length] is { IsEjected: false } candidate && candidate != excluded)
+            if (endpoints[(first + i) % endpoints.Length] is { IsEjected: false } candidate)
                 return candidate;
         }
 
-        return chosen == excluded ? alternative : chosen;
+        return chosen;
     }
 
     private sealed record CachedRing(BackendEndpoint[] Endpoints, Task<HashRing> Ring);

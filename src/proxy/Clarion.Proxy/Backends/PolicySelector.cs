@@ -7,6 +7,8 @@ internal sealed class PolicySelector(EndpointPool pool, BackendHealth? health, u
 {
     private HashRing? ring;
 
+    public BackendEndpoint[] Endpoints => Candidates.Endpoints;
+
     private HealthyEndpoints Candidates => health?.Filter(pool.Endpoints) ?? new HealthyEndpoints(pool.Endpoints);
 
     /// <summary>Waits for the hash ring if one is needed. The pool's addresses must have been resolved.</summary>
@@ -22,16 +24,12 @@ internal sealed class PolicySelector(EndpointPool pool, BackendHealth? health, u
     /// <remarks>
     /// A key leaves an unreachable endpoint but not an ejected one, because any client can cause an ejection.
     /// </remarks>
-    public BackendEndpoint? Choose(BackendEndpoint? excluded = null)
+    public BackendEndpoint? Choose(params BackendEndpoint[] failed)
     {
         var candidates = Candidates;
         var owner = ring?.Find(
-            hashKey!.Value, endpoint => endpoint != excluded && !endpoint.IsUnreachable && candidates.Allows(endpoint));
-        return owner ?? EndpointPool.Choose(candidates.Endpoints, excluded);
+            hashKey!.Value,
+            endpoint => !endpoint.IsUnreachable && candidates.Allows(endpoint) && !failed.Contains(endpoint));
+        return owner ?? EndpointPool.Choose(candidates.Endpoints, failed);
     }
-
-    public bool HasAlternativeTo(BackendEndpoint endpoint) => Candidates.Endpoints.Any(other => other != endpoint);
-
-    public bool IsLastResort(BackendEndpoint endpoint) =>
-        Candidates.Endpoints.All(other => other == endpoint || other.IsEjected);
 }

@@ -7,8 +7,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Clarion.Proxy.Exchanges;
 
 /// <summary>
-/// Holds the start of a request body in a temporary file, which is written first and then read once. Space is acquired
-/// as the data arrives, so declaring a large body reserves nothing. Calls must not overlap.
+/// Holds the start of a request body in a temporary file, which is written first and then read. Space is acquired as
+/// the data arrives, so declaring a large body reserves nothing. Reads and writes must not overlap.
 /// </summary>
 /// <param name="owner">The NAMESPACE/NAME of the route.</param>
 /// <param name="client">The client's key. See <see cref="ClientAddress.Key"/>.</param>
@@ -22,6 +22,7 @@ internal sealed class BufferedBody(DiskQuota quota, string owner, IPAddress clie
     private long acquiredBytes;
     private long writtenBytes;
     private long readBytes;
+    private volatile bool isKept;
 
     public bool HasUnreadData => readBytes < writtenBytes;
 
@@ -29,7 +30,22 @@ internal sealed class BufferedBody(DiskQuota quota, string owner, IPAddress clie
     /// <returns>The failure, or null on success.</returns>
     public Task<Failure?> AppendAsync(ReadOnlySequence<byte> data) => RunAsync(() => Append(data));
 
-    /// <summary>Reads the next part and returns its length. The last read deletes the file.</summary>
+    /// <summary>Moves to the start, and keeps the file after the last read until <see cref="StopKeeping"/>.</summary>
+    public void Rewind()
+    {
+        isKept = true;
+        readBytes = 0;
+    }
+
+    /// <summary>Deletes the file as soon as it has been read.</summary>
+    public void StopKeeping()
+    {
+        isKept = false;
+        if (!HasUnreadData)
+            Dispose();
+    }
+
+    /// <summary>Reads the next part and returns its length. The last read deletes a file that is not kept.</summary>
     /// <exception cref="InvalidDataException">The disk has lost the data.</exception>
     public Task<int> ReadAsync(Memory<byte> buffer) => RunAsync(() => Read(buffer.Span));
 
@@ -94,7 +110,7 @@ internal sealed class BufferedBody(DiskQuota quota, string owner, IPAddress clie
         }
 
         readBytes += length;
-        if (!HasUnreadData)
+        if (!HasUnreadData && !isKept)
             Close();
         return length;
     }
@@ -102,8 +118,7 @@ internal sealed class BufferedBody(DiskQuota quota, string owner, IPAddress clie
     private void Close()
     {
         // The kernel frees a file gradually. If that space still counted as used, BodyDisk would count it twice.
-        quota.Release(owner, client, acquiredBytes);
-        acquiredBytes = 0;
+        quota.Release(owner, client, Interlocked.Exchange(ref acquiredBytes, 0));
         file?.Dispose();
     }
 }

@@ -39,9 +39,6 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
             bytes += MemoryCosts.Http2Response;
         else if (selected.Upstream.Scheme == Uri.UriSchemeHttps)
             bytes += MemoryCosts.BackendTls;
-        var recordsBody = rule.Retry is not null || rule.Mirrors.Count + backend.Mirrors.Count > 0;
-        if (recordsBody && exchange.Framing.HasBody)
-            bytes += Math.Min(exchange.Framing.Length ?? long.MaxValue, ReplayBuffer.MaxLength);
         return TryAdmit(exchange, backend.Name, bytes);
     }
 

@@ -52,21 +52,23 @@ internal sealed class Attempt(Exchange exchange)
     /// <summary>The cause of the attempt's failure, or null if it has not failed.</summary>
     public Failure? Failure { get; set; }
 
-    /// <summary>Whether <see cref="Failure"/> allows trying another endpoint even if the rule has no retries.</summary>
-    public bool CanFailOver => Failure?.Retry switch
-    {
-        RetryPermission.Always => true,
-        RetryPermission.IfIdempotent => HttpClientForwarder.IsIdempotent(Context.Request.Method),
-        _ => false,
-    };
+    /// <summary>Whether a login or a persistent session has selected the endpoint.</summary>
+    public bool IsPinned => Login is not null || Endpoint == exchange.SessionEndpoint;
+
+    /// <summary>Whether the attempt has used a connection that was already open.</summary>
+    public bool IsConnectionReused { get; set; }
+
+    /// <summary>Whether any part of a response has arrived in this attempt.</summary>
+    public bool HasResponseData { get; set; }
 
     /// <summary>The path and query to send to the endpoint.</summary>
     public string Target => exchange.UpstreamTarget;
 
-    /// <summary>
-    /// The buffer that records the request body for retries and mirrors, or null if neither is needed.
-    /// </summary>
+    /// <summary>The recording of the request body, or null if the body is sent at most once.</summary>
     public ReplayBuffer? Replay { get; set; }
+
+    /// <summary>Whether the rule's retries or mirrors can need the body after a response has arrived.</summary>
+    public bool KeepsBody { get; set; }
 
     /// <summary>Upstream status codes that trigger a retry, or null on the last attempt.</summary>
     public IReadOnlyList<int>? RetriableStatusCodes { get; set; }
@@ -103,6 +105,23 @@ internal sealed class Attempt(Exchange exchange)
         var time = exchange.Time;
         var now = time.GetTimestamp();
         return new TimeoutSource(time.GetElapsedTime(now, Math.Max(Deadline, now)), time, ClientDisconnected);
+    }
+
+    /// <summary>Forgets the result of the previous attempt.</summary>
+    public void Reset()
+    {
+        Failure = null;
+        IsConnectionReused = false;
+        HasResponseData = false;
+    }
+
+    /// <summary>Records that the status and the headers of the endpoint's response will go to the client.</summary>
+    public void AcceptResponse()
+    {
+        exchange.HasEndpointResponse = true;
+        HasResponseData = true;
+        if (!KeepsBody)
+            Replay?.Discard();
     }
 
     /// <summary>Ends a failed attempt. The rules are the same for all upstream protocols.</summary>
@@ -142,9 +161,6 @@ internal enum AttemptResult
 
     /// <summary>The client has no response yet. <see cref="Attempt.Failure"/> determines what follows.</summary>
     Failed,
-
-    /// <summary>The endpoint closed a pooled connection while an idempotent request was in flight.</summary>
-    StaleConnection,
 
     /// <summary>The endpoint returned a status code that triggers a retry.</summary>
     RetriableStatus,

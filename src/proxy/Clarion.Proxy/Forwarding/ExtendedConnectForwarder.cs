@@ -28,7 +28,7 @@ internal static class ExtendedConnectForwarder
             using var response = await attempt.Upstream.Http.SendAsync(message, deadlineSource.Token);
             if (attempt.RetriableStatusCodes?.Contains((int)response.StatusCode) == true)
                 return AttemptResult.RetriableStatus;
-            attempt.Exchange.HasEndpointResponse = true;
+            attempt.AcceptResponse();
             if (response.StatusCode != HttpStatusCode.OK)
             {
                 await HttpClientForwarder.CopyResponseAsync(attempt.Exchange, response, deadlineSource.Token, timer);
@@ -49,10 +49,8 @@ internal static class ExtendedConnectForwarder
         catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException or IOException
             or InvalidOperationException)
         {
-            var failure = deadlineSource.IsCancellationRequested
-                ? timer?.Failure ?? Failure.RouteTimeout
-                : Failure.FromException(exception);
-            return attempt.Fail(failure, body: null);
+            var timeout = deadlineSource.IsCancellationRequested ? timer?.Failure ?? Failure.RouteTimeout : null;
+            return HttpClientForwarder.Fail(attempt, message, exception, timeout, body: null);
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Net.Http.Headers;
+using System.Reflection;
 using Clarion.Proxy.Backends;
 using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Exchanges;
@@ -18,6 +19,9 @@ namespace Clarion.Proxy.Forwarding;
 internal static class HttpClientForwarder
 {
     private const int BufferLength = 16 * 1024;
+
+    private static readonly PropertyInfo? AllowRetry =
+        typeof(HttpRequestException).GetProperty("AllowRetry", BindingFlags.Instance | BindingFlags.NonPublic);
 
     /// <summary>Makes one attempt to forward the request.</summary>
     [SuppressMessage("Reliability", "CA2000", Justification = "The message owns its content.")]
@@ -39,17 +43,15 @@ internal static class HttpClientForwarder
             if (attempt.RetriableStatusCodes?.Contains((int)response.StatusCode) == true
                 && (body is null || body.TryReserveReplay()))
                 return AttemptResult.RetriableStatus;
-            attempt.Exchange.HasEndpointResponse = true;
+            attempt.AcceptResponse();
             await CopyResponseAsync(attempt.Exchange, response, deadlineToken, timer);
             return AttemptResult.Completed;
         }
         catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException or IOException
             or InvalidOperationException)
         {
-            var failure = deadlineToken.IsCancellationRequested
-                ? timer?.Failure ?? Failure.RouteTimeout
-                : Failure.FromException(exception);
-            return attempt.Fail(failure, body);
+            var timeout = deadlineToken.IsCancellationRequested ? timer?.Failure ?? Failure.RouteTimeout : null;
+            return Fail(attempt, message, exception, timeout, body);
         }
         finally
         {
@@ -75,18 +77,30 @@ internal static class HttpClientForwarder
             Version = version,
             VersionPolicy = HttpVersionPolicy.RequestVersionExact,
             // SocketsHttpHandler may resend any request that has no content. Empty content prevents that.
-            Content = content ?? (IsIdempotent(method) ? null : new ByteArrayContent([])),
+            Content = content ?? (FailoverRules.IsIdempotent(method) ? null : new ByteArrayContent([])),
         };
         CopyHeaders(exchange.Headers, message, headerFilter);
         return message;
     }
 
+    /// <summary>Ends an attempt after an exception from the HTTP client.</summary>
+    /// <param name="timeout">The timeout that has canceled the attempt, or null.</param>
+    public static AttemptResult Fail(
+        Attempt attempt, EndpointRequest message, Exception exception, Failure? timeout, RequestBody? body)
+    {
+        // A reset of only the stream is no sign of a stale connection.
+        attempt.IsConnectionReused = !message.HasOpenedConnection
+            && exception.InnerException is not HttpProtocolException;
+        var failure = timeout ?? Failure.FromException(exception);
+        return attempt.Fail(IsRefused(exception) ? failure with { Retry = RetryPermission.Always } : failure, body);
+    }
+
     /// <summary>
-    /// Returns whether a method is idempotent (RFC 9110, section 9.2.2). Only idempotent requests may be resent
-    /// automatically when an endpoint closes the connection before responding.
+    /// Returns whether GOAWAY or REFUSED_STREAM proves that the request was not processed (RFC 9113, section 8.7). The
+    /// HTTP client resends such a request three times, and then reveals the proof only in an internal property.
     /// </summary>
-    public static bool IsIdempotent(string method) =>
-        method is "GET" or "HEAD" or "OPTIONS" or "TRACE" or "PUT" or "DELETE";
+    private static bool IsRefused(Exception exception) => exception is HttpRequestException
+        && AllowRetry?.GetValue(exception)?.ToString() == "RetryOnConnectionFailure";
 
     private static void CopyHeaders(RequestHeaders headers, HttpRequestMessage message, Func<string, bool>? filter)
     {

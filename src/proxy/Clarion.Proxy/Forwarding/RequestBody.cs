@@ -1,9 +1,9 @@
 using System.Buffers;
 using System.Net;
+using Clarion.Api.Vocabulary;
 using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Exchanges;
-using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
 
 namespace Clarion.Proxy.Forwarding;
@@ -19,17 +19,19 @@ internal sealed class RequestBody(Exchange exchange, ReplayBuffer? replay) : Htt
 {
     private const int FileReadBytes = 64 * 1024;
 
-    private readonly CancellationTokenSource stopSource = new();
-    private readonly TaskCompletionSource copyFinished = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private int hasStarted;
+    private static readonly Failure TooLargeToResend = new(
+        FailureCause.ConnectionClosed, "The endpoint refused the stream, and the body is too large to be sent again.");
+
+    /// <summary>The latest upload, or null if none has started.</summary>
+    private Upload? upload;
+
     private bool isWriting;
 
     /// <summary>The timer that measures the writes to the endpoint, or null.</summary>
     public TransferTimer? Timer { get; init; }
 
     /// <summary>Whether the body can be sent again, because it has not been read yet or has been recorded.</summary>
-    public bool IsReplayable =>
-        Fault is null && (Volatile.Read(ref hasStarted) == 0 || replay is { IsDiscarded: false });
+    public bool IsReplayable => Fault is null && (upload is null || replay is { IsDiscarded: false });
 
     /// <summary>The error in the client's body or in the file that buffers it, or null if there is none.</summary>
     public Failure? Fault { get; private set; }
@@ -49,37 +51,20 @@ internal sealed class RequestBody(Exchange exchange, ReplayBuffer? replay) : Htt
     /// </summary>
     public async Task StopAsync()
     {
-        await stopSource.CancelAsync();
-        if (Interlocked.Exchange(ref hasStarted, 1) != 0)
-            await copyFinished.Task;
+        if (upload is not null)
+            await upload.StopAsync();
         replay?.EndReservation();
     }
 
-    protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>
-        SerializeToStreamAsync(stream, context, CancellationToken.None);
-
-    protected override async Task SerializeToStreamAsync(
-        Stream stream, TransportContext? context, CancellationToken cancellationToken)
+    /// <remarks>
+    /// The HTTP client calls this method again if it resends a request that an HTTP/2 endpoint has refused with GOAWAY
+    /// or REFUSED_STREAM.
+    /// </remarks>
+    protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context)
     {
-        if (Interlocked.Exchange(ref hasStarted, 1) != 0)
-            throw new OperationCanceledException("The request has already completed.");
-        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, stopSource.Token);
-        try
-        {
-            Timer?.SetUploading(true);
-            await CopyAsync(TimedStream.Wrap(stream, Timer), linkedSource.Token);
-        }
-        catch (Exception exception) when (!isWriting)
-        {
-            if (exception is not OperationCanceledException || !linkedSource.IsCancellationRequested)
-                RecordReadFailure(exception);
-            throw;
-        }
-        finally
-        {
-            Timer?.SetUploading(false);
-            copyFinished.SetResult();
-        }
+        var stopSource = new CancellationTokenSource();
+        upload = new Upload(UploadAsync(stream, upload, stopSource.Token), stopSource);
+        return upload.Completion;
     }
 
     protected override bool TryComputeLength(out long length)
@@ -89,16 +74,62 @@ internal sealed class RequestBody(Exchange exchange, ReplayBuffer? replay) : Htt
     }
 
     /// <summary>
+    /// A failed write is reported only after <see cref="StopAsync"/>. The HTTP client would otherwise prefer it to the
+    /// response, and to the proof that the endpoint has not processed the request.
+    /// </summary>
+    private async Task UploadAsync(Stream stream, Upload? refused, CancellationToken stopToken)
+    {
+        if (refused is not null)
+        {
+            await refused.StopAsync();
+            if (!IsReplayable)
+                throw new UpstreamException(TooLargeToResend);
+        }
+
+        try
+        {
+            isWriting = false;
+            Timer?.SetUploading(true);
+            await CopyAsync(TimedStream.Wrap(stream, Timer), stopToken);
+        }
+        catch (Exception exception) when (!isWriting)
+        {
+            if (exception is not OperationCanceledException || !stopToken.IsCancellationRequested)
+                RecordReadFailure(exception);
+            throw;
+        }
+        catch (Exception) when (!stopToken.IsCancellationRequested)
+        {
+            Timer?.SetUploading(false);
+            await Task.Delay(Timeout.InfiniteTimeSpan, exchange.Time, stopToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+        finally
+        {
+            Timer?.SetUploading(false);
+        }
+    }
+
+    /// <summary>
     /// Copies the body without delay: the headers are flushed first, and each part is flushed as it arrives.
     /// </summary>
     private async Task CopyAsync(Stream stream, CancellationToken cancellationToken)
     {
-        if (replay is { Bytes.Length: > 0 })
-            await WriteAsync(stream, new ReadOnlySequence<byte>(replay.Bytes), cancellationToken);
+        // An early response can discard the recording during the copy.
+        var recorded = new ReadOnlySequence<byte>(replay?.Bytes ?? default);
+        if (replay?.File is { } keptFile)
+        {
+            keptFile.Rewind();
+            await CopyFileAsync(keptFile, stream, recording: null, cancellationToken);
+        }
+
+        if (recorded.Length > 0)
+            await WriteAsync(stream, recorded, cancellationToken);
         if (replay?.IsComplete == true)
             return;
-        if (exchange.BufferedBody is { HasUnreadData: true } file)
-            await CopyFileAsync(file, stream, cancellationToken);
+        if (exchange.BufferedBody is { } file)
+            await CopyFileAsync(file, stream, replay, cancellationToken);
 
         var body = exchange.Body;
         if (!body.TryRead(out var data))
@@ -125,14 +156,17 @@ internal sealed class RequestBody(Exchange exchange, ReplayBuffer? replay) : Htt
         }
     }
 
-    private async Task CopyFileAsync(BufferedBody file, Stream stream, CancellationToken cancellationToken)
+    private async Task CopyFileAsync(
+        BufferedBody file, Stream stream, ReplayBuffer? recording, CancellationToken cancellationToken)
     {
+        if (!file.HasUnreadData)
+            return;
         using var buffer = new MeteredMemoryPool(exchange.Downstream.Connection).Rent(FileReadBytes);
         while (file.HasUnreadData)
         {
             var length = await file.ReadAsync(buffer.Memory);
             var data = new ReadOnlySequence<byte>(buffer.Memory[..length]);
-            replay?.Add(data, isLast: false);
+            recording?.Add(data, isLast: false);
             await WriteAsync(stream, data, cancellationToken);
             exchange.Transfer.OnActivity();
         }
@@ -155,5 +189,14 @@ internal sealed class RequestBody(Exchange exchange, ReplayBuffer? replay) : Htt
             : ClientBody.Classify(exception);
         IsAbandoned = Fault is null;
         replay?.Discard();
+    }
+
+    private sealed record Upload(Task Completion, CancellationTokenSource StopSource)
+    {
+        public async Task StopAsync()
+        {
+            await StopSource.CancelAsync();
+            await Completion.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
     }
 }

@@ -37,7 +37,7 @@ internal sealed class RequestMirrors(ProxyCapacity capacity, FailureLog failures
     /// <summary>Mirrors a completed request. A request whose body was not recorded in full is not mirrored.</summary>
     public void Send(Attempt attempt, List<Mirror> mirrors)
     {
-        if (attempt.Replay is null or { IsComplete: true, IsDiscarded: false })
+        if (attempt.Replay is null or { IsComplete: true, IsDiscarded: false, File: null })
             mirrors.ForEach(mirror => Send(attempt, mirror));
     }
 

@@ -20,19 +20,16 @@ namespace Clarion.Proxy.Forwarding;
 /// Send the request and stream the response, with <see cref="Http1Forwarder"/> for HTTP/1.1 and
 /// <see cref="HttpClientForwarder"/> for HTTP/2.
 /// </item>
-/// <item>If the pooled connection was stale, resend on a new one where that is safe (idempotent retries).</item>
+/// <item>If the endpoint closed a reused connection, resend an idempotent request on a new one.</item>
 /// <item>Record the result for outlier ejection (<see cref="BackendEndpoint"/>).</item>
-/// <item>Retry, or send a local reply that describes the failure.</item>
+/// <item>Fail over to another endpoint, retry, or send a local reply that describes the failure.</item>
 /// </list>
-/// The first two failovers to another endpoint do not count against the rule's retries. A failover follows a connect
-/// failure, or silence during an idempotent request. A request is never retried after its response has started or if
-/// its body cannot be replayed. Mirrors receive their copies after the last attempt.
+/// <see cref="FailoverRules"/> decides on resends and failovers, which do not count against the rule's retries. A
+/// request is never retried after its response has started or if its body cannot be replayed. Mirrors receive their
+/// copies after the last attempt.
 /// </remarks>
 internal sealed class RetryingForwarder : IDisposable
 {
-    /// <summary>The number of failovers that do not count as one of the rule's retries.</summary>
-    private const int MaxFailovers = 2;
-
     private static readonly Failure StatusNotRetried = new(
         FailureCause.UpstreamStatus, "The endpoint returned a retriable status, but a retry was not possible.");
 
@@ -72,13 +69,14 @@ internal sealed class RetryingForwarder : IDisposable
     {
         var exchange = attempt.Exchange;
         var selectedMirrors = RequestMirrors.Choose(rule, backend);
-        if ((rule.Retry is not null || selectedMirrors is not null) && exchange.Framing.HasBody)
-            attempt.Replay = new ReplayBuffer();
+        attempt.KeepsBody = rule.Retry is not null || selectedMirrors is not null;
+        attempt.Replay = FailoverRules.CreateReplay(exchange, attempt.KeepsBody);
         var retriesLeft = rule.Retry?.Attempts ?? 0;
-        var failoversLeft = MaxFailovers;
-        while (TrySelectEndpoint(attempt, rule, endpoints))
+        var failoversLeft = FailoverRules.GetMaxFailovers(attempt.Settings);
+        BackendEndpoint[] failed = [];
+        while (TrySelectEndpoint(attempt, rule, endpoints, failed))
         {
-            attempt.IsLastResort = failoversLeft == 0 || endpoints.IsLastResort(attempt.Endpoint);
+            attempt.IsLastResort = failoversLeft == 0 || endpoints.IsLastResort(attempt.Endpoint, failed);
             attempt.RetriableStatusCodes = retriesLeft > 0 ? rule.Retry!.Codes : null;
             AttemptResult result;
             attempt.Endpoint.BeginRequest();
@@ -87,8 +85,8 @@ internal sealed class RetryingForwarder : IDisposable
                 result = attempt.Reuse != ReuseMode.Never
                     ? await RunAttemptAsync(attempt, backend)
                     : await RunOnPrivateConnectionAsync(attempt, backend);
-                if (result == AttemptResult.StaleConnection && attempt.Replay is not { IsDiscarded: true })
-                    result = await http1.ForwardOnNewConnectionAsync(attempt);
+                if (result == AttemptResult.Failed && FailoverRules.AllowsResend(attempt) && CanRetry(attempt))
+                    result = await ResendAsync(attempt, backend);
             }
             finally
             {
@@ -96,10 +94,19 @@ internal sealed class RetryingForwarder : IDisposable
             }
 
             RecordResult(attempt, result);
-            var isFailover = attempt.CanFailOver && failoversLeft > 0 && endpoints.HasAlternativeTo(attempt.Endpoint);
-            if (result == AttemptResult.Completed || !(isFailover || retriesLeft > 0) || !CanRetry(attempt))
+            if (result == AttemptResult.Completed)
             {
-                Finish(attempt, result);
+                exchange.RecordCause(attempt.Failure);
+                break;
+            }
+
+            failed = [.. failed, attempt.Endpoint];
+            var isFailover = failoversLeft > 0 && FailoverRules.AllowsFailover(attempt)
+                && endpoints.HasAlternativeTo(failed);
+            var hasAttemptLeft = isFailover || retriesLeft > 0;
+            if (!hasAttemptLeft || !CanRetry(attempt))
+            {
+                exchange.Fail(GetFinalFailure(attempt));
                 break;
             }
 
@@ -117,6 +124,7 @@ internal sealed class RetryingForwarder : IDisposable
 
         if (selectedMirrors is not null)
             mirrors.Send(attempt, selectedMirrors);
+        attempt.Replay?.Discard();
     }
 
     /// <summary>Checks for a loop, and waits for the backend's first addresses and for its hash ring.</summary>
@@ -145,14 +153,14 @@ internal sealed class RetryingForwarder : IDisposable
     }
 
     /// <returns>True if an endpoint was selected for the next attempt. Otherwise a local reply has been set.</returns>
-    private bool TrySelectEndpoint(Attempt attempt, HttpRule rule, IEndpointSelector endpoints)
+    private bool TrySelectEndpoint(
+        Attempt attempt, HttpRule rule, IEndpointSelector endpoints, BackendEndpoint[] failed)
     {
         var exchange = attempt.Exchange;
-        var previous = exchange.EndpointAddress is null ? null : attempt.Endpoint;
         var preferred = attempt.Login?.Endpoint ?? exchange.SessionEndpoint;
-        var usesPreferred = previous is null && preferred is { IsUnreachable: false, IsRemoved: false }
+        var usesPreferred = failed.Length == 0 && preferred is { IsUnreachable: false, IsRemoved: false }
             && exchange.EndpointSelector?.Allows(preferred) != false;
-        var endpoint = usesPreferred ? preferred : endpoints.Choose(previous);
+        var endpoint = usesPreferred ? preferred : endpoints.Choose(failed);
         if (endpoint is null)
         {
             exchange.Fail(attempt.Backend.Endpoints.DescribeEmpty(attempt.Backend.Name));
@@ -161,7 +169,7 @@ internal sealed class RetryingForwarder : IDisposable
 
         attempt.Login?.Endpoint = endpoint;
         attempt.Endpoint = endpoint;
-        attempt.Failure = null;
+        attempt.Reset();
         exchange.EndpointAddress = endpoint.Address;
         attempt.Deadline = Math.Min(
             GetDeadline(rule.AttemptTimeout), GetDeadline(rule.Timeout, exchange.StartTimestamp));
@@ -175,6 +183,15 @@ internal sealed class RetryingForwarder : IDisposable
         return attempt.Upgrade is { } upgrade
             ? UpgradeHttp2EndpointAsync(attempt, upgrade)
             : HttpClientForwarder.ForwardAsync(attempt);
+    }
+
+    /// <summary>Repeats an attempt on a new connection. The HTTP client has already dropped the broken one.</summary>
+    private ValueTask<AttemptResult> ResendAsync(Attempt attempt, WeightedBackend backend)
+    {
+        attempt.Reset();
+        if (attempt.Reuse == ReuseMode.Never)
+            return RunOnPrivateConnectionAsync(attempt, backend);
+        return backend.UsesHttp2 ? RunAttemptAsync(attempt, backend) : http1.ForwardOnNewConnectionAsync(attempt);
     }
 
     /// <summary>
@@ -213,11 +230,11 @@ internal sealed class RetryingForwarder : IDisposable
     private static void RecordResult(Attempt attempt, AttemptResult result)
     {
         var exchange = attempt.Exchange;
-        if (result == AttemptResult.Failed && !attempt.CanFailOver && attempt.Failure is { IsTimeout: false })
+        var isAborted = attempt.Failure is { IsTimeout: false, Retry: not RetryPermission.Always };
+        if (result == AttemptResult.Failed && isAborted)
         {
             // A client that chooses the endpoint could make it look worse than the others.
-            var isChosenByClient = attempt.Login is not null || attempt.Endpoint == exchange.SessionEndpoint
-                || attempt.Settings?.HashBy is not null;
+            var isChosenByClient = attempt.IsPinned || attempt.Settings?.HashBy is not null;
             // A client can provoke an abort with a stalled or large body, or by requesting an upgrade.
             var isBodyUnsent = exchange.IsUploading || exchange.BufferedBody is { HasUnreadData: true };
             if (!isChosenByClient && !isBodyUnsent && exchange.Upgrade is null)
@@ -237,21 +254,14 @@ internal sealed class RetryingForwarder : IDisposable
         return time.GetTimestamp() < deadline;
     }
 
-    /// <summary>Records the cause of the last attempt's failure, and sets a local reply if one is needed.</summary>
-    private static void Finish(Attempt attempt, AttemptResult result)
+    /// <summary>Returns the failure that the client's local reply describes.</summary>
+    private static Failure GetFinalFailure(Attempt attempt)
     {
-        var exchange = attempt.Exchange;
-        if (result == AttemptResult.Completed)
-        {
-            exchange.RecordCause(attempt.Failure);
-            return;
-        }
-
         var failure = attempt.Failure ?? StatusNotRetried;
         var hasPolicyTimeout = attempt.Settings?.ConnectTimeout is not null;
-        if (hasPolicyTimeout && failure.Cause == FailureCause.ConnectTimeout)
-            failure = Failure.TimedOut.WithCause(failure.Cause, failure.Detail);
-        exchange.Fail(failure);
+        return hasPolicyTimeout && failure.Cause == FailureCause.ConnectTimeout
+            ? Failure.TimedOut.WithCause(failure.Cause, failure.Detail)
+            : failure;
     }
 
     /// <summary>

@@ -73,7 +73,7 @@ internal static class RequestOutcomes
                 + "your tunnel or proxy, add it to clientIP.trustedProxies.");
         }
 
-        if (exchange.LocalReply is { Side: FaultSide.None or FaultSide.Client })
+        if (exchange.LocalReply is { Side: FaultSide.None or FaultSide.Client or FaultSide.Load })
             return null;
         if (!HasResponse(exchange))
             return exchange.Failure is null ? FindHang(exchange) : RemoveIfCausedByClient(exchange, exchange.Failure);
@@ -139,6 +139,6 @@ internal static class RequestOutcomes
         FailureCause.ConnectionClosed or FailureCause.ConnectionReset or FailureCause.InvalidResponse =>
             exchange is { IsUploading: true } or { Upgrade: not null }
                 or { Framing: { IsChunked: true } or { Length: > MaxSmallBodyLength } },
-        _ => failure.Side == FaultSide.Client,
+        _ => failure.Side is FaultSide.Client or FaultSide.Load,
     };
 }

@@ -51,10 +51,11 @@ internal sealed class StreamProxy(ProxyCapacity capacity, RequestStatistics stat
         // Passthrough traffic is already encrypted, so the backend's TLS settings do not apply.
         var upstream = listener.IsPassthrough ? CleartextUpstream : snapshot.GetUpstream(backend, port);
         var endpoint = endpoints.Choose();
-        for (var attempt = 1; endpoint is not null; attempt++)
+        BackendEndpoint[] failed = [];
+        while (endpoint is not null)
         {
-            var isLastAttempt = attempt == MaxConnectAttempts;
-            var isLastResort = isLastAttempt || endpoints.IsLastResort(endpoint);
+            var isLastAttempt = failed.Length + 1 == MaxConnectAttempts;
+            var isLastResort = isLastAttempt || endpoints.IsLastResort(endpoint, failed);
             try
             {
                 var (socket, upstreamStream) = await upstream.ConnectAsync(
@@ -65,16 +66,18 @@ internal sealed class StreamProxy(ProxyCapacity capacity, RequestStatistics stat
                     LogFailure(port, rule, endpoint, failure);
                 return;
             }
-            catch (UpstreamException exception) when (isLastAttempt || !endpoints.HasAlternativeTo(endpoint))
-            {
-                Report(port, rule, endpoint, exception.Failure);
-                return;
-            }
             catch (UpstreamException exception)
             {
+                failed = [.. failed, endpoint];
+                if (isLastAttempt || !endpoints.HasAlternativeTo(failed))
+                {
+                    Report(port, rule, endpoint, exception.Failure);
+                    return;
+                }
+
                 statistics.Failures.RecordRetry(
                     logger, CreateKey(port, rule, exception.Failure), endpoint.Address, exception.Failure.Detail);
-                endpoint = endpoints.Choose(endpoint);
+                endpoint = endpoints.Choose(failed);
             }
         }
 

@@ -43,13 +43,14 @@ internal sealed record Failure
     public static readonly Failure ConnectionLimited = new(429, LocalReplyReason.ConnectionLimited, FaultSide.Client);
     public static readonly Failure TooManyFailedLogins =
         new(429, LocalReplyReason.TooManyFailedLogins, FaultSide.Client);
-    public static readonly Failure MatchQueueFull = new(503, LocalReplyReason.MatchQueueFull, FaultSide.Client);
-    public static readonly Failure PasswordQueueFull = new(503, LocalReplyReason.PasswordQueueFull, FaultSide.Client);
-    public static readonly Failure Overloaded = new(503, LocalReplyReason.Overloaded, FaultSide.Client);
-    public static readonly Failure BodyBufferFull = new(507, LocalReplyReason.BodyBufferFull, FaultSide.Client);
     public static readonly Failure LoopDetected = new(508, LocalReplyReason.LoopDetected, FaultSide.Client);
-    public static readonly Failure Evicted = new(NoStatus, LocalReplyReason.Evicted, FaultSide.Client);
     public static readonly Failure SendTimeout = new(NoStatus, LocalReplyReason.SendTimeout, FaultSide.Client);
+
+    public static readonly Failure MatchQueueFull = new(503, LocalReplyReason.MatchQueueFull, FaultSide.Load);
+    public static readonly Failure PasswordQueueFull = new(503, LocalReplyReason.PasswordQueueFull, FaultSide.Load);
+    public static readonly Failure Overloaded = new(503, LocalReplyReason.Overloaded, FaultSide.Load);
+    public static readonly Failure BodyBufferFull = new(507, LocalReplyReason.BodyBufferFull, FaultSide.Load);
+    public static readonly Failure Evicted = new(NoStatus, LocalReplyReason.Evicted, FaultSide.Load);
 
     public static readonly Failure NoBackend = new(500, LocalReplyReason.NoBackend, FaultSide.Configuration);
     public static readonly Failure InvalidPolicy = new(500, LocalReplyReason.InvalidPolicy, FaultSide.Configuration);
@@ -60,12 +61,8 @@ internal sealed record Failure
     public static readonly Failure JwksUnavailable = new(503, LocalReplyReason.JwksUnavailable, FaultSide.Upstream);
     public static readonly Failure NoReadyPod = new(503, LocalReplyReason.NoReadyPod, FaultSide.Upstream);
     public static readonly Failure IdleTimeout = new(NoStatus, LocalReplyReason.IdleTimeout, FaultSide.Upstream);
-
-    public static readonly Failure PodFailed =
-        new(502, LocalReplyReason.PodFailed, FaultSide.Upstream) { Retry = RetryPermission.IfConfigured };
-
-    public static readonly Failure TimedOut =
-        new(504, LocalReplyReason.TimedOut, FaultSide.Upstream) { Retry = RetryPermission.IfConfigured };
+    public static readonly Failure PodFailed = new(502, LocalReplyReason.PodFailed, FaultSide.Upstream);
+    public static readonly Failure TimedOut = new(504, LocalReplyReason.TimedOut, FaultSide.Upstream);
 
     public static readonly Failure Silent = new(
         FailureCause.EndpointSilent, "The endpoint stopped acknowledging packets on an established connection.");
@@ -90,6 +87,7 @@ internal sealed record Failure
         Cause = cause;
         Detail = detail;
         HasCause = true;
+        Retry = GetRetryPermission(cause);
     }
 
     private Failure(int status, string reason, FaultSide side)
@@ -172,8 +170,17 @@ internal sealed record Failure
         FailureCause.RequestLoop => LoopDetected,
         FailureCause.RouteTimeout or FailureCause.ReadTimeout or FailureCause.SendTimeout => TimedOut,
         FailureCause.OutOfSockets => PodFailed with { Side = FaultSide.Proxy },
-        FailureCause.EndpointSilent => PodFailed with { Retry = RetryPermission.IfIdempotent },
         _ => PodFailed,
+    };
+
+    /// <summary>Only the code that connects knows that nothing was sent. See <see cref="UpstreamException"/>.</summary>
+    private static RetryPermission GetRetryPermission(string cause) => cause switch
+    {
+        FailureCause.ConnectionReset or FailureCause.ConnectionClosed or FailureCause.EndpointSilent
+            or FailureCause.ReadTimeout or FailureCause.SendTimeout => RetryPermission.IfIdempotent,
+        FailureCause.InvalidResponse or FailureCause.TlsError or FailureCause.Http2NotSupported
+            or FailureCause.RouteTimeout or FailureCause.UpstreamStatus => RetryPermission.IfConfigured,
+        _ => RetryPermission.Never,
     };
 
     private static string? FindCause(Exception exception) => exception switch

@@ -9,6 +9,9 @@ internal enum FaultSide
     /// <summary>Any client can provoke it, for example by exceeding a limit or by forging <c>CDN-Loop</c>.</summary>
     Client,
 
+    /// <summary>The proxy has shed load. Any client can provoke that too, so it is no evidence about a route.</summary>
+    Load,
+
     /// <summary>A rule or a policy is invalid.</summary>
     Configuration,
 

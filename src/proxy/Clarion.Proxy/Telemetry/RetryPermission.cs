@@ -9,9 +9,9 @@ internal enum RetryPermission
     /// <summary>The endpoint may have processed the request, so only the rule's retries apply.</summary>
     IfConfigured,
 
-    /// <summary>The endpoint went silent. An idempotent request fails over even if the rule has no retries.</summary>
+    /// <summary>The connection broke or timed out. An idempotent request without a response also fails over.</summary>
     IfIdempotent,
 
-    /// <summary>The TCP or TLS handshake failed, so the endpoint received nothing and any request fails over.</summary>
+    /// <summary>A handshake failed, or the endpoint refused the HTTP/2 stream, so any request fails over.</summary>
     Always,
 }

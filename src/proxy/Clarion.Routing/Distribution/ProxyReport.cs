@@ -36,6 +36,9 @@ public sealed record ProxyReport(
     /// <summary>The maximum length of an error in characters, so that several errors fit into one condition.</summary>
     public const int MaxErrorLength = 500;
 
+    /// <summary>The newest snapshot format that the proxy reads. A proxy with the first format omits it.</summary>
+    public int Format { get; init; }
+
     /// <summary>
     /// Returns the report with its errors cut to the limits. The namespaces take turns, and so do the Gateways of each
     /// namespace, so that one tenant's errors cannot displace those of another.

@@ -16,6 +16,8 @@ namespace Clarion.Routing.Snapshots;
 /// <param name="ReuseConnections">When a connection to an endpoint can serve another request.</param>
 /// <param name="HashBy">The parts of the key for consistent hashing, which are concatenated.</param>
 /// <param name="BuffersBody">Whether the proxy reads the whole request body before it contacts an endpoint.</param>
+/// <param name="FailoverAfter">The failures after which a request is sent to another endpoint.</param>
+/// <param name="FailoverAttempts">The number of different endpoints that a request tries.</param>
 public sealed record UpstreamRule(
     TimeSpan? ConnectTimeout,
     TimeSpan? ReadTimeout,
@@ -24,11 +26,16 @@ public sealed record UpstreamRule(
     ReuseMode? ReuseConnections,
     HealthCheckRule? HealthCheck,
     IReadOnlyList<HashInput>? HashBy,
-    bool? BuffersBody)
+    bool? BuffersBody,
+    FailoverCondition? FailoverAfter,
+    int? FailoverAttempts)
 {
+    /// <summary>The limit on <see cref="FailoverAttempts"/>, which bounds the load that one request causes.</summary>
+    public const int MaxFailoverAttempts = 10;
+
     /// <summary>Creates a rule that sets nothing.</summary>
     public UpstreamRule()
-        : this(null, null, null, null, null, null, null, null)
+        : this(null, null, null, null, null, null, null, null, null, null)
     {
     }
 
@@ -47,8 +54,26 @@ public sealed record UpstreamRule(
             ReuseConnections: policies.Find(policy => policy.Upstream?.ReuseConnections),
             HealthCheck: policies.Find(policy => policy.Upstream?.HealthCheck),
             HashBy: policies.Find(policy => policy.Upstream?.HashBy),
-            BuffersBody: policies.Find(policy => policy.Upstream?.BuffersBody));
+            BuffersBody: policies.Find(policy => policy.Upstream?.BuffersBody),
+            FailoverAfter: policies.Find(policy => policy.Upstream?.FailoverAfter),
+            FailoverAttempts: policies.Find(policy => policy.Upstream?.FailoverAttempts));
     }
+}
+
+/// <summary>The failures after which an idempotent request without a response is sent again.</summary>
+[Flags]
+public enum FailoverCondition
+{
+    /// <summary>No request moves to another endpoint, even if the first one is unreachable.</summary>
+    Never = 0,
+
+    /// <summary>The endpoint has closed or reset the connection, or has gone silent.</summary>
+    Error = 1,
+
+    /// <summary>The read timeout or the send timeout has expired.</summary>
+    Timeout = 2,
+
+    ErrorOrTimeout = Error | Timeout,
 }
 
 /// <summary>The requests after which a connection to an endpoint stays open.</summary>

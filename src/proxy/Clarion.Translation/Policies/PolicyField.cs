@@ -61,6 +61,8 @@ internal sealed record PolicyField(string Name, TargetFeatures Needs, Func<Traff
         new PolicyField("upstream.allowedUpgrades", Http, spec => spec.Upstream?.AllowedUpgrades),
         new PolicyField("upstream.reuseConnections", Http, spec => spec.Upstream?.ReuseConnections),
         new PolicyField("upstream.bufferRequestBody", Http, spec => spec.Upstream?.BufferRequestBody),
+        new PolicyField("upstream.failoverAfter", Http, spec => spec.Upstream?.FailoverAfter),
+        new PolicyField("upstream.failoverAttempts", Http, spec => spec.Upstream?.FailoverAttempts),
         new PolicyField("upstream.healthCheck", Tcp, spec => spec.Upstream?.HealthCheck),
         new PolicyField("upstream.hashBy", Http, spec => spec.Upstream?.HashBy) { AppliesToStreams = HashesClientIP },
         new PolicyField("ingressOverrides", IngressClass, spec => spec.IngressOverrides),

@@ -32,6 +32,9 @@ internal static class IngressSettings
         new AnnotatedField("upstream.readTimeout", policy => policy.Upstream?.ReadTimeout, ["proxy-read-timeout"]),
         new AnnotatedField("upstream.sendTimeout", policy => policy.Upstream?.SendTimeout, ["proxy-send-timeout"]),
         new AnnotatedField("upstream.bufferRequestBody", policy => policy.Upstream?.BuffersBody, ["proxy-request-"]),
+        new AnnotatedField("upstream.failoverAfter", policy => policy.Upstream?.FailoverAfter, ["proxy-next-upstream"]),
+        new AnnotatedField(
+            "upstream.failoverAttempts", policy => policy.Upstream?.FailoverAttempts, ["proxy-next-upstream-tries"]),
         new AnnotatedField("upstream.hashBy", policy => policy.Upstream?.HashBy, ["upstream-hash-by"]),
     ];
 

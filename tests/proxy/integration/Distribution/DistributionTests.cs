@@ -32,6 +32,31 @@ public sealed class DistributionTests : IAsyncDisposable
     public ValueTask DisposeAsync() => rig.DisposeAsync();
 
     [Fact]
+    public async Task Only_an_older_proxy_receives_a_policy_without_the_optional_fields_of_later_formats()
+    {
+        var known = new UpstreamRule { ReadTimeout = TimeSpan.FromSeconds(5) };
+        var complete = known with { FailoverAfter = FailoverCondition.Never, FailoverAttempts = 2 };
+        var leader = rig.StartReplica(isLeader: true);
+        leader.Source.Publish(PartitionedSnapshot.Empty.ReplaceAll(
+        [
+            new SnapshotPart(new PartKey(PartKind.Endpoints, "a/www"), Endpoints: ["10.0.0.1:80"]),
+            new SnapshotPart(new PartKey(PartKind.Policy, "a/www"), Policy: new ProxyPolicy { Upstream = complete }),
+        ]));
+
+        await using var older = await ConnectAndReportAsync(leader);
+        var received = await SnapshotMessages.ReadAsync(
+            older, SnapshotJson.Default.SnapshotChange, SnapshotMessages.MaxSnapshotBytes, Cancellation);
+        Assert.Equal(known, GetSettings(received!));
+
+        StartClient(rig.CreateConnector(leader.Port));
+        await WaitForAsync("the snapshot", () => !changes.IsEmpty);
+        Assert.Equal(complete, GetSettings(changes.First()));
+
+        static UpstreamRule? GetSettings(SnapshotChange change) =>
+            change.Parts.Single(part => part.Policy is not null).Policy!.Upstream;
+    }
+
+    [Fact]
     public async Task Proxy_receives_and_acknowledges_every_version()
     {
         var leader = rig.StartReplica(isLeader: true);

@@ -140,8 +140,10 @@ public sealed class ProxyTests : ManualTimeProxyTest
     [Fact]
     public async Task Endpoint_that_repeatedly_aborts_requests_is_ejected()
     {
+        var abortCount = 0;
         using var broken = new LoopbackListener(async client =>
         {
+            Interlocked.Increment(ref abortCount);
             using (client)
                 await client.ReceiveAsync(new byte[1_000]);
         });
@@ -156,14 +158,13 @@ public sealed class ProxyTests : ManualTimeProxyTest
 
         async Task<int> CountFailuresAsync()
         {
-            var count = 0;
             for (var i = 0; i < 100; i++)
             {
                 using var response = await GetAsync("/");
-                count += response.IsSuccessStatusCode ? 0 : 1;
+                Assert.Equal(HttpStatusCode.OK, response.StatusCode);
             }
 
-            return count;
+            return Interlocked.Exchange(ref abortCount, 0);
         }
     }
 

@@ -39,7 +39,9 @@ public sealed class RequestBodyTests
         var endpoint = new Pipe();
         await endpoint.Reader.CompleteAsync(new IOException("The endpoint reset the connection."));
 
-        await AssertCopyFailsAsync(body, endpoint.Writer.AsStream());
+        var copy = AssertCopyFailsAsync(body, endpoint.Writer.AsStream());
+        await body.StopAsync();
+        await copy;
 
         Assert.False(body.IsAbandoned);
         Assert.Null(body.Fault);

@@ -12,8 +12,10 @@ internal sealed class ScriptedHttp2Connection(Socket socket, Stream stream) : Sc
 
     private const byte Data = 0;
     private const byte Headers = 1;
+    private const byte ResetStream = 3;
     private const byte Settings = 4;
     private const byte Ping = 6;
+    private const byte GoAway = 7;
     private const byte WindowUpdate = 8;
 
     private const byte EndStream = 1;
@@ -102,6 +104,17 @@ internal sealed class ScriptedHttp2Connection(Socket socket, Stream stream) : Sc
         await base.ResetAsync();
     }
 
+    /// <summary>Resets the current stream with REFUSED_STREAM.</summary>
+    public Task RefuseStreamAsync() => SendFrameAsync(ResetStream, 0, [0, 0, 0, 7]);
+
+    /// <summary>Sends GOAWAY with the previous stream as the last one that is processed.</summary>
+    public Task RefuseWithGoAwayAsync()
+    {
+        var payload = new byte[8];
+        BinaryPrimitives.WriteInt32BigEndian(payload, Math.Max(0, streamId - 2));
+        return SendFrameAsync(GoAway, 0, payload);
+    }
+
     /// <summary>Encodes a short header as a literal without indexing (RFC 7541, section 6.2.2).</summary>
     private static byte[] Encode(string header)
     {
@@ -131,7 +144,7 @@ internal sealed class ScriptedHttp2Connection(Socket socket, Stream stream) : Sc
         var frame = new byte[FrameHeaderLength + payload.Length];
         BinaryPrimitives.WriteInt32BigEndian(frame, (payload.Length << 8) | type);
         frame[4] = (byte)flags;
-        BinaryPrimitives.WriteInt32BigEndian(frame.AsSpan(5), type == Ping ? 0 : streamId);
+        BinaryPrimitives.WriteInt32BigEndian(frame.AsSpan(5), type is Ping or GoAway ? 0 : streamId);
         payload.CopyTo(frame, FrameHeaderLength);
         return frame;
     }

@@ -104,7 +104,26 @@ internal static class NginxConnectionKeys
 
         if (reader.Take("proxy-request-buffering") == "off")
             upstream["bufferRequestBody"] = false;
+        ConvertFailover(reader, upstream);
         return upstream;
+    }
+
+    private static void ConvertFailover(NginxConfigReader reader, JsonObject upstream)
+    {
+        const string Key = "proxy-next-upstream";
+        if (reader.TakeNumber($"{Key}-tries") is { } tries)
+            upstream["failoverAttempts"] = NextUpstreamSyntax.ToAttempts(tries);
+        if (reader.Take(Key) is not { } text)
+            return;
+        if (!NextUpstreamSyntax.IsValid(text))
+        {
+            reader.Lose(Key, $"\"{text}\" is not a list of nginx's conditions.", NextUpstreamSyntax.Fix);
+            return;
+        }
+
+        upstream["failoverAfter"] = NextUpstreamSyntax.ToCondition(text).ToString();
+        if (NextUpstreamSyntax.FindUnsupported(text) is { } word)
+            reader.Lose(Key, $"Clarion does not apply {word}.", NextUpstreamSyntax.UnsupportedFix);
     }
 
     private static void ConvertForwardedHost(

@@ -34,6 +34,9 @@ internal sealed class EndpointRequest(HttpMethod method, Upstream upstream, Back
     /// <summary>Whether the request has a dedicated connection, which closes after the response.</summary>
     public bool IsLastOnConnection { get; set; }
 
+    /// <summary>Whether the HTTP client has opened a connection for this request.</summary>
+    public bool HasOpenedConnection { get; set; }
+
     /// <summary>The creation time, in <see cref="TimeProvider"/> timestamp ticks.</summary>
     public long CreatedAt { get; } = endpoint.Time.GetTimestamp();
 

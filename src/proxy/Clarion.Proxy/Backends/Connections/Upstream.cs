@@ -131,6 +131,7 @@ internal sealed class Upstream
         SocketsHttpConnectionContext context, CancellationToken cancellationToken)
     {
         var request = (EndpointRequest)context.InitialRequestMessage;
+        request.HasOpenedConnection = true;
         var isHttp2 = request.Version.Major > 1;
         // HTTP/2 requests queue for one connection, and each failure ends only the first of them. The others share that
         // failure, because otherwise their timeouts would add up.

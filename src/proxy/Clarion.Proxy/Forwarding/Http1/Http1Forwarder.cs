@@ -23,15 +23,16 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
     private const int MaxInformationalResponses = 100;
 
     /// <summary>Makes one attempt, on a pooled connection if one is available.</summary>
-    public ValueTask<AttemptResult> ForwardAsync(Attempt attempt) =>
-        attempt.ConnectionPool.TryRent(attempt.Endpoint, attempt.Upstream, attempt.Client.Loop, reaper) is { } idle
-            ? ForwardAsync(attempt, idle)
-            : ForwardOnNewConnectionAsync(attempt);
+    public ValueTask<AttemptResult> ForwardAsync(Attempt attempt)
+    {
+        var idle = attempt.ConnectionPool.TryRent(attempt.Endpoint, attempt.Upstream, attempt.Client.Loop, reaper);
+        attempt.IsConnectionReused = idle is not null;
+        return idle is null ? ForwardOnNewConnectionAsync(attempt) : ForwardAsync(attempt, idle);
+    }
 
     /// <summary>Makes one attempt on a new connection.</summary>
     public async ValueTask<AttemptResult> ForwardOnNewConnectionAsync(Attempt attempt)
     {
-        attempt.Failure = null;
         // An upgrade can bring HTTP/1.1 to an HTTP/2 endpoint. A failed ALPN negotiation would eject that endpoint.
         SslApplicationProtocol? protocol = attempt.Backend.Reference.UsesHttp2 ? null : SslApplicationProtocol.Http11;
         Http1Connection connection;
@@ -51,8 +52,7 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
         }
 
         reaper.Add(connection);
-        var result = await ForwardAsync(attempt, connection);
-        return result == AttemptResult.StaleConnection ? AttemptResult.Failed : result;
+        return await ForwardAsync(attempt, connection);
     }
 
     /// <summary>
@@ -93,7 +93,7 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
                 && ProtocolUpgrade.IsExtendedConnect(context))
                 throw new IOException($"The endpoint responded to an upgrade request with status {statusLine.Status}.");
             var framing = ResponseFraming.CopyHeaders(context, connection, statusLine);
-            attempt.Exchange.HasEndpointResponse = true;
+            attempt.AcceptResponse();
             if (statusLine.Status == StatusCodes.Status101SwitchingProtocols)
                 return await RelayUpgradeAsync(attempt.Upgrade!, connection);
             var forwardsBody = !attempt.Exchange.HasErrorPage;
@@ -152,12 +152,8 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
             return AttemptResult.Completed;
         }
 
-        var result = attempt.Fail(connection.Classify(exception), body);
-        var isBroken = result == AttemptResult.Failed
-            && attempt.Failure is { Retry: RetryPermission.IfConfigured, IsTimeout: false };
-        var isSafeToResend = !connection.HasReceivedData
-            && HttpClientForwarder.IsIdempotent(attempt.Context.Request.Method);
-        return isBroken && isSafeToResend ? AttemptResult.StaleConnection : result;
+        attempt.HasResponseData = connection.HasReceivedData;
+        return attempt.Fail(connection.Classify(exception), body);
     }
 
     private static async Task<AttemptResult> RelayUpgradeAsync(ProtocolUpgrade upgrade, Http1Connection connection)

@@ -23,6 +23,10 @@ internal static class BackendAnnotations
             SendTimeout = ReadTimeout(reader, "proxy-send-timeout"),
             HashBy = ReadHashInputs(reader),
             BuffersBody = reader.ReadChoice("proxy-request-buffering", "on", "off") is { } mode ? mode == "on" : null,
+            FailoverAfter = ReadFailoverCondition(reader),
+            FailoverAttempts = reader.ReadInteger("proxy-next-upstream-tries") is { } tries
+                ? NextUpstreamSyntax.ToAttempts(tries)
+                : null,
         };
         var errorCodes = reader.ReadList(
             "custom-http-errors",
@@ -44,6 +48,16 @@ internal static class BackendAnnotations
         reader.ReadInteger(name, min: 1) is { } seconds
             ? TimeSpan.FromSeconds(Math.Min(seconds, MaxTimeout.TotalSeconds))
             : null;
+
+    private static FailoverCondition? ReadFailoverCondition(AnnotationReader reader)
+    {
+        const string Name = "proxy-next-upstream";
+        if (reader.ReadText(Name, NextUpstreamSyntax.IsValid, NextUpstreamSyntax.Fix) is not { } text)
+            return null;
+        if (NextUpstreamSyntax.FindUnsupported(text) is { } word)
+            reader.ReportUnsupported(Name, $"Clarion does not apply {word}", NextUpstreamSyntax.UnsupportedFix);
+        return NextUpstreamSyntax.ToCondition(text);
+    }
 
     private static NginxBackend ReadBackend(AnnotationReader reader)
     {

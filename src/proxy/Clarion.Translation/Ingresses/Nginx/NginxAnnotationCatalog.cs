@@ -52,6 +52,12 @@ public static class NginxAnnotationCatalog
             requires: "proxy-ssl-secret", harmlessValue: "DEFAULT"),
         Support("proxy-body-size", "Limits request bodies, in bytes or with the suffix k, m or g. 0 sets no limit."),
         Support("proxy-connect-timeout", "Limits the time to connect to an endpoint, in seconds."),
+        Support(
+            "proxy-next-upstream",
+            "Selects the failures after which a request tries another endpoint: error, timeout, both or off."),
+        Support(
+            "proxy-next-upstream-tries",
+            "Limits the different endpoints that a request tries. 0 and values above 10 mean 10."),
         Support("proxy-read-timeout", "Limits the time between two reads from an endpoint, in seconds."),
         Support(
             "proxy-request-buffering",
@@ -252,8 +258,8 @@ public static class NginxAnnotationCatalog
             "service-upstream", "The proxy connects to endpoints and not to the cluster IP.", "Remove the annotation.",
             harmlessValue: "false"),
         .. Reject(
-            "proxy-next-upstream proxy-next-upstream-timeout proxy-next-upstream-tries",
-            "Retries are not configurable on an Ingress.", "Use retry in an HTTPRoute."),
+            "proxy-next-upstream-timeout", "The time for all attempts together has no limit on an Ingress.",
+            "Use proxy-next-upstream-tries, or timeouts.request in an HTTPRoute.", harmlessValue: "0"),
         .. Reject(
             "proxy-cookie-domain proxy-cookie-path", "Clarion does not rewrite cookies.",
             "Set the cookie's attributes in the application.", harmlessValue: "off"),

@@ -173,8 +173,10 @@ internal sealed class SnippetAnnotations
         switch (words)
         {
             case ["proxy_request_buffering", "on" or "off"]:
-                var upstream = (settings.Policy.Upstream ?? new UpstreamRule()) with { BuffersBody = words[1] == "on" };
-                settings = settings with { Policy = settings.Policy with { Upstream = upstream } };
+                SetUpstream(upstream => upstream with { BuffersBody = words[1] == "on" });
+                return true;
+            case ["proxy_next_upstream", "off"]:
+                SetUpstream(upstream => upstream with { FailoverAfter = FailoverCondition.Never });
                 return true;
             case ["client_max_body_size", { Length: > 0 } size] when LimitAnnotations.ParseSize(size) is { } bytes:
                 var limited = settings.Policy with { MaxBodyBytes = bytes > 0 ? bytes : null };
@@ -186,5 +188,11 @@ internal sealed class SnippetAnnotations
             default:
                 return headers.TryAdd(words);
         }
+    }
+
+    private void SetUpstream(Func<UpstreamRule, UpstreamRule> change)
+    {
+        var upstream = change(settings.Policy.Upstream ?? new UpstreamRule());
+        settings = settings with { Policy = settings.Policy with { Upstream = upstream } };
     }
 }

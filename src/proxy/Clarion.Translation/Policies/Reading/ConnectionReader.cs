@@ -73,7 +73,13 @@ internal static class ConnectionReader
                 : null,
             HealthCheck: upstream.HealthCheck is { } check ? ReadHealthCheck(check, context) : null,
             HashBy: upstream.HashBy?.Select(input => ReadHashInput(input, context)).ToList(),
-            BuffersBody: upstream.BufferRequestBody);
+            BuffersBody: upstream.BufferRequestBody,
+            FailoverAfter: upstream.FailoverAfter is { } condition
+                ? context.ReadEnum<FailoverCondition>(condition, $"{Field}.failoverAfter")
+                : null,
+            FailoverAttempts: upstream.FailoverAttempts is { } attempts
+                ? context.ReadNumber(attempts, $"{Field}.failoverAttempts", 1, UpstreamRule.MaxFailoverAttempts)
+                : null);
     }
 
     private static void CheckTls(TlsPolicy? tls, PolicyContext context)

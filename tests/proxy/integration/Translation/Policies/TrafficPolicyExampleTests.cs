@@ -56,6 +56,7 @@ public sealed class TrafficPolicyExampleTests
         "minVersion:1.2,cipherSuites:[TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256],forwardsClientCertificate:false")]
     [InlineData("upstream", "connectTimeout:00:00:02,readTimeout:00:01:00,sendTimeout:00:00:30,",
         "allowedUpgrades:[websocket],reuseConnections:1", "hashBy:[{source:5,name:session}]", "buffersBody:true",
+        "failoverAfter:1,failoverAttempts:2",
         "{path:/healthz,interval:00:00:05,timeout:00:00:02,unhealthyThreshold:2,healthyThreshold:4")]
     [InlineData("service", "ExternalTrafficPolicy = Cluster, LoadBalancerClass = example.com/internal")]
     public void Example_is_valid_and_accepted(string name, params string[] expected)

@@ -148,13 +148,14 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
         var endpoint = login?.Endpoint is { IsUnreachable: false, IsRemoved: false } loginEndpoint
             ? loginEndpoint
             : endpoints.Choose();
+        BackendEndpoint[] failed = [];
         for (var attemptsLeft = MaxAttempts; endpoint is not null; attemptsLeft--)
         {
             login?.Endpoint = endpoint;
             using var message = createRequest(upstream, endpoint);
             message.Meter = meter;
             LoopDetection.AddHop(endpoints, exchange, message);
-            message.IsLastResort = attemptsLeft == 1 || endpoints.IsLastResort(endpoint);
+            message.IsLastResort = attemptsLeft == 1 || endpoints.IsLastResort(endpoint, failed);
             try
             {
                 return await upstream.Http.SendAsync(message, cancellationToken);
@@ -166,7 +167,8 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
                 var failure = Failure.FromException(exception);
                 exchange.AddRetriedFailure(
                     endpoint.Address, failure with { Detail = $"Authorization server {backend}: {failure.Detail}" });
-                endpoint = endpoints.Choose(endpoint);
+                failed = [.. failed, endpoint];
+                endpoint = endpoints.Choose(failed);
             }
         }
 

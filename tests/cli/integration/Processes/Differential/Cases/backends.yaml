@@ -126,7 +126,7 @@
       annotations: {proxy-connect-timeout: 1, proxy-next-upstream: "off"}
       paths: [Prefix / silent]
     - {host: read.example, annotations: {proxy-read-timeout: 1, proxy-next-upstream: "off"}}
-    - {host: trickle.example, annotations: {proxy-read-timeout: 3}}
+    - {host: trickle.example, annotations: {proxy-read-timeout: 3, proxy-next-upstream-tries: 1}}
     - host: send.tls.example
       tls: true
       annotations: {proxy-send-timeout: 1, proxy-body-size: 0, proxy-next-upstream: "off"}

@@ -1,0 +1,35 @@
+using System.Text;
+using System.Text.Json.Nodes;
+
+namespace Clarion.Distribution;
+
+/// <summary>
+/// Keeps sites available on older proxies during a rollout. A proxy denies the traffic of a policy with an unknown
+/// field, which could be an access control. A new version can derive a field from an annotation that already exists, so
+/// the controller omits the fields that are listed here for the proxies that do not know them.
+/// </summary>
+/// <remarks>Never list a field that can restrict access.</remarks>
+public static class SnapshotFormat
+{
+    /// <summary>The format that this version of the proxy reports. The first format is 0.</summary>
+    public const int Current = 1;
+
+    /// <summary>The fields of a policy's <c>upstream</c>, with the first format that has each.</summary>
+    private static readonly (string Name, int Format)[] OptionalFields =
+        [("failoverAfter", 1), ("failoverAttempts", 1)];
+
+    /// <summary>Returns an encoded snapshot message as a proxy with the given format can read it.</summary>
+    public static byte[] Convert(byte[] message, int format)
+    {
+        if (format >= Current)
+            return message;
+        var change = JsonNode.Parse(message.AsSpan(SnapshotMessages.HeaderLength))!;
+        foreach (var part in change["parts"]!.AsArray())
+        {
+            foreach (var field in OptionalFields.Where(field => field.Format > format))
+                part!["policy"]?["upstream"]?.AsObject().Remove(field.Name);
+        }
+
+        return SnapshotMessages.AddHeader(Encoding.UTF8.GetBytes(change.ToJsonString()));
+    }
+}
