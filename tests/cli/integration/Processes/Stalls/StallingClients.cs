@@ -13,7 +13,7 @@ internal sealed class StallingClients(StallState state, StallRoutes routes, bool
     /// <summary>The number of addresses and namespaces over which an attack is spread.</summary>
     public const int Spread = 12;
 
-    private const int StreamsPerConnection = 100;
+    private const int StreamsPerConnection = 128;
 
     private static readonly TimeSpan QuietTime = TimeSpan.FromMilliseconds(200);
 
