@@ -2,7 +2,6 @@ using System.Numerics;
 using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Capacity.Memory;
-using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 

@@ -1,7 +1,6 @@
 using Clarion.Proxy.Backends;
 using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Exchanges;
-using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
 using Clarion.Proxy.Transport;
 using Clarion.Routing.Snapshots;
