@@ -26,6 +26,7 @@ public readonly struct TcpInfo
     [FieldOffset(52)] private readonly uint tcpi_last_data_recv;
     [FieldOffset(56)] private readonly uint tcpi_last_ack_recv;
     [FieldOffset(144)] private readonly uint tcpi_notsent_bytes;
+    [FieldOffset(148)] private readonly uint tcpi_min_rtt;
 
     /// <summary>Whether the socket has sent a SYN that has no reply yet.</summary>
     public bool IsWaitingForSynAck => tcpi_state == TCP_SYN_SENT;
@@ -52,6 +53,8 @@ public readonly struct TcpInfo
     public int ReceiveMss => tcpi_rcv_mss;
 
     public int UnacknowledgedSegments => tcpi_unacked;
+
+    public TimeSpan MinRoundTripTime => TimeSpan.FromMicroseconds(tcpi_min_rtt);
 
     /// <summary>Whether the kernel holds data for which the peer has had no room yet.</summary>
     public bool HasUnsentData => tcpi_notsent_bytes > 0;

@@ -105,7 +105,7 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
     /// <param name="flow">The <see cref="LoopSocket.Flow"/> of the client.</param>
     public void BeginRequest(long requestDeadline, int flow, CancellationToken disconnectToken)
     {
-        socket.Flow = flow;
+        socket.BeginRequest(flow);
         buffer = initialBuffer;
         unreadStart = 0;
         unreadEnd = 0;

@@ -41,6 +41,9 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint, Socket socket, Ev
 
     private static volatile bool supportsRtoMax = true;
 
+    /// <summary>The lock, or null if the kernel sizes the receive buffer.</summary>
+    private ReceiveBufferLock? bufferLock;
+
     private bool wasRemoved;
 
     /// <summary>Whether the last check found silence. Only a second check closes the socket.</summary>
@@ -81,7 +84,7 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint, Socket socket, Ev
     /// </summary>
     public void ResetOnClose() => Socket.LingerState = new LingerOption(enable: true, seconds: 0);
 
-    /// <summary>Starts the detection. The socket must be connected.</summary>
+    /// <summary>Starts the detection, and limits the kernel's buffers. The socket must be connected.</summary>
     public void StartMonitoring()
     {
         Socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveIdleSeconds);
@@ -89,9 +92,31 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint, Socket socket, Ev
         Socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, KeepAliveProbeCount);
         Socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
         Socket.LimitUnsentData();
+        bufferLock = ReceiveBufferLock.Acquire(Socket);
         if (supportsRtoMax)
             LimitRetransmissionInterval();
         SilenceMonitor.Add(this);
+    }
+
+    /// <summary>Prepares a pooled connection for the request of a client with the given flow.</summary>
+    public void BeginRequest(int flow)
+    {
+        Flow = flow;
+        bufferLock?.EndBurst();
+    }
+
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        bufferLock?.OnReadStarted();
+        return base.ReadAsync(buffer, cancellationToken);
+    }
+
+    public override int TryReceive(Span<byte> buffer)
+    {
+        var length = base.TryReceive(buffer);
+        if (length > 0 && bufferLock?.OnReceived(length) == true)
+            bufferLock = null;
+        return length;
     }
 
     /// <summary>

@@ -9,7 +9,7 @@ internal static class SendQueue
     private const int TcpNotSentLowWatermark = 25;
 
     /// <summary>The limit on unsent data. Data in flight does not count, so throughput is not limited.</summary>
-    private const int MaxUnsentBytes = 256 * 1024;
+    private const int MaxUnsentBytes = 128 * 1024;
 
     /// <summary>Sets the limit. Connections accepted from a listening socket inherit it.</summary>
     public static void LimitUnsentData(this Socket socket) => socket.SetRawSocketOption(
