@@ -41,8 +41,11 @@ internal static class FailoverRules
     /// </summary>
     public static bool AllowsResend(Attempt attempt)
     {
-        var isAborted = attempt.Failure?.Cause is FailureCause.ConnectionClosed or FailureCause.ConnectionReset;
-        return isAborted && (attempt.IsConnectionReused || attempt.IsPinned) && AllowsRepetition(attempt);
+        if (attempt.Failure is not { IsAbort: true } failure)
+            return false;
+        return failure.Retry == RetryPermission.Always
+            ? attempt.IsConnectionReused
+            : (attempt.IsConnectionReused || attempt.IsPinned) && AllowsRepetition(attempt);
     }
 
     /// <summary>Creates the recording of the request's body, or returns null if no attempt can use one.</summary>

@@ -77,7 +77,7 @@ internal static class HttpClientForwarder
             Version = version,
             VersionPolicy = HttpVersionPolicy.RequestVersionExact,
             // SocketsHttpHandler may resend any request that has no content. Empty content prevents that.
-            Content = content ?? (FailoverRules.IsIdempotent(method) ? null : new ByteArrayContent([])),
+            Content = content ?? (FailoverRules.IsIdempotent(method) ? null : new EmptyBody()),
         };
         CopyHeaders(exchange.Headers, message, headerFilter);
         return message;
@@ -88,11 +88,17 @@ internal static class HttpClientForwarder
     public static AttemptResult Fail(
         Attempt attempt, EndpointRequest message, Exception exception, Failure? timeout, RequestBody? body)
     {
-        // A reset of only the stream is no sign of a stale connection.
-        attempt.IsConnectionReused = !message.HasOpenedConnection
-            && exception.InnerException is not HttpProtocolException;
         var failure = timeout ?? Failure.FromException(exception);
-        return attempt.Fail(IsRefused(exception) ? failure with { Retry = RetryPermission.Always } : failure, body);
+        // The HTTP client fails a request whose connection closes just before the headers would be sent.
+        var isUnsent = failure.IsAbort
+            && message.Content is RequestBody { HasStarted: false } or EmptyBody { HasStarted: false };
+        if (isUnsent || IsRefused(exception))
+            failure = failure with { Retry = RetryPermission.Always };
+
+        // A reset of only the stream is no sign of a stale connection.
+        var isStreamReset = !isUnsent && exception.InnerException is HttpProtocolException;
+        attempt.IsConnectionReused = !message.HasOpenedConnection && !isStreamReset;
+        return attempt.Fail(failure, body);
     }
 
     /// <summary>
@@ -198,6 +204,19 @@ internal static class HttpClientForwarder
         {
             if (HeaderRules.IsEndToEnd(name, connectionOptions))
                 exchange.AddTrailer(name, ToStringValues(values));
+        }
+    }
+
+    private sealed class EmptyBody() : ByteArrayContent([])
+    {
+        /// <inheritdoc cref="RequestBody.HasStarted"/>
+        public bool HasStarted { get; private set; }
+
+        protected override Task SerializeToStreamAsync(
+            Stream stream, TransportContext? context, CancellationToken cancellationToken)
+        {
+            HasStarted = true;
+            return Task.CompletedTask;
         }
     }
 }

@@ -30,8 +30,11 @@ internal sealed class RequestBody(Exchange exchange, ReplayBuffer? replay) : Htt
     /// <summary>The timer that measures the writes to the endpoint, or null.</summary>
     public TransferTimer? Timer { get; init; }
 
+    /// <summary>Whether an upload has started, which happens as soon as the headers are sent.</summary>
+    public bool HasStarted => upload is not null;
+
     /// <summary>Whether the body can be sent again, because it has not been read yet or has been recorded.</summary>
-    public bool IsReplayable => Fault is null && (upload is null || replay is { IsDiscarded: false });
+    public bool IsReplayable => Fault is null && (!HasStarted || replay is { IsDiscarded: false });
 
     /// <summary>The error in the client's body or in the file that buffers it, or null if there is none.</summary>
     public Failure? Fault { get; private set; }

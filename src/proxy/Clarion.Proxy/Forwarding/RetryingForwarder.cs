@@ -229,8 +229,8 @@ internal sealed class RetryingForwarder : IDisposable
     private static void RecordResult(Attempt attempt, AttemptResult result)
     {
         var exchange = attempt.Exchange;
-        var isAborted = attempt.Failure is { IsTimeout: false, Retry: not RetryPermission.Always };
-        if (result == AttemptResult.Failed && isAborted)
+        var isBroken = attempt.Failure is { IsTimeout: false, Retry: not RetryPermission.Always };
+        if (result == AttemptResult.Failed && isBroken)
         {
             // A client that chooses the endpoint could make it look worse than the others.
             var isChosenByClient = attempt.IsPinned || attempt.Settings?.HashBy is not null;

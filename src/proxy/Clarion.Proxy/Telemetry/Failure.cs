@@ -119,6 +119,9 @@ internal sealed record Failure
 
     public bool IsTimeout => Reason == LocalReplyReason.TimedOut;
 
+    /// <summary>Whether the endpoint has closed or reset the connection or the stream.</summary>
+    public bool IsAbort => Cause is FailureCause.ConnectionClosed or FailureCause.ConnectionReset;
+
     public static Failure CreateNoEndpoints(string backend) =>
         new Failure(FailureCause.NoEndpoints, $"Backend {backend} has no ready endpoints.");
 
