@@ -23,6 +23,14 @@ internal sealed class Upstream
     /// </summary>
     private static readonly TimeSpan TlsHandshakeTimeout = TimeSpan.FromSeconds(30);
 
+    /// <summary>
+    /// The silence after which an HTTP/2 connection with requests gets a PING, so that a stuck connection is replaced.
+    /// gRPC servers disconnect a client that pings more often than every five minutes.
+    /// </summary>
+    private static readonly TimeSpan PingDelay = TimeSpan.FromMinutes(6);
+
+    private static readonly TimeSpan PingTimeout = TimeSpan.FromMinutes(1);
+
     private readonly BackendTlsSettings? tls;
     private readonly SslStreamCertificateContext? clientCertificate;
     private readonly Lazy<HttpMessageInvoker> http;
@@ -121,6 +129,9 @@ internal sealed class Upstream
         UseCookies = false,
         ActivityHeadersPropagator = null,
         EnableMultipleHttp2Connections = true,
+        KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
+        KeepAlivePingDelay = PingDelay,
+        KeepAlivePingTimeout = PingTimeout,
         ConnectCallback = ConnectForRequestAsync,
         // Latin-1 passes header bytes above 127 through unchanged.
         RequestHeaderEncodingSelector = (_, _) => Encoding.Latin1,
