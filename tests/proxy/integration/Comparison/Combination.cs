@@ -3,7 +3,7 @@ using Clarion.Tests.Integration.Proxy.Comparison.Peers;
 
 namespace Clarion.Tests.Integration.Proxy.Comparison;
 
-/// <summary>What the proxy does with the client's connection.</summary>
+/// <summary>The ways in which the proxy serves the client's connection.</summary>
 /// <remarks>Through a WebSocket and through TCP and TLS routes, the peers exchange HTTP/1.1 as opaque data.</remarks>
 internal enum RouteKind
 {
@@ -35,7 +35,7 @@ internal enum Side
     Backend,
 }
 
-/// <summary>What one side does. A backend does it only in the first attempt, with one exception.</summary>
+/// <summary>The action in an incident. Apart from AlwaysResets, it affects only the first attempt.</summary>
 internal enum Act
 {
     Behaves,
@@ -155,9 +155,10 @@ internal sealed record TcpCombination(
 
     public override bool IsUndisturbed => Incident == Incident.None && !ExceedsBodyLimit;
 
-    /// <summary>Whether the client gives up its request. HTTP/2 cannot continue after a half-close.</summary>
-    public bool ClientLeaves => Incident is (Side.Client, Act.Closes or Act.ClosesAtOnce or Act.Resets, _)
-        || (Client == ClientVersion.Http2 && Incident is (Side.Client, Act.HalfCloses or Act.ResetsStream, _));
+    /// <summary>Whether the client gives up its request, which is also how nginx reads a half-close in HTTP.</summary>
+    public bool ClientLeaves => Incident
+        is (Side.Client, Act.Closes or Act.ClosesAtOnce or Act.Resets or Act.ResetsStream, _)
+        || (UsesHttpPorts && Incident is (Side.Client, Act.HalfCloses, >= Phase.AfterRequest));
 
     public override Trial CreateTrial(Site site) => new TcpTrial(this, site);
 

@@ -65,16 +65,12 @@ internal static class Combinations
     /// <summary>A few combinations for each incident, each kind of traffic and each set of protocols.</summary>
     public static IEnumerable<Combination> Sample =>
     [
-        .. Pick(Candidates, combination => combination.Incident)
-            .Union(Pick(Candidates, combination => combination.Traffic))
-            .Union(Pick(Candidates, each => (each.Route, each.Client, each.ClientUsesTls, each.Backend))),
+        .. Pick(Tcp, combination => combination.Incident)
+            .Union(Pick(Tcp, combination => combination.Traffic))
+            .Union(Pick(Tcp, each => (each.Route, each.Client, each.ClientUsesTls, each.Backend)))
+            .Where(combination => combination is not { ReusesConnection: true, Incident.Act: Act.AlwaysResets }),
         .. Pick(Udp, combination => combination.Length),
     ];
-
-    /// <summary>The combinations for the sample. It omits those that need a retry on another endpoint.</summary>
-    private static IEnumerable<TcpCombination> Candidates => Tcp.Where(combination =>
-        combination.Incident is not (Side.Backend, not Act.Behaves, <= Phase.InResponseHeaders)
-        || combination is { Route: RouteKind.Http, IsIdempotent: false });
 
     private static IEnumerable<TcpCombination> Tcp =>
         from route in Enum.GetValues<RouteKind>()
@@ -160,6 +156,10 @@ internal static class Combinations
 
         // A reset discards what the backend's kernel has not sent yet.
         { Incident: (Side.Backend, Act.Resets, Phase.AfterResponse), Traffic.Name: "get-large" } => false,
+
+        // The unread session tickets turn the close into such a reset.
+        { Incident.Act: Act.ClosesAtOnce, ClientUsesTls: true, UsesHttpPorts: false } =>
+            combination.Traffic.Request != LargeUpload,
 
         // A FIN is the regular end of such a body.
         { Traffic.Response.Framing: Framing.UntilClose } => combination.Incident

@@ -17,7 +17,7 @@ internal sealed class ComparisonRig : IDisposable
     /// <summary>The number of combinations that compete for the CPU.</summary>
     private const int Concurrency = 12;
 
-    /// <summary>The time after which a combination is assumed to be waiting, so that the next one can start.</summary>
+    /// <summary>The time after which a combination with short timeouts only waits, so that the next can start.</summary>
     private static readonly TimeSpan BusyTime = TimeSpan.FromMilliseconds(500);
 
     private readonly Site site = new();
@@ -61,7 +61,8 @@ internal sealed class ComparisonRig : IDisposable
             await Parallel.ForEachAsync(rows, options, async (row, _) =>
             {
                 runs[row.Index] = CompareAsync(row);
-                await Task.WhenAny(runs[row.Index], Task.Delay(BusyTime, TimeProvider.System, Cancellation));
+                var busyTime = row.Nginx.Combination.HasShortTimeouts ? BusyTime : Timeout.InfiniteTimeSpan;
+                await Task.WhenAny(runs[row.Index], Task.Delay(busyTime, TimeProvider.System, Cancellation));
             });
             var results = await Task.WhenAll(runs);
             nginx.AssertRunning();

@@ -17,6 +17,16 @@ internal static class IntendedDifferences
     public static IReadOnlyList<IntendedDifference> All { get; } =
     [
         new IntendedDifference(
+            @"^http/.*/(get|put)[^/]*/backend-.*-in-response-headers \| nginx: 200 .*: 50[24] Error, runs=1$",
+            "A backend that has started its response has run the request, so the proxy does not send it again."),
+        new IntendedDifference(
+            @"^http/(?!.*https.*before-request).*/put-large/backend-(closes|half-closes|resets|stalls|is-slow)-"
+                + @".*(route|(?<=/grpc/.*)ingress): 50[24] Error, runs=[01]$",
+            "The proxy streams this body to gRPC backends and on a route, and keeps only 64 KiB for a retry."),
+        new IntendedDifference(
+            @"/grpc/.*/backend-stalls-in-response-headers .*: (504|599) Error, runs=1, BreaksNextRequest$",
+            "Requests share an HTTP/2 connection, so a timeout resets only its stream, even if the connection hangs."),
+        new IntendedDifference(
             @"^http/http2.*/grpc/.*/post-unknown/client-stalls-.*: Hangs, runs=1$",
             "The body timeout does not apply to a gRPC call, because the client of a stream can be silent for long."),
     ];

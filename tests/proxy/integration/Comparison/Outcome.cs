@@ -2,7 +2,7 @@ using Clarion.Tests.Integration.Proxy.Comparison.Peers;
 
 namespace Clarion.Tests.Integration.Proxy.Comparison;
 
-/// <summary>What a client or a backend receives.</summary>
+/// <summary>The state in which a response or a request arrives.</summary>
 internal enum Delivery
 {
     Complete,
@@ -22,7 +22,7 @@ internal enum Delivery
     Corrupted,
 }
 
-/// <summary>What a backend can observe apart from the number of requests.</summary>
+/// <summary>The observations other than the response and the number of runs.</summary>
 [Flags]
 internal enum Flaws
 {
@@ -42,9 +42,12 @@ internal enum Flaws
 
     /// <summary>The proxy opens a new connection although it has an idle one.</summary>
     MissesReuse = 16,
+
+    /// <summary>A later request fails, for example because the proxy has kept a broken connection.</summary>
+    BreaksNextRequest = 32,
 }
 
-/// <summary>What the client and the backend observe in one trial.</summary>
+/// <summary>The observations of the client and the backend in one trial.</summary>
 /// <param name="Status">The status code, or 0 if there is none.</param>
 /// <param name="Runs">How often the backend has started to process the request.</param>
 internal sealed record Outcome(Delivery Response, int Status, int Runs, Flaws Flaws = Flaws.None)
@@ -70,6 +73,10 @@ internal sealed record Outcome(Delivery Response, int Status, int Runs, Flaws Fl
     }
 
     /// <summary>Returns a text such as <c>200 Complete, runs=2</c>.</summary>
-    public override string ToString() =>
-        $"{(Status == 0 ? "" : $"{Status} ")}{Response}, runs={Runs}{(Flaws == Flaws.None ? "" : $", {Flaws}")}";
+    public override string ToString()
+    {
+        var status = Status == 0 ? "" : $"{Status} ";
+        var flaws = Flaws == Flaws.None ? "" : $", {Flaws}";
+        return $"{status}{Response}, runs={Runs}{flaws}";
+    }
 }

@@ -3,7 +3,10 @@ using Clarion.Tests.Integration.Proxy.Comparison.Peers;
 namespace Clarion.Tests.Integration.Proxy.Comparison;
 
 /// <summary>Plays the client of a <see cref="TcpCombination"/> against a <see cref="TrialBackend"/>.</summary>
-/// <remarks>Like most libraries, the HTTP/1.x client sends its whole request before it reads the response.</remarks>
+/// <remarks>
+/// Like most libraries, the HTTP/1.x client reads a response only if it could send its whole request. The clients of
+/// HTTP/2 and of relayed connections also read after a failed write.
+/// </remarks>
 internal sealed class TcpTrial : Trial
 {
     private const int MaxWarmUpRequests = 100;
@@ -65,6 +68,8 @@ internal sealed class TcpTrial : Trial
         progress.ClientFinished.Set();
         var outcome = await backend.ObserveAsync(response, status);
         wire?.Dispose();
+        if (!deadline.IsCancellationRequested && !await ServesNextRequestsAsync(entrance))
+            outcome = outcome with { Flaws = outcome.Flaws | Flaws.BreaksNextRequest };
         Stop();
         return outcome;
     }
@@ -93,14 +98,34 @@ internal sealed class TcpTrial : Trial
     {
         using var wire = await ConnectAsync(entrance.HttpPort);
         for (var i = 0; i < MaxWarmUpRequests && !backend.IsWarm; i++)
-        {
-            var peer = new Http1Peer(wire);
-            await peer.SendRequestHeadersAsync("GET", entrance.Path, Body.None);
-            Assert.Equal(200, await peer.ReadResponseHeadersAsync());
-            await DiscardBodyAsync(peer);
-        }
-
+            await TryRequestAsync(wire, entrance.Path);
         await PauseAsync(deadline.Token);
+    }
+
+    private async Task<bool> ServesNextRequestsAsync(Entrance entrance)
+    {
+        if (combination.Route != RouteKind.Http || combination.Incident.Act == Act.IsDown)
+            return true;
+        backend.EndIncident();
+        try
+        {
+            using var wire = await ConnectAsync(entrance.HttpPort);
+            return await TryRequestAsync(wire, entrance.Path) && await TryRequestAsync(wire, entrance.Path);
+        }
+        catch (Exception exception) when (exception is OperationCanceledException || Wire.IsDisconnect(exception))
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Sends a POST, so that no retry hides a failure.</summary>
+    private static async Task<bool> TryRequestAsync(Wire wire, string path)
+    {
+        var peer = new Http1Peer(wire);
+        await peer.SendRequestHeadersAsync("POST", path, new Body(Framing.Length, 0));
+        var isSuccess = await peer.ReadResponseHeadersAsync() == 200;
+        await DiscardBodyAsync(peer);
+        return isSuccess;
     }
 
     private async Task<Delivery> ExchangeAsync(Wire wire, string path)
@@ -115,16 +140,15 @@ internal sealed class TcpTrial : Trial
             return Delivery.Error;
         }
 
-        Peer peer = isHttp2
-            ? await Http2Connection.ConnectAsync(wire)
-            : new Http1Peer(wire, combination.Client == ClientVersion.Http10 ? "HTTP/1.0" : "HTTP/1.1");
+        var version = combination.Client == ClientVersion.Http10 ? "HTTP/1.0" : "HTTP/1.1";
+        Peer peer = isHttp2 ? await Http2Connection.ConnectAsync(wire) : new Http1Peer(wire, version);
         var actor = new Actor(peer, Incident, OnPhaseAsync);
         try
         {
             await SendRequestAsync(peer, actor, path);
         }
         catch (Exception exception) when (exception is StoppedSendingException
-            || (isHttp2 && Wire.IsDisconnect(exception)))
+            || ((isHttp2 || combination.Route != RouteKind.Http) && Wire.IsDisconnect(exception)))
         {
             // A response can still arrive.
         }

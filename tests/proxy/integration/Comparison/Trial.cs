@@ -1,6 +1,6 @@
 namespace Clarion.Tests.Integration.Proxy.Comparison;
 
-/// <summary>Where a proxy serves one trial.</summary>
+/// <summary>The ports and the path at which a proxy serves one trial.</summary>
 /// <param name="Port">The port for the combination's client.</param>
 /// <param name="HttpPort">The port for cleartext HTTP/1.1.</param>
 internal sealed record Entrance(int Port, int HttpPort, string Path);

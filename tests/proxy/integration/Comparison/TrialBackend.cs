@@ -83,6 +83,9 @@ internal sealed class TrialBackend : IDisposable
         return new Outcome(response, status, Volatile.Read(ref runs), (Flaws)Volatile.Read(ref flaws));
     }
 
+    /// <summary>Makes the endpoints respond to all further requests, as in the warm-up.</summary>
+    public void EndIncident() => isStarted = false;
+
     public void Dispose()
     {
         listeners.ForEach(listener => listener.Dispose());
@@ -156,7 +159,7 @@ internal sealed class TrialBackend : IDisposable
         if (!isStarted)
         {
             idleConnections[peer.Wire] = (peer, endpoint);
-            return RespondAsync(peer, 200);
+            return RespondToOtherRequestAsync(peer);
         }
 
         var expectsReuse = combination.ReusesConnection && Volatile.Read(ref hadIncident) == 0 && requests.IsEmpty;
@@ -222,6 +225,12 @@ internal sealed class TrialBackend : IDisposable
                 await progress.ClientFinished.WaitAsync();
             await ReadRequestBodyAsync(actor);
         }
+    }
+
+    private static async Task RespondToOtherRequestAsync(Peer peer)
+    {
+        await peer.ReadDataAsync();
+        await RespondAsync(peer, 200);
     }
 
     private static async Task RespondAsync(Peer peer, int status)
