@@ -56,9 +56,8 @@ public sealed class ControllerComponent : IDisposable
         var election = new LeaderElectionOptions(
             new Api.Meta.ObjectKey(options.Namespace, LeaseNames.Controller), options.Pod)
         {
-            // A successor becomes leader at most 14s after a crash: the Lease duration (10s), the timeout of a last
-            // write (2s) and the Lease polling delay (2s). That leaves 1s of the 15s failover target to list the
-            // Services.
+            // A successor becomes leader at most 14s after a crash: the Lease duration (10s), the takeover delay (2s)
+            // and the Lease polling delay (2s). That leaves 1s of the 15s failover target to list the Services.
             LeaseDuration = TimeSpan.FromSeconds(10),
             RenewDeadline = TimeSpan.FromSeconds(8),
         };
@@ -86,7 +85,8 @@ public sealed class ControllerComponent : IDisposable
         ];
         leaderLoop = new HostedLoop("leader election", token => elector.RunAsync(RunAsLeaderAsync, token))
         {
-            LastIteration = () => Volatile.Read(ref allocationLoop)?.LastIteration,
+            // After its term, the loop only waits for its last writes.
+            LastIteration = () => elector.IsLeader ? Volatile.Read(ref allocationLoop)?.LastIteration : null,
         };
         InformerMetrics.AddTo(Meter, [.. informers.All]);
         ProcessMetrics.AddTo(Meter);

@@ -5,26 +5,23 @@ namespace Clarion.GatewayController;
 
 /// <summary>A pending write request to the API server.</summary>
 /// <param name="Kind">The kind of the object.</param>
-/// <param name="Send">Sends the request with the given timeout. Returns the error, or null on success.</param>
-internal sealed record ApiWrite(string Kind, ObjectKey Key, Func<TimeSpan, CancellationToken, Task<ApiError?>> Send)
+/// <param name="Send">Sends the request. Returns the error, or null on success.</param>
+internal sealed record ApiWrite(string Kind, ObjectKey Key, Func<CancellationToken, Task<ApiError?>> Send)
 {
     public static ApiWrite Create<T>(KubernetesClient client, ObjectKind<T> kind, T target)
         where T : class, IObject =>
-        new ApiWrite(kind.Kind, target.Metadata.Key, async (timeout, token) =>
-            (await client.CreateAsync(kind, target, timeout, token)).Error);
+        new ApiWrite(kind.Kind, target.Metadata.Key, async token =>
+            (await client.CreateAsync(kind, target, token)).Error);
 
-    /// <summary>
-    /// Creates a delete request. It ignores the write timeout, because the UID precondition makes a late delete safe.
-    /// </summary>
     public static ApiWrite Delete<T>(KubernetesClient client, ObjectKind<T> kind, T target)
-        where T : class, IObject => new ApiWrite(kind.Kind, target.Metadata.Key, async (_, token) =>
+        where T : class, IObject => new ApiWrite(kind.Kind, target.Metadata.Key, async token =>
             (await client.DeleteAsync(kind, target.Metadata.Key, target.Metadata.Uid, token)).Error);
 
     public static ApiWrite Patch<T>(KubernetesClient client, ObjectKind<T> kind, T target, Patch patch)
-        where T : class, IObject => new ApiWrite(kind.Kind, target.Metadata.Key, async (timeout, token) =>
-            (await client.PatchAsync(kind, target.Metadata.Key, patch, timeout, token)).Error);
+        where T : class, IObject => new ApiWrite(kind.Kind, target.Metadata.Key, async token =>
+            (await client.PatchAsync(kind, target.Metadata.Key, patch, token)).Error);
 
     public static ApiWrite Replace<T>(KubernetesClient client, ObjectKind<T> kind, T target)
-        where T : class, IObject => new ApiWrite(kind.Kind, target.Metadata.Key, async (timeout, token) =>
-            (await client.ReplaceAsync(kind, target, timeout, token)).Error);
+        where T : class, IObject => new ApiWrite(kind.Kind, target.Metadata.Key, async token =>
+            (await client.ReplaceAsync(kind, target, token)).Error);
 }

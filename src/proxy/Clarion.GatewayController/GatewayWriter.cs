@@ -134,7 +134,7 @@ internal sealed class GatewayWriter(
         if (!elector.IsLeader)
             return false;
         var key = (write.Kind, write.Key);
-        var error = await write.Send(elector.WriteTimeout, cancellationToken);
+        var error = await write.Send(cancellationToken);
 
         // These errors mean that the cache is stale. The watch event that follows triggers another pass.
         if (error is null

@@ -46,10 +46,10 @@ internal sealed class PendingObjects<T>(Informer<T> informer) : IDisposable
 
     private ApiWrite RecordSend(ObjectKey key, ApiWrite write) => write with
     {
-        Send = (timeout, cancellationToken) =>
+        Send = cancellationToken =>
         {
             sent.Enqueue(key);
-            return write.Send(timeout, cancellationToken);
+            return write.Send(cancellationToken);
         },
     };
 }

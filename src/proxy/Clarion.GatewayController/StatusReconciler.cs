@@ -185,7 +185,7 @@ internal sealed class StatusReconciler : IDisposable
             yield break;
 
         // The JSON is built again when the write is sent, because thousands of writes can be waiting.
-        yield return new ApiWrite(kind.Kind, target.Metadata.Key, async (timeout, cancellationToken) =>
+        yield return new ApiWrite(kind.Kind, target.Metadata.Key, async cancellationToken =>
         {
             if (FindChange(target, existing, desired, json) is not { } status)
                 return null;
@@ -195,7 +195,7 @@ internal sealed class StatusReconciler : IDisposable
                 ["status"] = status,
             });
             var result = await client.PatchAsync(
-                kind, target.Metadata.Key, patch with { Subresource = "status" }, timeout, cancellationToken);
+                kind, target.Metadata.Key, patch with { Subresource = "status" }, cancellationToken);
             if (result.Error is null)
                 acceptedStatuses.AddOrUpdate(target, status);
             return result.Error;

@@ -15,6 +15,12 @@ namespace Clarion.Inspection;
 /// <param name="Namespace">The namespace in which Clarion is installed.</param>
 internal sealed record ClusterSnapshot(string Namespace, DateTimeOffset Timestamp)
 {
+    /// <summary>
+    /// The age at which the controller Lease counts as stale. It exceeds the 15s that a standby may need to take over
+    /// after a crash.
+    /// </summary>
+    private static readonly TimeSpan MaxLeaseAge = TimeSpan.FromSeconds(20);
+
     public ListResult<Service> Services { get; init; } = ListResult<Service>.Empty;
 
     /// <summary>
@@ -80,6 +86,11 @@ internal sealed record ClusterSnapshot(string Namespace, DateTimeOffset Timestam
     public ListResult<ConfigMap> LegacyConfigMaps { get; init; } = ListResult<ConfigMap>.Empty;
 
     public ListResult<Lease> Lease { get; init; } = ListResult<Lease>.Empty;
+
+    public bool IsLeaseStale => Timestamp - Lease.Single?.Spec.RenewTime > MaxLeaseAge;
+
+    /// <summary>The duration of a write if writes are slow. It is measured only if the Lease is stale.</summary>
+    public TimeSpan? SlowWrite { get; init; }
 
     /// <summary>The Clarion configuration objects in namespaces that Clarion does not watch.</summary>
     public IReadOnlyList<(string Kind, ObjectKey Key)> MisplacedObjects =>

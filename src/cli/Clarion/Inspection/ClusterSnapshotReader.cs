@@ -119,6 +119,9 @@ internal sealed class ClusterSnapshotReader(ClusterSession session)
             snapshot = snapshot with { CreationFailures = failures };
         }
 
+        if (snapshot.IsLeaseStale)
+            snapshot = snapshot with { SlowWrite = await session.WriteLatency.FindSlowWriteAsync(cancellationToken) };
+
         var hasNoLoadBalancer = snapshot is { ClarionPods: { IsLoaded: true, Items: [] }, CreationFailures: [] }
             && snapshot is { Pools: { IsLoaded: true, Items: [] }, LegacyConfigMaps.Items: [] };
         if (hasNoLoadBalancer && await GatewayNamespace.ListPodsAsync(session, cancellationToken) is [_, ..])

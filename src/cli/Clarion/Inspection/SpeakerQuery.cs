@@ -27,14 +27,14 @@ internal sealed record SpeakerQuery<TView>(string Path, JsonTypeInfo<TView> Type
         if (pods.Count == 0)
             return ([], []);
         session.Progress.Report("querying the speakers");
-        var tokenResult = await ViewerToken.GetAsync(session, QueryTimeout, cancellationToken);
+        var tokenResult = await ViewerToken.GetAsync(session, cancellationToken);
         if (!tokenResult.TryGet(out var token, out var error))
             return ([], [$"The speakers were not queried: {error.Message}"]);
         var results = new (ComponentPod Pod, TView? View, ApiError? Error)[pods.Count];
         await Parallel.ForAsync(
             0, pods.Count,
             new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrency, CancellationToken = cancellationToken },
-            async (i, cancellation) => results[i] = await QueryPodAsync(session.Client, pods[i], token, cancellation));
+            async (i, cancellation) => results[i] = await QueryPodAsync(session, pods[i], token, cancellation));
         var views = results.Select(result => result.View).OfType<TView>().ToList();
         var omissions = views.Where(view => view.OmittedCount > 0).Select(view =>
             $"The speaker on {view.Node} omitted {view.OmittedCount} addresses, interfaces or decisions");
@@ -44,12 +44,13 @@ internal sealed record SpeakerQuery<TView>(string Path, JsonTypeInfo<TView> Type
     }
 
     private async Task<(ComponentPod Pod, TView? View, ApiError? Error)> QueryPodAsync(
-        KubernetesClient client, ComponentPod pod, string token, CancellationToken cancellationToken)
+        ClusterSession session, ComponentPod pod, string token, CancellationToken cancellationToken)
     {
         var headers = new Dictionary<string, string> { [TokenAuthorizer.ViewerTokenHeader] = token };
-        var result = await client.GetFromPodAsync(
-            (pod.Object.Metadata.Key, pod.StatusPort), Path, headers, Type, QueryTimeout,
-            cancellationToken);
+        var result = await session.WriteLatency.QuerySpeakerAsync(
+            timeout => session.Client.GetFromPodAsync(
+                (pod.Object.Metadata.Key, pod.StatusPort), Path, headers, Type, timeout, cancellationToken),
+            QueryTimeout, cancellationToken);
         // Trust the API server's record of the pod's node rather than the name in the response.
         return result.TryGet(out var view, out var error)
             ? (pod, view with { Node = pod.Node! }, null) : (pod, null, error);

@@ -41,6 +41,8 @@ internal sealed class ClusterSession(
 
     public DeniedResources Denied { get; } = new();
 
+    public WriteLatency WriteLatency => LazyInitializer.EnsureInitialized(ref field, () => new(client, time));
+
     /// <summary>A cache for commands that list the same resources repeatedly, or null to query the server.</summary>
     public WatchCache? Cache { get; set; }
 

@@ -16,8 +16,7 @@ internal sealed record ViewerToken(string Value, DateTimeOffset IssuedAt)
     /// </summary>
     private static readonly TimeSpan MaxReuseAge = TimeSpan.FromMinutes(1);
 
-    public static async Task<ApiResult<string>> GetAsync(
-        ClusterSession session, TimeSpan timeout, CancellationToken cancellationToken)
+    public static async Task<ApiResult<string>> GetAsync(ClusterSession session, CancellationToken cancellationToken)
     {
         var now = session.Time.GetUtcNow();
         if (session.ViewerToken is { } cached && now - cached.IssuedAt < MaxReuseAge)
@@ -31,7 +30,7 @@ internal sealed record ViewerToken(string Value, DateTimeOffset IssuedAt)
             },
         };
         var result = await session.Client.RequestTokenAsync(
-            new Api.Meta.ObjectKey(session.Namespace, ViewerAuthorizer.ServiceAccount), tokenRequest, timeout,
+            new Api.Meta.ObjectKey(session.Namespace, ViewerAuthorizer.ServiceAccount), tokenRequest,
             cancellationToken);
         if (!result.TryGet(out var request, out var error) || request.Status?.Token is not { } token)
             return ApiResult<string>.Failure(

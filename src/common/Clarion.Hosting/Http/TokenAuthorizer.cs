@@ -23,7 +23,8 @@ public abstract class TokenAuthorizer(TimeProvider time)
 
     /// <summary>
     /// The review rate limit. It applies per client address, so a client that guesses tokens cannot lock out other
-    /// addresses. A legitimate client needs about one review per minute.
+    /// addresses. A legitimate client needs about one review per minute. A review counts in every second in which it
+    /// is pending, so that reviews cannot pile up while the API server is slow.
     /// </summary>
     public const int MaxReviewsPerSecond = 5;
 
@@ -34,8 +35,8 @@ public abstract class TokenAuthorizer(TimeProvider time)
     /// </summary>
     public const int MaxSourcesPerSecond = 16;
 
-    /// <summary>The timeout for one review request.</summary>
-    protected static readonly TimeSpan ReviewTimeout = TimeSpan.FromSeconds(3);
+    /// <summary>The timeout for one review request, which admission webhooks can delay like any other write.</summary>
+    protected static readonly TimeSpan ReviewTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>The maximum number of cached results.</summary>
     private const int MaxCachedResults = 64;
@@ -46,6 +47,8 @@ public abstract class TokenAuthorizer(TimeProvider time)
     private readonly Dictionary<string, (TokenAuthorization Verdict, Instant ExpiresAt)> cache =
         new(StringComparer.Ordinal);
     private readonly Dictionary<IPAddress, int> reviewsInWindow = [];
+    private readonly Dictionary<string, (Task<TokenAuthorization> Review, IPAddress Source)> pending =
+        new(StringComparer.Ordinal);
     private Instant windowEnd = new(long.MinValue);
 
     /// <summary>
@@ -65,20 +68,22 @@ public abstract class TokenAuthorizer(TimeProvider time)
         // Cache only a hash, so that tokens are not retained in memory.
         var key = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(token)));
         var now = Instant.Now(time);
+        Task<TokenAuthorization> review;
         lock (gate)
         {
             if (cache.TryGetValue(key, out var cached) && now < cached.ExpiresAt)
                 return cached.Verdict;
-            if (!TryCountReview(source, now))
-                return TokenAuthorization.RateLimited;
+            if (!pending.ContainsKey(key))
+            {
+                if (!TryCountReview(source, now))
+                    return TokenAuthorization.RateLimited;
+                pending[key] = (Task.Run(() => ReviewAndCacheAsync(token, key), CancellationToken.None), source);
+            }
+
+            review = pending[key].Review;
         }
 
-        var result = await ReviewAsync(token, cancellationToken);
-        if (result == TokenAuthorization.ReviewFailed)
-            return result;
-        lock (gate)
-            AddToCache(key, result, now);
-        return result;
+        return await review.WaitAsync(cancellationToken);
     }
 
     /// <summary>
@@ -87,12 +92,33 @@ public abstract class TokenAuthorizer(TimeProvider time)
     /// </summary>
     protected abstract Task<TokenAuthorization> ReviewAsync(string token, CancellationToken cancellationToken);
 
+    /// <summary>The review continues if the client gives up, so that the client's next request succeeds.</summary>
+    private async Task<TokenAuthorization> ReviewAndCacheAsync(string token, string key)
+    {
+        try
+        {
+            var result = await ReviewAsync(token, CancellationToken.None);
+            if (result == TokenAuthorization.ReviewFailed)
+                return result;
+            lock (gate)
+                AddToCache(key, result, Instant.Now(time));
+            return result;
+        }
+        finally
+        {
+            lock (gate)
+                pending.Remove(key);
+        }
+    }
+
     private bool TryCountReview(IPAddress source, Instant now)
     {
         if (now >= windowEnd)
         {
             windowEnd = now + TimeSpan.FromSeconds(1);
             reviewsInWindow.Clear();
+            foreach (var (_, address) in pending.Values)
+                reviewsInWindow[address] = reviewsInWindow.GetValueOrDefault(address) + 1;
         }
 
         if (!reviewsInWindow.TryGetValue(source, out var count) && reviewsInWindow.Count >= MaxSourcesPerSecond)

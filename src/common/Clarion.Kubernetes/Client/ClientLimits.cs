@@ -45,8 +45,11 @@ internal static class ClientLimits
     /// <summary>The total timeout for a read, including retries.</summary>
     public static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(20);
 
-    /// <summary>The default timeout for a write. An API server under load responds within a few seconds.</summary>
-    public static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(10);
+    /// <summary>
+    /// The default timeout for a write. A write can wait in the API server's queue and for admission webhooks, and the
+    /// API server itself gives up after 34 s.
+    /// </summary>
+    public static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>
     /// The timeout for one list page or an unpaginated list. It is long enough to transfer thousands of compressed
@@ -76,7 +79,8 @@ internal static class ClientLimits
     public static readonly TimeSpan MaxRetryAfter = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// The fraction of a read's timeout that one attempt may use, so that a lost attempt leaves time for a retry.
+    /// The fraction of a read's timeout that an attempt may use, so that a lost attempt leaves time for a retry. After
+    /// a timeout, the next attempt gets all the remaining time, because the API server may only be slow.
     /// </summary>
     public const double AttemptTimeoutFraction = 0.4;
 
@@ -99,8 +103,8 @@ internal static class ClientLimits
 
     // Watches
 
-    /// <summary>The timeout for the response headers of a watch, which the API server sends immediately.</summary>
-    public static readonly TimeSpan WatchOpenTimeout = TimeSpan.FromSeconds(10);
+    /// <summary>The timeout for the response headers of a watch. A busy API server queues it for up to 15 s.</summary>
+    public static readonly TimeSpan WatchOpenTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>
     /// The minimum <c>timeoutSeconds</c> of a watch, as in client-go. The actual value is randomized up to twice this,

@@ -131,6 +131,9 @@ public sealed class KubernetesClient : IAsyncDisposable
     /// Replaces an object with PUT. The request erases every field that the records in <see cref="Api"/> omit, so use
     /// it only for objects that Clarion fully owns, such as a Lease.
     /// </summary>
+    public Task<ApiResult<T>> ReplaceAsync<T>(ObjectKind<T> kind, T target, CancellationToken cancellationToken)
+        where T : class, IObject => ReplaceAsync(kind, target, ClientLimits.WriteTimeout, cancellationToken);
+
     public Task<ApiResult<T>> ReplaceAsync<T>(
         ObjectKind<T> kind, T target, TimeSpan timeout, CancellationToken cancellationToken)
         where T : class, IObject
@@ -178,13 +181,27 @@ public sealed class KubernetesClient : IAsyncDisposable
 
     /// <summary>Requests a token for a ServiceAccount through its <c>token</c> subresource.</summary>
     public Task<ApiResult<TokenRequest>> RequestTokenAsync(
-        ObjectKey serviceAccount, TokenRequest tokenRequest, TimeSpan timeout, CancellationToken cancellationToken)
+        ObjectKey serviceAccount, TokenRequest tokenRequest, CancellationToken cancellationToken)
     {
         var request = new ApiRequest(new ApiOperation("create", "", "v1", "serviceaccounts", serviceAccount, "token"))
         {
             Body = JsonSerializer.SerializeToUtf8Bytes(tokenRequest, ApiJson.Default.TokenRequest),
         };
-        return RequestSender.SendAsync(request, ApiJson.Default.TokenRequest, timeout, cancellationToken);
+        return RequestSender.SendAsync(
+            request, ApiJson.Default.TokenRequest, ClientLimits.WriteTimeout, cancellationToken);
+    }
+
+    /// <summary>
+    /// Creates a SelfSubjectReview, and returns the response. It passes admission like any other write, but stores
+    /// nothing, and every user may create it.
+    /// </summary>
+    public Task<ApiResult<string>> ReviewSelfAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var operation = new ApiOperation(
+            "create", "authentication.k8s.io", "v1", "selfsubjectreviews", new ObjectKey("", ""));
+        var request = new ApiRequest(operation) { Body = "{}"u8.ToArray() };
+        return RequestSender.SendAsync(
+            request, static (response, token) => response.Content.ReadAsStringAsync(token), timeout, cancellationToken);
     }
 
     /// <summary>

@@ -25,16 +25,18 @@ internal sealed class RequestSender(ApiTransport transport, TimeProvider time, J
             request = request with { Query = [.. request.Query, ("timeout", $"{seconds}s")] };
         }
 
+        var hasTimedOut = false;
         for (var attempt = 0; ; attempt++)
         {
             var remaining = deadline - Instant.Now(time);
-            var shouldReserveRetryTime = request is { IsRead: true, IsRetryDisabled: false }
+            var shouldReserveRetryTime = request is { IsRead: true, IsRetryDisabled: false } && !hasTimedOut
                 && remaining > timeout * ClientLimits.AttemptTimeoutFraction;
             var attemptTimeout = shouldReserveRetryTime ? timeout * ClientLimits.AttemptTimeoutFraction : remaining;
             var result = await AttemptAsync(request, ReadAndCloseAsync, attemptTimeout, cancellationToken);
             if (result.TryGet(out _, out var error) || attempt + 1 >= ClientLimits.MaxAttempts
                 || !CanRetry(request, error))
                 return result;
+            hasTimedOut |= error.Reason == ApiErrorReason.Timeout;
             var delay = error.GetRetryDelay(attempt, jitter.Next());
             if (Instant.Now(time) + delay >= deadline)
                 return result;

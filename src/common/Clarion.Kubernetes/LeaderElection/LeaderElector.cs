@@ -12,8 +12,8 @@ namespace Clarion.Kubernetes.LeaderElection;
 /// The timing prevents split brain. A leader stops acting <see cref="LeaderElectionOptions.RenewDeadline"/> after it
 /// sent its last successful renewal. A candidate starts counting only after it observes that renewal, and waits for the
 /// longer <see cref="LeaderElectionOptions.LeaseDuration"/> before it acquires the Lease. It then waits another
-/// <see cref="LeaderElectionOptions.WriteTimeout"/> before it acts, so that the previous leader's in-flight writes have
-/// ended.
+/// <see cref="LeaderElectionOptions.TakeoverDelay"/> before it acts. A slow write of the previous leader can still
+/// arrive after that, so a leader must correct what it observes.
 /// </remarks>
 public sealed class LeaderElector
 {
@@ -51,10 +51,6 @@ public sealed class LeaderElector
             return remaining > TimeSpan.Zero ? remaining : TimeSpan.Zero;
         }
     }
-
-    /// <summary>Gets the longest timeout that a write can use now and still end before leadership does.</summary>
-    public TimeSpan WriteTimeout =>
-        RemainingTime is var remaining && remaining < options.WriteTimeout ? remaining : options.WriteTimeout;
 
     /// <summary>
     /// Takes part in the election until canceled, and runs <paramref name="runAsLeader"/> after each win. The
@@ -117,9 +113,7 @@ public sealed class LeaderElector
         return lossReason is null;
     }
 
-    /// <summary>
-    /// Waits until the previous leader's in-flight writes have timed out, then runs the leader's callback.
-    /// </summary>
+    /// <summary>Waits for the previous leader's last writes, then runs the leader's callback.</summary>
     private async Task RunLeaderAsync(
         Func<CancellationToken, Task> runAsLeader, LeadershipTerm newTerm, CancellationToken cancellationToken)
     {
@@ -162,8 +156,14 @@ public sealed record LeaderElectionOptions(ObjectKey Lease, string Identity)
     public TimeSpan RetryPeriod { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// Gets the maximum timeout of any write by the leader. A normal write takes milliseconds. Unless the Lease was
-    /// released cleanly, a new leader waits this long after the Lease expires before it acts.
+    /// Gets the timeout of each request for the Lease. As in client-go, it is half of the default renew deadline, which
+    /// outlasts an admission webhook that times out after 3 s.
     /// </summary>
-    public TimeSpan WriteTimeout { get; init; } = TimeSpan.FromSeconds(2);
+    public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>
+    /// Gets how long a new leader waits after the Lease expires before it acts. A normal write takes milliseconds, so
+    /// those of the previous leader have ended by then. There is no delay if the Lease was released.
+    /// </summary>
+    public TimeSpan TakeoverDelay { get; init; } = TimeSpan.FromSeconds(2);
 }

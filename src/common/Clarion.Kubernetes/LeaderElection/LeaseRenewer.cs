@@ -19,16 +19,19 @@ internal sealed class LeaseRenewer(LeaseLock lease, LeaderElectionOptions option
         string? loggedHolder = null;
         while (true)
         {
-            var error = await lease.ReadAsync(options.RenewDeadline, cancellationToken);
+            var error = await lease.ReadAsync(options.RequestTimeout, cancellationToken);
             var now = Instant.Now(time);
             if (error is null && (lease.IsAvailable || now >= lease.ExpiresAt))
             {
-                var activeFrom = lease.IsAvailable ? now : lease.ExpiresAt + options.WriteTimeout;
+                var activeFrom = lease.IsAvailable ? now : lease.ExpiresAt + options.TakeoverDelay;
 
                 // Do not cancel this request. If it succeeded unnoticed, the Lease would never be released.
-                error = await lease.AcquireOrRenewAsync(options.WriteTimeout, CancellationToken.None);
+                error = await lease.AcquireOrRenewAsync(options.RequestTimeout, CancellationToken.None);
                 if (error is null)
+                {
+                    lastFailure = null;
                     return new LeadershipTerm(now + options.RenewDeadline, activeFrom);
+                }
             }
             else if (error is null && lease.Holder is { } holder && holder != loggedHolder)
             {
@@ -55,7 +58,7 @@ internal sealed class LeaseRenewer(LeaseLock lease, LeaderElectionOptions option
             var remaining = term.EndsAt - Instant.Now(time);
             if (remaining <= TimeSpan.Zero)
                 return "it could not be renewed in time";
-            var pause = options.RetryPeriod * (lastFailure is null ? 1 : RetryFractionAfterFailure);
+            var pause = GetPause(remaining);
             await leaderTask.WaitAsync(remaining < pause ? remaining : pause, time)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (leaderTask.IsCompleted)
@@ -78,33 +81,51 @@ internal sealed class LeaseRenewer(LeaseLock lease, LeaderElectionOptions option
             ReportResult(error);
     }
 
+    /// <summary>
+    /// Returns the time until the next renewal. The retry period counts from the start of the last renewal, so that a
+    /// slow one leaves the rest of the term to the next.
+    /// </summary>
+    private TimeSpan GetPause(TimeSpan remainingTerm)
+    {
+        if (lastFailure is not null)
+            return options.RetryPeriod * RetryFractionAfterFailure;
+        var sinceRenewal = options.RenewDeadline - remainingTerm;
+        return sinceRenewal < options.RetryPeriod ? options.RetryPeriod - sinceRenewal : TimeSpan.Zero;
+    }
+
     private async Task<string?> RenewOnceAsync(LeadershipTerm term)
     {
-        var now = Instant.Now(time);
-        var timeout = GetRequestTimeout(term);
-        if (timeout <= TimeSpan.Zero)
+        if (GetRequestTimeout(term) <= TimeSpan.Zero)
             return null;
-        var error = await lease.AcquireOrRenewAsync(timeout, CancellationToken.None);
-        if (error is null)
-            term.EndsAt = now + options.RenewDeadline;
+        var error = await ExtendAsync(term);
         if (error?.Reason is ApiErrorReason.Conflict or ApiErrorReason.AlreadyExists or ApiErrorReason.NotFound)
         {
             // The conflict may be caused by an earlier renewal from this process that succeeded but lost its response.
             // In that case, this process still holds the Lease.
-            error = await lease.ReadAsync(timeout, CancellationToken.None);
+            error = await lease.ReadAsync(GetRequestTimeout(term), CancellationToken.None);
             if (error is null && lease.Holder is { } holder && !lease.IsHeldBySelf)
                 return $"it is now held by {holder}";
+            error ??= await ExtendAsync(term);
         }
 
         ReportResult(error);
         return null;
     }
 
-    /// <summary>Returns a request timeout that leaves time for a retry and ends no later than the term.</summary>
+    private async Task<ApiError?> ExtendAsync(LeadershipTerm term)
+    {
+        var now = Instant.Now(time);
+        var error = await lease.AcquireOrRenewAsync(GetRequestTimeout(term), CancellationToken.None);
+        if (error is null)
+            term.EndsAt = now + options.RenewDeadline;
+        return error;
+    }
+
+    /// <summary>Returns a request timeout that ends no later than the term, or zero after its end.</summary>
     private TimeSpan GetRequestTimeout(LeadershipTerm term)
     {
         var remaining = term.EndsAt - Instant.Now(time);
-        return remaining < options.WriteTimeout ? remaining : options.WriteTimeout;
+        return new TimeSpan(Math.Clamp(remaining.Ticks, 0, options.RequestTimeout.Ticks));
     }
 
     private void ReportResult(ApiError? error)
@@ -119,9 +140,7 @@ internal sealed class LeaseRenewer(LeaseLock lease, LeaderElectionOptions option
 /// <param name="endsAt">
 /// When the term ends unless it is renewed. The term is counted from before the acquire request was sent.
 /// </param>
-/// <param name="activeFrom">
-/// The earliest time to act as leader, by which the previous leader's in-flight writes have ended.
-/// </param>
+/// <param name="activeFrom">The earliest time to act as leader.</param>
 internal sealed class LeadershipTerm(Instant endsAt, Instant activeFrom)
 {
     private long endsAtNanoseconds = endsAt.Nanoseconds;

@@ -21,10 +21,16 @@ namespace Clarion.Controller.DeadEndpoints;
 internal sealed class PodReadinessWriter(KubernetesClient client, TimeProvider time)
 {
     /// <summary>
-    /// The timeout of each request. It is short so that an outdated decision is evaluated again instead of being
+    /// The timeout of each read. It is short so that an outdated decision is evaluated again instead of being
     /// applied late. <see cref="DeadNodeTracker.SuspectPeriod"/> depends on it.
     /// </summary>
-    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(3);
+
+    /// <summary>
+    /// The timeout of the patch, for which the same holds. It outlasts an admission webhook on the dead node that times
+    /// out after 3 s.
+    /// </summary>
+    private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(5);
 
     public static bool IsReady(Pod pod) =>
         pod.Metadata.DeletionTimestamp is null && HasReadyCondition(pod.Status.Conditions);
@@ -38,7 +44,7 @@ internal sealed class PodReadinessWriter(KubernetesClient client, TimeProvider t
     {
         PodIdentity[] identities = [removal.Pod, .. removal.Survivors];
         var results = await Task.WhenAll(identities.Select(
-            identity => client.GetStatusAsync(Kinds.Pod, GetKey(identity), RequestTimeout, cancellationToken)));
+            identity => client.GetStatusAsync(Kinds.Pod, GetKey(identity), ReadTimeout, cancellationToken)));
         foreach (var (identity, result) in identities.Zip(results))
         {
             if (!result.TryGet(out var pod, out var error))
@@ -51,7 +57,7 @@ internal sealed class PodReadinessWriter(KubernetesClient client, TimeProvider t
         if (target.Spec.NodeName != removal.Node.Value)
             return new RemovalResult.OnOtherNode(target.Spec.NodeName);
         var patched = await client.PatchAsync(
-            Kinds.Pod, target.Metadata.Key, CreatePatch(target, message), RequestTimeout, cancellationToken);
+            Kinds.Pod, target.Metadata.Key, CreatePatch(target, message), WriteTimeout, cancellationToken);
         return patched.Error is { } patchError ? ToResult(removal.Pod, patchError) : new RemovalResult.Marked();
     }
 

@@ -49,7 +49,8 @@ internal sealed class GossipSecretReconciler(
             if (isSynced && !hasKey && isDue)
             {
                 wasMissing = secret is null;
-                var isStored = await TryStoreKeyAsync(secret, cancellationToken);
+                var isStored = await loopSignal.WaitWithHeartbeatAsync(
+                    TryStoreKeyAsync(secret, cancellationToken), cancellationToken);
                 if (isStored)
                     failures = 0;
                 nextAttempt = Instant.Now(time) + Backoff.GetDelay(failures);

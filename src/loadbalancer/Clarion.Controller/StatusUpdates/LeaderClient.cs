@@ -5,7 +5,7 @@ using Clarion.Kubernetes.LeaderElection;
 namespace Clarion.Controller.StatusUpdates;
 
 /// <summary>
-/// Writes to the API server only while this process is the leader. A resourceVersion precondition cannot stop two
+/// Starts a write only while this process is the leader. A resourceVersion precondition cannot stop two
 /// leaders from assigning the same address to different Services, so every write checks the Lease.
 /// </summary>
 internal sealed class LeaderClient(KubernetesClient client, LeaderElector elector)
@@ -18,8 +18,8 @@ internal sealed class LeaderClient(KubernetesClient client, LeaderElector electo
     public long FailureCount => Interlocked.Read(ref failureCount);
 
     /// <summary>
-    /// Patches an object, with a timeout that ends before the Lease expires. Returns null if this process is not the
-    /// leader.
+    /// Patches an object. Returns null if this process is not the leader. A slow write can outlast the term, and the
+    /// next leader then removes any duplicate address.
     /// </summary>
     public async Task<ApiResult<T>?> PatchAsync<T>(
         ObjectKind<T> kind, ObjectKey key, Patch patch, CancellationToken cancellationToken)
@@ -29,7 +29,7 @@ internal sealed class LeaderClient(KubernetesClient client, LeaderElector electo
         if (!elector.IsLeader)
             return null;
         // Do not cancel a request that was sent: the API server could still apply it after the Lease is released.
-        var result = await client.PatchAsync(kind, key, patch, elector.WriteTimeout, CancellationToken.None);
+        var result = await client.PatchAsync(kind, key, patch, CancellationToken.None);
         if (result.Error is { Reason: not (ApiErrorReason.Conflict or ApiErrorReason.NotFound) })
             Interlocked.Increment(ref failureCount);
         return result;

@@ -21,7 +21,7 @@ public sealed class DeadNodeTracker
 {
     /// <summary>
     /// How long a node remains suspect after an incident. Another controller replica may still act on the incident: it
-    /// detects a broken watch within 7s, and each of its two requests can take 3s.
+    /// detects a broken watch within 7s, its reads can take 3s, and its patch 5s.
     /// </summary>
     public static readonly TimeSpan SuspectPeriod = TimeSpan.FromSeconds(15);
 

@@ -39,10 +39,6 @@ internal sealed class SpeakerReportWriter(
     /// <summary>How long a change may remain unwritten before the stored report counts as stale.</summary>
     private static readonly TimeSpan StaleAfter = TimeSpan.FromSeconds(10);
 
-    /// <summary>A busy API server needs longer for a large report, and a retry would only add to its load.</summary>
-    private static readonly TimeSpan WriteTimeoutPerAddress = TimeSpan.FromMilliseconds(2);
-
-    private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(3);
     private static readonly Backoff RetryBackoff = new(TimeSpan.FromMilliseconds(500), TimeSpan.FromSeconds(30));
 
     private readonly ObjectKey key = new(options.Namespace, options.Node.Value);
@@ -89,14 +85,30 @@ internal sealed class SpeakerReportWriter(
                 var report = AddIdentity(content);
                 var isDue = !IsOwnedByOtherSpeaker(stored, report) && IsWriteDue(report, stored, now);
                 if (isDue)
-                    await WriteAsync(report, stored, cancellationToken);
-                unwrittenSince = isDue && failureCount > 0 ? unwrittenSince ?? now : null;
+                {
+                    unwrittenSince ??= now;
+                    await WaitForWriteAsync(WriteAsync(report, stored, cancellationToken));
+                }
+
+                if (!isDue || failureCount == 0)
+                    unwrittenSince = null;
             }
 
             SetStale(Instant.Now(time) - unwrittenSince >= StaleAfter);
             var nextWriteAt = written?.Time + MinWriteInterval;
             await loopSignal.WaitAsync(nextWriteAt > now ? nextWriteAt : null, cancellationToken);
         }
+    }
+
+    /// <summary>Waits for a write, and reports in the meantime if the stored report becomes stale.</summary>
+    private async Task WaitForWriteAsync(Task write)
+    {
+        var untilStale = unwrittenSince!.Value + StaleAfter - Instant.Now(time);
+        if (untilStale > TimeSpan.Zero)
+            await write.WaitAsync(untilStale, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!write.IsCompleted)
+            SetStale(true);
+        await write;
     }
 
     private void SetStale(bool value)
@@ -181,10 +193,9 @@ internal sealed class SpeakerReportWriter(
         var isWatchLagging = failureCount == 0 && Instant.Now(time) < written?.Time + WatchGracePeriod;
         var version = isWatchLagging ? written!.ResourceVersion : stored?.Metadata.ResourceVersion;
         var versioned = report with { Metadata = report.Metadata with { ResourceVersion = version } };
-        var timeout = WriteTimeout + (WriteTimeoutPerAddress * report.Layer2.Addresses.Count);
         var result = version is null
             ? await client.CreateAsync(Kinds.SpeakerReport, report, cancellationToken)
-            : await client.ReplaceAsync(Kinds.SpeakerReport, versioned, timeout, cancellationToken);
+            : await client.ReplaceAsync(Kinds.SpeakerReport, versioned, cancellationToken);
         if (result.TryGet(out var updated, out var error))
         {
             written = new WrittenReport(report, updated.Metadata.ResourceVersion, Instant.Now(time));

@@ -46,6 +46,9 @@ internal sealed class RecordedApiServer : IAsyncDisposable
     /// <summary>The path of a kubeconfig file for this server.</summary>
     public string KubeconfigPath { get; } = Path.GetTempFileName();
 
+    /// <summary>Called with the path of each request, before the response is sent.</summary>
+    public Action<string>? OnRequest { get; set; }
+
     /// <summary>Starts a server with the items from <c>Recorded/NAME.yaml</c>.</summary>
     public static async Task<RecordedApiServer> StartAsync(string name)
     {
@@ -157,6 +160,7 @@ internal sealed class RecordedApiServer : IAsyncDisposable
     private Task HandleRequestAsync(HttpContext context)
     {
         requests.Enqueue($"{context.Request.Method} {context.Request.Path}{context.Request.QueryString}");
+        OnRequest?.Invoke(context.Request.Path.Value!);
         if (HttpMethods.IsPatch(context.Request.Method))
             return FailAsync(context, 403, "Forbidden", "the recorded objects are read-only");
         if (context.Request.Path.Value == "/version" && !forbiddenResources.Contains("version"))

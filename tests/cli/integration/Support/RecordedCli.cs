@@ -16,7 +16,7 @@ internal static class RecordedCli
     /// <param name="isTerminal">Whether to simulate a terminal, with colors and a fixed width.</param>
     /// <param name="input">The standard input.</param>
     public static async Task<CliRun> RunAsync(
-        RecordedApiServer api, string commandLine, bool isTerminal = false, string input = "")
+        RecordedApiServer api, string commandLine, bool isTerminal = false, string input = "", ManualTime? time = null)
     {
         var output = new StringWriter();
         var error = new StringWriter();
@@ -28,7 +28,7 @@ internal static class RecordedCli
         };
         var exitCode = await CliRun.InvokeAsync(
             [.. commandLine.Split(' '), "--kubeconfig", api.KubeconfigPath],
-            new Invocation(terminal, new ManualTime(), Invocation.ExecutableName),
+            new Invocation(terminal, time ?? new ManualTime(), Invocation.ExecutableName),
             TestContext.Current.CancellationToken);
         return new CliRun(exitCode, output.ToString(), error.ToString());
     }

@@ -304,6 +304,15 @@ public sealed class IngressControllerTests : IAsyncLifetime
             "site", GetEventSubjects("PathNotServed")));
     }
 
+    [Fact]
+    public async Task Class_gets_its_EndpointSlice_if_every_write_takes_three_seconds()
+    {
+        await RunKubectlAsync("apply -f -", ClassManifest);
+
+        await WithControllerAsync(
+            _ => WaitForOutputAsync("20000 20001", GetSlicePorts), InterceptingHandler.Delay(TimeSpan.FromSeconds(3)));
+    }
+
     private static string GetEventSubjects(string reason) =>
         $"get events -A --field-selector reason={reason} -o jsonpath={{..involvedObject.name}}";
 
@@ -338,12 +347,14 @@ public sealed class IngressControllerTests : IAsyncLifetime
     private Task WithControllerAsync(Func<Task> steps) => WithControllerAsync(_ => steps());
 
     /// <summary>Runs a controller during some steps, and asserts that it becomes ready without warnings.</summary>
-    private async Task WithControllerAsync(Func<GatewayControllerComponent, Task> steps)
+    private async Task WithControllerAsync(
+        Func<GatewayControllerComponent, Task> steps, WriteInterceptor? intercept = null)
     {
         using var logs = new TestLogs();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
-        await using var client = KubernetesClient.Connect(
-            server.CreateConfiguration(), TimeProvider.System, NullLoggerFactory.Instance);
+        await using var client = intercept is null
+            ? KubernetesClient.Connect(server.CreateConfiguration(), TimeProvider.System, NullLoggerFactory.Instance)
+            : InterceptingHandler.CreateClient(server, intercept);
         using var controller = new GatewayControllerComponent(
             "pod", "default", 0, client, TimeProvider.System, logs, servesIngress: true)
         {

@@ -70,7 +70,7 @@ public sealed class WriteSchedulerTests
     private static List<ApiWrite> CreateWrites(int count, Func<int, ObjectKey> getKey) =>
     [
         .. Enumerable.Range(0, count)
-            .Select(i => new ApiWrite("HTTPRoute", getKey(i), (_, _) => throw new NotSupportedException())),
+            .Select(i => new ApiWrite("HTTPRoute", getKey(i), _ => throw new NotSupportedException())),
     ];
 
     private Task<WritePassResult> RunPassAsync(List<ApiWrite> writes) =>

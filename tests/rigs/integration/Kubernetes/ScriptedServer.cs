@@ -4,6 +4,7 @@ using System.Net;
 using System.Text;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Credentials;
+using Clarion.Testing.Clocks;
 
 namespace Clarion.Tests.Integration.Kubernetes;
 
@@ -40,16 +41,14 @@ internal sealed class ScriptedServer : HttpMessageHandler
     }
 
     /// <inheritdoc cref="Then(Func{HttpRequestMessage, HttpResponseMessage})"/>
-    public ScriptedServer Then(int code, string json, int? retryAfterSeconds = null) => Then(_ =>
+    public ScriptedServer Then(int code, string json, int? retryAfterSeconds = null) =>
+        Then(_ => CreateResponse(code, json, retryAfterSeconds));
+
+    /// <summary>Queues a slow response, which advances the clock before it arrives.</summary>
+    public ScriptedServer ThenAfter(ManualTime time, TimeSpan delay, int code, string json) => Then(_ =>
     {
-        var response = new HttpResponseMessage((HttpStatusCode)code)
-        {
-            Content = new StringContent(json, Encoding.UTF8, "application/json"),
-            Version = HttpVersion.Version20,
-        };
-        if (retryAfterSeconds is { } seconds)
-            response.Headers.RetryAfter = new(TimeSpan.FromSeconds(seconds));
-        return response;
+        time.Advance(delay);
+        return CreateResponse(code, json, null);
     });
 
     /// <summary>Queues a response whose body fails to decompress.</summary>
@@ -82,8 +81,25 @@ internal sealed class ScriptedServer : HttpMessageHandler
         requests.Enqueue($"{request.Method} {request.RequestUri!.PathAndQuery}");
         requestArrived.Release();
         if (responders.TryDequeue(out var responder))
-            return responder(request);
+        {
+            var response = responder(request);
+            cancellationToken.ThrowIfCancellationRequested();
+            return response;
+        }
+
         await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, cancellationToken);
         throw new InvalidOperationException("unreachable");
+    }
+
+    private static HttpResponseMessage CreateResponse(int code, string json, int? retryAfterSeconds)
+    {
+        var response = new HttpResponseMessage((HttpStatusCode)code)
+        {
+            Content = new StringContent(json, Encoding.UTF8, "application/json"),
+            Version = HttpVersion.Version20,
+        };
+        if (retryAfterSeconds is { } seconds)
+            response.Headers.RetryAfter = new(TimeSpan.FromSeconds(seconds));
+        return response;
     }
 }

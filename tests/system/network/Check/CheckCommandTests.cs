@@ -255,7 +255,7 @@ public sealed class CheckCommandTests(FaultyLab lab) : IClassFixture<FaultyLab>
     {
         var request = new TokenRequest { Spec = new TokenRequestSpec { Audiences = [ViewerAuthorizer.Audience] } };
         var result = await lab.Client!.RequestTokenAsync(
-            new ObjectKey("metallb-system", ViewerAuthorizer.ServiceAccount), request, FaultyLab.Timeout, Cancellation);
+            new ObjectKey("metallb-system", ViewerAuthorizer.ServiceAccount), request, Cancellation);
         Assert.True(result.TryGet(out var issued, out var error), error?.Message);
         return issued.Status!.Token!;
     }

@@ -59,9 +59,11 @@ internal sealed class ProbeClient(ClusterSession session, IReadOnlyDictionary<st
         var headers = new Dictionary<string, string> { [TokenAuthorizer.ViewerTokenHeader] = token };
         for (var attempt = 1; ; attempt++)
         {
-            var result = await session.Client.GetFromPodAsync(
-                (pod.Object.Metadata.Key, pod.StatusPort), request.ToPathAndQuery(), headers,
-                ProbeJson.Default.ProbeResponse, RequestTimeout, cancellationToken);
+            var result = await session.WriteLatency.QuerySpeakerAsync(
+                timeout => session.Client.GetFromPodAsync(
+                    (pod.Object.Metadata.Key, pod.StatusPort), request.ToPathAndQuery(), headers,
+                    ProbeJson.Default.ProbeResponse, timeout, cancellationToken),
+                RequestTimeout, cancellationToken);
             unreachable.Record(node, result.Error);
             if (result.TryGet(out var response, out var error))
                 return response;
@@ -78,7 +80,7 @@ internal sealed class ProbeClient(ClusterSession session, IReadOnlyDictionary<st
         {
             if (tokenError is not null)
                 return ApiResult<string>.Failure(tokenError);
-            var result = await ViewerToken.GetAsync(session, RequestTimeout, cancellationToken);
+            var result = await ViewerToken.GetAsync(session, cancellationToken);
             tokenError = result.Error;
             return result;
         }

@@ -7,12 +7,6 @@ namespace Clarion.Inspection.Findings;
 /// <summary>Finds problems with Clarion's CRDs and with its controller and speaker pods.</summary>
 internal static class InstallationFindings
 {
-    /// <summary>
-    /// The age at which the controller Lease counts as stale. It exceeds the 15s that a standby may need to take over
-    /// after a crash.
-    /// </summary>
-    private static readonly TimeSpan MaxLeaseAge = TimeSpan.FromSeconds(20);
-
     /// <summary>The time after which a running controller should be Ready. An invalid option prevents that.</summary>
     private static readonly TimeSpan MaxStartupTime = TimeSpan.FromMinutes(1);
 
@@ -81,18 +75,24 @@ internal static class InstallationFindings
             yield return PodCauses.AddPodFailure(finding, pod);
         }
 
-        var renewTime = lease?.RenewTime;
-        if (now - renewTime > MaxLeaseAge)
+        if (cluster.Snapshot.IsLeaseStale)
+            yield return DescribeStaleLease(cluster.Snapshot);
+    }
+
+    private static Diagnostic DescribeStaleLease(ClusterSnapshot snapshot)
+    {
+        var age = Cell.FromAge(snapshot.Lease.Single!.Spec.RenewTime, snapshot.Timestamp).Text;
+        var cause = snapshot.SlowWrite is { } latency
+            ? $", and the API server takes {latency.TotalSeconds:0}s for a write"
+            : "";
+        return Finding.Create(
+            DiagnosticSeverity.Error, FindingReason.ControllerNotReady, new ObjectId("Lease", LeaseNames.Controller),
+            $"The controller's Lease was last renewed {age} ago{cause}, so Services get no addresses") with
         {
-            yield return Finding.Create(
-                DiagnosticSeverity.Error, FindingReason.ControllerNotReady,
-                new ObjectId("Lease", LeaseNames.Controller),
-                $"The controller's Lease was last renewed {Cell.FromAge(renewTime, now).Text} ago, so Services get no "
-                    + "addresses") with
-            {
-                Fix = "Check the controller log, and that this machine's clock is correct.",
-            };
-        }
+            Fix = snapshot.SlowWrite is null
+                ? "Check the controller log for slow or failed writes, and that this machine's clock is correct."
+                : "Look for an admission webhook that does not respond, or for an overloaded API server.",
+        };
     }
 
     private static Diagnostic DescribeMissingController(ClusterView cluster, List<ComponentPod> controllers)

@@ -143,6 +143,29 @@ public sealed class RequestRetryTests : IDisposable
     }
 
     [Fact]
+    public async Task Read_succeeds_when_every_response_takes_nine_seconds()
+    {
+        var latency = TimeSpan.FromSeconds(9);
+        await using var client = server.ThenAfter(time, latency, 200, ConfigMapJson)
+            .ThenAfter(time, latency, 200, ConfigMapJson).CreateClient(time);
+        var readTask = client.GetAsync(Kinds.ConfigMap, new Api.Meta.ObjectKey("t", "a"), Cancellation);
+        await time.AdvanceUntilAsync(readTask, ClientLimits.RetryBackoff.InitialDelay, Cancellation);
+        Assert.Null((await readTask).Error);
+    }
+
+    [Fact]
+    public async Task Write_and_watch_succeed_after_the_longest_wait_in_the_queue_of_the_API_server()
+    {
+        var latency = TimeSpan.FromSeconds(15);
+        await using var client = server.ThenAfter(time, latency, 200, ConfigMapJson).ThenAfter(time, latency, 200, "")
+            .CreateClient(time);
+        var watch = new ApiRequest(ApiOperation.Create("watch", Kinds.ConfigMap, new Api.Meta.ObjectKey("t", "")));
+
+        Assert.Null((await client.CreateAsync(Kinds.ConfigMap, new ConfigMap(), Cancellation)).Error);
+        (await client.RequestSender.OpenWatchAsync(watch, Cancellation)).ValueOrThrow.Dispose();
+    }
+
+    [Fact]
     public async Task Read_fails_after_six_attempts()
     {
         for (var attempt = 0; attempt < 6; attempt++)

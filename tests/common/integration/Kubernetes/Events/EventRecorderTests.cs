@@ -244,7 +244,8 @@ public abstract class EventRecorderTests(ServerFixture api) : IAsyncLifetime
     [Fact]
     public async Task Event_is_not_duplicated_if_the_response_to_its_creation_is_lost()
     {
-        await using var client = LostResponseHandler.CreateClient(await api.GetServerAsync());
+        await using var client = InterceptingHandler.CreateClient(
+            await api.GetServerAsync(), InterceptingHandler.LoseFirstResponses());
         var retryingRecorder = new EventRecorder(
             client, new EventSource() { Component = "c" }, TimeProvider.System, log);
         using var stopRecorder = new CancellationTokenSource();

@@ -32,7 +32,7 @@ public abstract class LeaderElectionTests(ServerFixture api) : IAsyncLifetime
             LeaseDuration = TimeSpan.FromHours(1),
             RenewDeadline = TimeSpan.FromMinutes(30),
             RetryPeriod = TimeSpan.FromSeconds(0.4),
-            WriteTimeout = TimeSpan.FromSeconds(30),
+            RequestTimeout = TimeSpan.FromSeconds(30),
         };
     }
 
@@ -54,7 +54,6 @@ public abstract class LeaderElectionTests(ServerFixture api) : IAsyncLifetime
         await first.WaitForLeadershipAsync(Cancellation);
         Assert.True(first.Elector.IsLeader);
         Assert.InRange(first.Elector.RemainingTime, TimeSpan.FromTicks(1), options.RenewDeadline);
-        Assert.InRange(first.Elector.WriteTimeout, TimeSpan.FromTicks(1), options.WriteTimeout);
         await using var second = StartCandidate("second");
         await second.WaitForHolderAsync("first", Cancellation);
         Assert.False(second.Elector.IsLeader);
@@ -89,7 +88,7 @@ public abstract class LeaderElectionTests(ServerFixture api) : IAsyncLifetime
         {
             LeaseDuration = TimeSpan.FromSeconds(9),
             RenewDeadline = TimeSpan.FromSeconds(6),
-            WriteTimeout = TimeSpan.FromSeconds(2),
+            RequestTimeout = TimeSpan.FromSeconds(2),
         };
         await using var proxy = TcpProxy.Start(server.Port);
         await using var first = StartCandidate("first", proxy.Port);
@@ -115,7 +114,7 @@ public abstract class LeaderElectionTests(ServerFixture api) : IAsyncLifetime
         // HttpClient checks the ping delay and the ping timeout once per second, which adds up to 2 s. A failed renewal
         // is retried after a quarter of the retry period.
         var controllerRenewDeadline = TimeSpan.FromSeconds(8);
-        options = options with { RetryPeriod = TimeSpan.FromSeconds(2), WriteTimeout = TimeSpan.FromSeconds(2) };
+        options = options with { RetryPeriod = TimeSpan.FromSeconds(2), RequestTimeout = TimeSpan.FromSeconds(5) };
         var detectionTime = ClientLimits.PingDelay + ClientLimits.PingTimeout + TimeSpan.FromSeconds(2);
         Assert.InRange(detectionTime + (options.RetryPeriod / 4), TimeSpan.Zero, controllerRenewDeadline);
 
@@ -130,18 +129,23 @@ public abstract class LeaderElectionTests(ServerFixture api) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Candidate_replaces_a_dead_leader_after_the_lease_duration_and_write_timeout()
+    public async Task Candidate_replaces_a_dead_leader_after_the_lease_duration_and_takeover_delay()
     {
         // The test asserts only a lower bound. ScriptedLeaderElectionTests checks the exact times.
         var time = new ManualTime();
-        options = options with { RetryPeriod = TimeSpan.FromMinutes(5), WriteTimeout = TimeSpan.FromMinutes(20) };
+        options = options with
+        {
+            RetryPeriod = TimeSpan.FromMinutes(5),
+            RequestTimeout = TimeSpan.FromMinutes(30),
+            TakeoverDelay = TimeSpan.FromMinutes(20),
+        };
         await using var second = StartCandidate("second");
         await second.WaitForLeadershipAsync(Cancellation);
         await second.StopAsync();
         await SetHolderAsync("dead");
         await using var third = StartCandidate("third", time: time);
         await time.AdvanceUntilAsync(third.WaitForLeadershipAsync(Cancellation), options.RetryPeriod, Cancellation);
-        var minTakeoverDelay = options.LeaseDuration + options.WriteTimeout;
+        var minTakeoverDelay = options.LeaseDuration + options.TakeoverDelay;
         Assert.InRange(Assert.Single(third.Terms).Begin, minTakeoverDelay, TimeSpan.MaxValue);
     }
 

@@ -21,7 +21,7 @@ public sealed class ScriptedLeaderElectionTests : IAsyncDisposable
     private readonly LeaderElectionOptions options = new(new Api.Meta.ObjectKey("t", "lease"), "us")
     {
         RetryPeriod = TimeSpan.FromSeconds(1),
-        WriteTimeout = TimeSpan.FromSeconds(3),
+        TakeoverDelay = TimeSpan.FromSeconds(3),
     };
 
     private readonly ManualTime time = new();
@@ -107,7 +107,7 @@ public sealed class ScriptedLeaderElectionTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Candidate_replaces_a_dead_leader_exactly_after_the_lease_duration_and_write_timeout()
+    public async Task Candidate_replaces_a_dead_leader_exactly_after_the_lease_duration_and_takeover_delay()
     {
         // The candidate reads the Lease once per second from 0 s to 15 s, and then writes it.
         const int ReadCount = 16;
@@ -124,10 +124,56 @@ public sealed class ScriptedLeaderElectionTests : IAsyncDisposable
         Assert.Equal(ReadCount + 1, server.Requests.Count);
         Assert.StartsWith("PUT ", server.Requests[^1], StringComparison.Ordinal);
 
-        time.Advance(options.WriteTimeout - TimeSpan.FromMilliseconds(1));
+        time.Advance(options.TakeoverDelay - TimeSpan.FromMilliseconds(1));
         Assert.False(elector.IsLeader);
         time.Advance(TimeSpan.FromMilliseconds(1));
         await workStarted.Task.WaitAsync(TimeSpan.FromSeconds(60), Cancellation);
+        stopAllowed.SetResult();
+        await stop.CancelAsync();
+        await electorTask;
+    }
+
+    [Theory]
+    [InlineData(10, 4.9)]
+    [InlineData(8, 3.9)]
+    public async Task Leader_keeps_its_term_while_each_write_takes_less_than_half_the_renew_deadline(
+        int renewDeadlineSeconds, double writeSeconds)
+    {
+        const int WriteCount = 6;
+        var defaults = new LeaderElectionOptions(options.Lease, options.Identity)
+        {
+            RenewDeadline = TimeSpan.FromSeconds(renewDeadlineSeconds),
+        };
+        var slowElector = new LeaderElector(client, defaults, time, log);
+        server.Then(404, NotFoundJson);
+        for (var i = 0; i < WriteCount; i++)
+            server.ThenAfter(time, TimeSpan.FromSeconds(writeSeconds), 200, HeldLeaseJson);
+        server.Then(200, HeldLeaseJson).Then(200, HeldLeaseJson);
+
+        electorTask = slowElector.RunAsync(LeadAsync, stop.Token);
+        await WaitForRenewalTimerAsync(defaults.RetryPeriod);
+
+        Assert.True(slowElector.IsLeader);
+        Assert.Equal(WriteCount + 2, server.Requests.Count);
+        Assert.False(workCanceled.Task.IsCompleted);
+        stopAllowed.SetResult();
+        await stop.CancelAsync();
+        await electorTask;
+    }
+
+    [Fact]
+    public async Task Leader_renews_at_once_when_a_conflict_shows_that_a_lost_renewal_was_applied()
+    {
+        server.Then(404, NotFoundJson).Then(201, HeldLeaseJson).ThenConnectionFailure()
+            .Then(409, """{"message":"modified","reason":"Conflict","code":409}""").Then(200, HeldLeaseJson)
+            .Then(200, HeldLeaseJson).Then(200, HeldLeaseJson);
+        electorTask = elector.RunAsync(LeadAsync, stop.Token);
+        await WaitForLeadershipAsync();
+        await RenewAsync();
+        await RenewAsync(options.RetryPeriod / 4);
+        await WaitForRenewalTimerAsync(options.RetryPeriod);
+
+        Assert.Equal(options.RenewDeadline, elector.RemainingTime);
         stopAllowed.SetResult();
         await stop.CancelAsync();
         await electorTask;

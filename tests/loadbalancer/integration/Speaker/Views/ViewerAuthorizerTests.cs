@@ -1,5 +1,6 @@
 using System.Net;
 using Clarion.Api.Authentication;
+using Clarion.Hosting.Http;
 using Clarion.Speaker.Views;
 using Clarion.Testing.Clocks;
 using Clarion.Tests.Integration.Kubernetes;
@@ -147,6 +148,55 @@ public sealed class ViewerAuthorizerTests : IDisposable
         Assert.Equal(TokenAuthorization.Granted, await authorizer.AuthorizeAsync("token", ClientAddress, Cancellation));
         Assert.Equal(TokenAuthorization.Granted, await authorizer.AuthorizeAsync("token", ClientAddress, Cancellation));
         Assert.Equal(65, server.Requests.Count);
+    }
+
+    [Fact]
+    public async Task Slow_review_succeeds_and_is_cached_from_its_end()
+    {
+        server.ThenAfter(time, TimeSpan.FromSeconds(20), 201, ValidReview).ThenConnectionFailure();
+        Assert.Equal(TokenAuthorization.Granted, await authorizer.AuthorizeAsync("token", ClientAddress, Cancellation));
+        time.Advance(TimeSpan.FromSeconds(20));
+        Assert.Equal(TokenAuthorization.Granted, await authorizer.AuthorizeAsync("token", ClientAddress, Cancellation));
+    }
+
+    [Fact]
+    public async Task Review_outlasts_a_client_that_gives_up_and_serves_its_next_request()
+    {
+        var review = new TaskCompletionSource<TokenAuthorization>();
+        var reviewCount = 0;
+        var metrics = new MetricsAuthorizer(
+            (_, _, _, token) =>
+            {
+                Interlocked.Increment(ref reviewCount);
+                return review.Task.WaitAsync(token);
+            },
+            time);
+        using var scrape = new CancellationTokenSource();
+        var first = metrics.AuthorizeAsync("token", ClientAddress, scrape.Token);
+        await scrape.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
+
+        var second = metrics.AuthorizeAsync("token", ClientAddress, Cancellation);
+        review.SetResult(TokenAuthorization.Granted);
+
+        Assert.Equal(TokenAuthorization.Granted, await second);
+        Assert.Equal(1, reviewCount);
+    }
+
+    [Fact]
+    public async Task Pending_reviews_count_against_the_limit_of_their_source_address()
+    {
+        var pending = Enumerable.Range(0, ViewerAuthorizer.MaxReviewsPerSecond)
+            .Select(i => authorizer.AuthorizeAsync($"guess-{i}", ClientAddress, Cancellation)).ToList();
+        foreach (var _ in pending)
+            await server.WaitForRequestAsync(Cancellation);
+        time.Advance(TimeSpan.FromSeconds(2));
+        server.Then(201, ValidReview);
+
+        Assert.Equal(
+            TokenAuthorization.RateLimited, await authorizer.AuthorizeAsync("token", ClientAddress, Cancellation));
+        Assert.Equal(
+            TokenAuthorization.Granted, await authorizer.AuthorizeAsync("token", IPAddress.Loopback, Cancellation));
     }
 
     [Fact]
