@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using Clarion.Hosting.Http;
 using Clarion.Linux.Interop;
 using Clarion.Linux.Streams;
 using Clarion.Membership.ControlPlane;
@@ -111,6 +112,7 @@ internal sealed class ReadyzMonitor(VipOptions options, NodeName self, TimeProvi
         {
             // The request stays on this node and its token needs no permissions, so the agent needs no CA.
             RemoteCertificateValidationCallback = (_, certificate, _, _) => TryRecord(certificate),
+            CertificateChainPolicy = OfflineChainPolicy.Create(),
             AllowTlsResume = false,
         },
     };

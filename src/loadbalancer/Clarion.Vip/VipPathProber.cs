@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Clarion.Hosting.Http;
 using Clarion.Membership.ControlPlane;
 
 namespace Clarion.Vip;
@@ -37,7 +38,11 @@ internal sealed class VipPathProber(
             PooledConnectionLifetime = TimeSpan.Zero,
 
             // The request has no credentials, and the agent has no CA.
-            SslOptions = { RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null },
+            SslOptions =
+            {
+                RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null,
+                CertificateChainPolicy = OfflineChainPolicy.Create(),
+            },
         };
         using var client = new HttpClient(handler) { Timeout = Interval };
         using var timer = new PeriodicTimer(Interval, time);

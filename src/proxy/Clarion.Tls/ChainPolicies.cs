@@ -35,6 +35,14 @@ public static class ChainPolicies
         }
     }
 
+    /// <summary>Returns a sentence that names the missing issuer of a chain, or null if the chain has a root.</summary>
+    public static string? DescribeMissingRoot(X509Chain? chain) =>
+        chain is { ChainElements: [.., var last] }
+        && chain.ChainStatus.Any(entry => entry.Status == X509ChainStatusFlags.PartialChain)
+            ? $"The CA bundle lacks the root certificate \"{last.Certificate.Issuer}\", or an intermediate "
+                + "CA of that name."
+            : null;
+
     /// <summary>Creates a policy that causes no network requests.</summary>
     /// <param name="certificates">The trusted CA certificates, or null to use the system trust store.</param>
     public static X509ChainPolicy Create(X509Certificate2Collection? certificates)

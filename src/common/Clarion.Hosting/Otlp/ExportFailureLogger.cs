@@ -1,3 +1,4 @@
+using Clarion.Hosting.Http;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Hosting.Otlp;
@@ -8,7 +9,8 @@ namespace Clarion.Hosting.Otlp;
 /// </summary>
 /// <param name="signal">Either <c>metrics</c> or <c>traces</c>.</param>
 internal sealed partial class ExportFailureLogger(string signal, ILogger logger)
-    : DelegatingHandler(new SocketsHttpHandler())
+    : DelegatingHandler(
+        new SocketsHttpHandler { SslOptions = { CertificateChainPolicy = OfflineChainPolicy.Create() } })
 {
     private string? lastFailure;
 

@@ -14,9 +14,12 @@ internal sealed class ApiTransport : IDisposable
     private readonly Func<HttpMessageHandler>? createHandler;
     private readonly ServerCertificateValidator validator;
     private readonly TimeProvider time;
+    private readonly Lock credentialGate = new();
     private HttpMessageInvoker invoker;
     private ApiConnection connection;
-    private Credential? lastCredential;
+
+    /// <summary>The thumbprint of the exec plugin's certificate that the invoker presents.</summary>
+    private string? presentedThumbprint;
 
     /// <param name="handler">
     /// The HTTP handler to use, or null to create one that connects to the configured server.
@@ -68,13 +71,19 @@ internal sealed class ApiTransport : IDisposable
             return new Credential(
                 configuration.Token?.Read(Instant.Now(time), forceReload: rejected is not null), null, null);
         var credential = await plugin.GetAsync(rejected, time, cancellationToken);
-        var previous = Interlocked.Exchange(ref lastCredential, credential);
 
         // A TLS connection keeps the client certificate of its handshake, so a new certificate needs a new connection.
-        if (previous?.Certificate is { } previousCertificate
-            && previousCertificate.Thumbprint != credential.Certificate?.Thumbprint
-            && createHandler is not null)
-            Interlocked.Exchange(ref invoker, new HttpMessageInvoker(createHandler(), disposeHandler: true)).Dispose();
+        lock (credentialGate)
+        {
+            var thumbprint = plugin.LatestCredential?.Certificate?.Thumbprint;
+            if (thumbprint != presentedThumbprint && createHandler is not null)
+            {
+                var replacement = new HttpMessageInvoker(createHandler(), disposeHandler: true);
+                Interlocked.Exchange(ref invoker, replacement).Dispose();
+                presentedThumbprint = thumbprint;
+            }
+        }
+
         return credential;
     }
 
@@ -99,9 +108,14 @@ internal sealed class ApiTransport : IDisposable
     private async Task<HttpResponseMessage> SendAsync(
         ApiRequest request, string? token, CancellationToken cancellationToken)
     {
+        // HttpClient joins the values of a header with commas, but the API server expects one line for each group or
+        // extra value. Only HTTP/1.1 allows writing such lines into a single value.
+        var impersonation = (configuration.Impersonation?.GetHeaders() ?? []).ToLookup(
+            header => header.Key, header => header.Value, StringComparer.OrdinalIgnoreCase);
+        var needsHttp1 = request.IsUpgrade || impersonation.Any(values => values.Count() > 1);
         using var message = new HttpRequestMessage(request.Method, new Uri(baseUrl + request.GetPathAndQuery()))
         {
-            Version = request.IsUpgrade ? HttpVersion.Version11 : HttpVersion.Version20,
+            Version = needsHttp1 ? HttpVersion.Version11 : HttpVersion.Version20,
             VersionPolicy = HttpVersionPolicy.RequestVersionOrLower,
         };
 
@@ -114,8 +128,15 @@ internal sealed class ApiTransport : IDisposable
             message.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
         else if (configuration.BasicCredentials is { } basic)
             message.Headers.Authorization = new AuthenticationHeaderValue("Basic", basic);
-        foreach (var (name, value) in request.Headers.Concat(configuration.Impersonation?.GetHeaders() ?? []))
+        foreach (var (name, value) in request.Headers)
             message.Headers.TryAddWithoutValidation(name, value);
+        foreach (var values in impersonation)
+        {
+            var isAdded = message.Headers.TryAddWithoutValidation(
+                values.Key, string.Join($"\r\n{values.Key}: ", values));
+            Invariant.Check(isAdded, "no request is sent without its impersonation headers");
+        }
+
         if (request.Body is { } body)
         {
             message.Content = new ReadOnlyMemoryContent(body);

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Security;
+using System.Text;
 using Clarion.Kubernetes.Credentials;
 
 namespace Clarion.Kubernetes.Client;
@@ -12,7 +13,8 @@ internal static class SocketTransport
         new SocketsHttpHandler()
         {
             AllowAutoRedirect = false,
-            AutomaticDecompression = DecompressionMethods.GZip,
+            AutomaticDecompression =
+                configuration.IsCompressionDisabled ? DecompressionMethods.None : DecompressionMethods.GZip,
             ConnectTimeout = ClientLimits.ConnectTimeout,
             EnableMultipleHttp2Connections = false,
             KeepAlivePingDelay = ClientLimits.PingDelay,
@@ -24,6 +26,7 @@ internal static class SocketTransport
                 return ValueTask.FromResult(context.PlaintextStream);
             },
             PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
+            RequestHeaderEncodingSelector = (_, _) => Encoding.UTF8,
             UseCookies = false,
             Proxy = CreateProxy(configuration),
             UseProxy = configuration.Proxy is not null,
@@ -35,6 +38,7 @@ internal static class SocketTransport
     {
         var options = new SslClientAuthenticationOptions
         {
+            CertificateChainPolicy = ServerCertificateValidator.CreateOfflinePolicy(),
             RemoteCertificateValidationCallback =
                 (_, certificate, chain, errors) => validator.Validate(certificate, chain, errors),
         };
@@ -43,11 +47,10 @@ internal static class SocketTransport
             options.ClientCertificateContext =
                 SslStreamCertificateContext.Create(certificate, configuration.ClientCertificateChain, offline: true);
         }
-        else if (configuration.Exec is { } plugin)
+        else if (configuration.Exec?.LatestCredential is { Certificate: { } issued } credential)
         {
-            // A resumed TLS session would keep using the previous client certificate.
-            options.AllowTlsResume = false;
-            options.LocalCertificateSelectionCallback = (_, _, _, _, _) => plugin.Certificate!;
+            options.ClientCertificateContext =
+                SslStreamCertificateContext.Create(issued, credential.Intermediates, offline: true);
         }
 
         return options;

@@ -6,7 +6,15 @@ namespace Clarion.Kubernetes.Credentials;
 internal static class ClientCertificateLoader
 {
     /// <exception cref="System.Security.Cryptography.CryptographicException">The PEM text is invalid.</exception>
-    public static X509Certificate2 Load(string certificatePem, string keyPem)
+    public static (X509Certificate2 Certificate, X509Certificate2Collection Intermediates) Load(
+        string certificatePem, string keyPem)
+    {
+        var chain = new X509Certificate2Collection();
+        chain.ImportFromPem(certificatePem);
+        return (LoadWithKey(certificatePem, keyPem), [.. chain.Skip(1)]);
+    }
+
+    private static X509Certificate2 LoadWithKey(string certificatePem, string keyPem)
     {
         if (!OperatingSystem.IsWindows())
             return X509Certificate2.CreateFromPem(certificatePem, keyPem);

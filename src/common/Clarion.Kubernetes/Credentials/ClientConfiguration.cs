@@ -24,6 +24,9 @@ public sealed record ClientConfiguration
     /// </summary>
     public bool InsecureSkipTlsVerify { get; init; }
 
+    /// <summary>Gets the kubeconfig's <c>disable-compression</c>.</summary>
+    public bool IsCompressionDisabled { get; init; }
+
     /// <summary>Gets whether the credentials belong to the ServiceAccount of this pod.</summary>
     public bool IsInCluster { get; init; }
 

@@ -11,6 +11,9 @@ namespace Clarion.Kubernetes.Credentials;
 /// <param name="ExpiresAt">When the credential expires, or null to use it until the API server rejects it.</param>
 internal sealed record Credential(string? Token, X509Certificate2? Certificate, DateTimeOffset? ExpiresAt)
 {
+    /// <summary>Gets the intermediate certificates to send after the client certificate.</summary>
+    public X509Certificate2Collection? Intermediates { get; init; }
+
     /// <summary>
     /// Parses the output of an exec plugin, which is an <c>ExecCredential</c> of <c>client.authentication.k8s.io</c>.
     /// </summary>
@@ -39,10 +42,10 @@ internal sealed record Credential(string? Token, X509Certificate2? Certificate, 
         var token = KubeconfigEntry.AsString(status["token"])?.Trim() is { Length: > 0 } text ? text : null;
         if (token is not null && !IsValidHeaderValue(token))
             throw new FormatException("a token with a line break or another control character in it");
-        var certificate = ReadCertificate(status);
+        var (certificate, intermediates) = ReadCertificates(status);
         if (token is null && certificate is null)
             throw new FormatException("neither a token nor a client certificate");
-        return new Credential(token, certificate, ReadExpiration(status));
+        return new Credential(token, certificate, ReadExpiration(status)) { Intermediates = intermediates };
     }
 
     /// <summary>
@@ -51,12 +54,13 @@ internal sealed record Credential(string? Token, X509Certificate2? Certificate, 
     /// </summary>
     public static bool IsValidHeaderValue(string text) => !text.Any(char.IsControl);
 
-    private static X509Certificate2? ReadCertificate(JsonObject status)
+    private static (X509Certificate2? Certificate, X509Certificate2Collection Intermediates) ReadCertificates(
+        JsonObject status)
     {
         var certificate = KubeconfigEntry.AsString(status["clientCertificateData"]);
         var key = KubeconfigEntry.AsString(status["clientKeyData"]);
         if (string.IsNullOrEmpty(certificate) && string.IsNullOrEmpty(key))
-            return null;
+            return (null, []);
         if (string.IsNullOrEmpty(certificate) || string.IsNullOrEmpty(key))
             throw new FormatException("only one of clientCertificateData and clientKeyData");
         try

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Diagnostics;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json.Nodes;
 using Clarion.Kubernetes.Client;
@@ -29,8 +28,8 @@ public sealed class ExecPlugin
     /// <summary>Returns a copy that allows the plugin to prompt the user on the terminal.</summary>
     public ExecPlugin AsInteractive() => new(command, isInteractive: true);
 
-    /// <summary>Gets the client certificate of the latest credentials, or null if there is none.</summary>
-    internal X509Certificate2? Certificate => Volatile.Read(ref credential)?.Certificate;
+    /// <summary>Gets the latest credentials, or null if the plugin has returned none yet.</summary>
+    internal Credential? LatestCredential => Volatile.Read(ref credential);
 
     /// <summary>Returns the cached credentials, or runs the plugin if they are missing, expired or rejected.</summary>
     /// <param name="rejected">The credentials that the API server rejected, or null.</param>

@@ -74,6 +74,7 @@ public static class Kubeconfig
             TlsServerName = cluster.GetString("tls-server-name"),
             InsecureSkipTlsVerify = cluster.GetBoolean("insecure-skip-tls-verify"),
             CertificateAuthority = ReadCertificateAuthority(cluster),
+            IsCompressionDisabled = cluster.GetBoolean("disable-compression"),
             Proxy = ReadUrl(cluster, "proxy-url", "an http, https or socks5 URL", "http", "https", "socks5"),
             Token = KubeconfigUser.ReadToken(user),
             BasicCredentials = KubeconfigUser.ReadBasicCredentials(user),

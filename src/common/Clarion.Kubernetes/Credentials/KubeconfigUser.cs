@@ -10,20 +10,15 @@ internal static class KubeconfigUser
 {
     public static BearerToken? ReadToken(KubeconfigEntry user)
     {
-        if (user.Content.ContainsKey("auth-provider"))
-        {
-            throw user.CreateException("auth-provider",
-                "not supported (kubectl no longer supports it either): use exec, a token or a certificate");
-        }
-
-        // As in client-go, tokenFile takes precedence over token.
-        if (user.GetPath("tokenFile") is { } path)
-        {
-            return File.Exists(path)
-                ? BearerToken.FromFile(path) : throw user.CreateException("tokenFile", $"{path} does not exist");
-        }
-
-        return user.GetHeaderValue("token") is { } token ? BearerToken.FromValue(token) : null;
+        // As in client-go, a tokenFile that exists takes precedence over token.
+        var path = user.GetPath("tokenFile");
+        if (File.Exists(path))
+            return BearerToken.FromFile(path);
+        if (user.GetHeaderValue("token") is { } token)
+            return BearerToken.FromValue(token);
+        return path is null
+            ? AuthProvider.ReadToken(user)
+            : throw user.CreateException("tokenFile", $"{path} does not exist");
     }
 
     /// <summary>
@@ -43,9 +38,7 @@ internal static class KubeconfigUser
             throw user.CreateException("client-key", "it is missing, but client-certificate is set");
         try
         {
-            var chain = new X509Certificate2Collection();
-            chain.ImportFromPem(certificate);
-            return (ClientCertificateLoader.Load(certificate, key), [.. chain.Skip(1)]);
+            return ClientCertificateLoader.Load(certificate, key);
         }
         catch (CryptographicException exception)
         {

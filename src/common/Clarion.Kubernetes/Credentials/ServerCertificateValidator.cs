@@ -12,6 +12,10 @@ internal sealed class ServerCertificateValidator(ClientConfiguration configurati
     /// <summary>Gets the reason why the last certificate was rejected, or null if it was accepted.</summary>
     public string? LastError { get; private set; }
 
+    /// <summary>Creates a policy that downloads nothing. A cluster CA publishes no revocation lists.</summary>
+    public static X509ChainPolicy CreateOfflinePolicy() =>
+        new() { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck };
+
     public bool Validate(X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
         var error = configuration.InsecureSkipTlsVerify
@@ -59,19 +63,39 @@ internal sealed class ServerCertificateValidator(ClientConfiguration configurati
     private static bool IsSignedBy(
         X509Certificate2Collection authorities, X509Certificate2 certificate, X509Chain? presentedChain)
     {
-        using var chain = new X509Chain();
+        using var chain = new X509Chain { ChainPolicy = CreateOfflinePolicy() };
         chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
         chain.ChainPolicy.CustomTrustStore.AddRange(authorities);
         chain.ChainPolicy.ApplicationPolicy.Add(ServerAuthenticationOid);
-        chain.ChainPolicy.DisableCertificateDownloads = true;
-
-        // A cluster CA publishes no revocation lists.
-        chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
+        chain.ChainPolicy.ExtraStore.AddRange(authorities);
         foreach (var element in presentedChain?.ChainElements.Skip(1) ?? [])
             chain.ChainPolicy.ExtraStore.Add(element.Certificate);
-        var isTrusted = chain.Build(certificate);
+        var isTrusted = chain.Build(certificate) || IsValidUpToAnchor(chain, authorities);
         foreach (var element in chain.ChainElements)
             element.Certificate.Dispose();
         return isTrusted;
+    }
+
+    /// <summary>
+    /// Returns whether a chain is valid up to the first certificate that is in the CA file. Go trusts every certificate
+    /// in that file, whereas .NET trusts only self-signed ones.
+    /// </summary>
+    private static bool IsValidUpToAnchor(X509Chain chain, X509Certificate2Collection authorities)
+    {
+        const X509ChainStatusFlags MissingRoot = X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot;
+        var now = chain.ChainPolicy.VerificationTime.ToUniversalTime();
+        foreach (var element in chain.ChainElements)
+        {
+            var current = element.Certificate;
+
+            // OpenSSL does not check the validity period of the last certificate in a partial chain.
+            var isCurrent = current.NotBefore.ToUniversalTime() <= now && now <= current.NotAfter.ToUniversalTime();
+            if (!isCurrent || element.ChainElementStatus.Any(status => (status.Status & ~MissingRoot) != 0))
+                return false;
+            if (authorities.Any(authority => authority.RawDataMemory.Span.SequenceEqual(current.RawDataMemory.Span)))
+                return true;
+        }
+
+        return false;
     }
 }

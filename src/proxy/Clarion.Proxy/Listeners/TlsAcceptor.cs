@@ -132,7 +132,10 @@ internal sealed partial class TlsAcceptor(
             }
 
             connection.Charge(handshake.Record(certificates));
-            return Accepts(handshake.GetIdentity(validation));
+            var identity = handshake.GetIdentity(validation);
+            if (Accepts(identity))
+                return true;
+            return identity?.MissingRootError is { } missingRoot ? throw new IOException(missingRoot) : false;
         }
     }
 }

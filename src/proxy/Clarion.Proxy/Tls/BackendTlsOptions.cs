@@ -5,6 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using Clarion.Api.Vocabulary;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
+using Clarion.Tls;
 
 namespace Clarion.Proxy.Tls;
 
@@ -79,7 +80,7 @@ internal static class BackendTlsOptions
             return new Failure(
                 FailureCause.CertificateUntrusted,
                 $"The endpoint's certificate from \"{certificate.Issuer}\" is not trusted: "
-                    + $"{string.Join(", ", statuses)}.");
+                    + $"{string.Join(", ", statuses)}. {ChainPolicies.DescribeMissingRoot(chain)}".TrimEnd());
         }
 
         var expired = chain!.ChainElements.FirstOrDefault(element => element.ChainElementStatus.Length > 0)?.Certificate

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Clarion.Routing.Snapshots;
+using Clarion.Tls;
 
 namespace Clarion.Proxy.Tls;
 
@@ -26,6 +27,7 @@ internal sealed record ClientIdentity
         Issuer = DistinguishedNames.Format(certificate.IssuerName);
         var error = FindError(chain, isTrusted, validation.Options?.MaxIntermediates);
         IsVerified = error is null;
+        MissingRootError = ChainPolicies.DescribeMissingRoot(chain);
         Verification = IsVerified ? "SUCCESS" : $"FAILED:{error}";
         hasAllowedSubject = IsVerified && validation.Options?.AllowsSubject(Subject) != false;
         ClientCertHeader = IsVerified ? $":{Convert.ToBase64String(encoded)}:" : null;
@@ -47,6 +49,9 @@ internal sealed record ClientIdentity
 
     /// <summary><c>SUCCESS</c>, or <c>FAILED:</c> and the reason.</summary>
     public string Verification { get; }
+
+    /// <summary>The sentence that names the missing root of the chain, if any.</summary>
+    public string? MissingRootError { get; }
 
     public string Subject { get; }
 
@@ -86,7 +91,8 @@ internal sealed record ClientIdentity
         var escapedBytes = Validation.Options?.Headers == SslClientHeaders.NamesAndCertificate
             ? (long)EscapedBytesPerByte * encoded.Length
             : 0;
-        return (sizeof(char) * (long)(Subject.Length + Issuer.Length)) + escapedBytes;
+        return (sizeof(char) * (long)(Subject.Length + Issuer.Length + (MissingRootError?.Length ?? 0)))
+            + escapedBytes;
     }
 
     private static string? FindError(X509Chain? chain, bool isTrusted, int? maxIntermediates)

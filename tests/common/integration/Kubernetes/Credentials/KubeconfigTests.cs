@@ -108,7 +108,13 @@ public sealed class KubeconfigTests : IDisposable
     [InlineData(
         "{token: \"123\"}", "{exec: {apiVersion: client.authentication.k8s.io/v1beta1, command: x, env: [1]}}",
         "exec, env: each item must be a mapping with name and value")]
-    [InlineData("{token: \"123\"}", "{auth-provider: {name: gcp}}", "auth-provider: not supported (kubectl no")]
+    [InlineData("{token: \"123\"}", "{auth-provider: {name: gcp}}", "kubectl supports only oidc, not \"gcp\"")]
+    [InlineData("{token: \"123\"}", "{auth-provider: {name: oidc}}", "id-token: it is missing: run any kubectl")]
+    [InlineData(
+        "{token: \"123\"}", "{auth-provider: {name: oidc, config: {id-token: e30.eyJleHAiOjF9.c2ln}}}",
+        "id-token: it has expired: run any kubectl")]
+    [InlineData(
+        "{token: \"123\"}", "{auth-provider: {name: oidc, config: {id-token: opaque}}}", "id-token: it is not a JWT")]
     [InlineData("{token: \"123\"}", "{as-uid: x}", "users \"u1\", as: it is missing, but as-uid")]
     [InlineData(
         "{token: \"123\"}", "{client-certificate-data: '*'}",

@@ -1,0 +1,11 @@
+using System.Security.Cryptography.X509Certificates;
+
+namespace Clarion.Hosting.Http;
+
+/// <summary>By default, .NET downloads a missing issuer from a URL in the certificate of a server.</summary>
+public static class OfflineChainPolicy
+{
+    /// <summary>Creates a policy that causes no network requests.</summary>
+    public static X509ChainPolicy Create() =>
+        new() { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck };
+}
