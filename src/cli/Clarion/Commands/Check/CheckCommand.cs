@@ -25,10 +25,10 @@ internal static class CheckCommand
                 ["clarion check", "clarion check shop.example.com", "clarion check https://shop.example.com/cart",
                     "clarion check ingress/shop/www", "clarion check shop/web --verbose",
                     "clarion check 192.0.2.10 --no-connect -o json"]),
-            (session, parsed, cancellationToken) => Inspector.InspectAsync(
+            (session, parsed, cancellationToken) => CheckRetry.RunAsync(
                 session,
-                cluster => new CheckRunner(session, cluster, !parsed.GetValue(noConnect), cancellationToken)
-                    .RunAsync(parsed.GetValue(subject), namespaceFilter.GetValue(parsed)),
+                cluster => new CheckRunner(session, cluster, !parsed.GetValue(noConnect), cancellationToken),
+                runner => runner.RunAsync(parsed.GetValue(subject), namespaceFilter.GetValue(parsed)),
                 cancellationToken))
         {
             SendsProbes = true,

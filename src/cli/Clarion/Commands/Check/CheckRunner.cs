@@ -1,3 +1,4 @@
+using Clarion.Checks.Evaluation;
 using Clarion.Commands.Check.Sites;
 using Clarion.Inspection.Findings;
 using Clarion.Inspection.Sites;
@@ -10,6 +11,14 @@ internal sealed class CheckRunner(
     ClusterSession session, ClusterView cluster, bool connects, CancellationToken cancellationToken)
 {
     private readonly CheckReport report = new(cluster);
+
+    /// <summary>The Services whose check has failed in this run.</summary>
+    public List<ServiceView> FailedServices =>
+    [
+        .. from subject in report.Subjects
+           where subject is { Result.Outcome: CheckOutcome.Failed, Service: not null, Site: null }
+           select cluster.GetService(subject.Service!.Value),
+    ];
 
     /// <param name="argument">The subject, or null to check everything.</param>
     /// <param name="ns">The value of <c>-n</c>, or null.</param>

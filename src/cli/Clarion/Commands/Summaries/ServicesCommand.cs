@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Clarion.Health;
 using Clarion.Inspection.Findings;
+using Clarion.Placement.Reasons;
 
 namespace Clarion.Commands.Summaries;
 
@@ -120,7 +121,12 @@ internal static class ServicesCommand
     private static Cell CreateStateCell(ServiceView service, Diagnostic? problem)
     {
         if (problem is { Reason: var reason })
-            return new Cell($"{reason.Code}: {reason.Sentence}", reason.Code) { Tone = Tone.Bad };
+        {
+            var isUnprocessed = reason.Code == nameof(PlacementReason.NoAddress) && service.Allocation is null;
+            var sentence = isUnprocessed ? "The controller has not processed the Service yet." : reason.Sentence;
+            return new Cell($"{reason.Code}: {sentence}", reason.Code) { Tone = Tone.Bad };
+        }
+
         if (service.Health.State == HealthState.Announced)
             return new Cell("no known problem", "Announced") { Tone = Tone.Good };
         return service.HasAddress ? new Cell("has an address", "Allocated") : Cell.None;

@@ -1,0 +1,40 @@
+namespace Clarion.Commands.Check;
+
+/// <summary>
+/// Repeats a failed check of a new Service. The controller, the speakers and kube-proxy need a few seconds until a new
+/// IP works.
+/// </summary>
+internal static class CheckRetry
+{
+    /// <summary>How long a Service, its IP or its announcement counts as new, and how long the retries last.</summary>
+    private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(10);
+
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
+
+    /// <param name="createRunner">Creates the runner for one attempt.</param>
+    /// <param name="run">Runs one attempt.</param>
+    public static async Task<CommandOutcome> RunAsync(
+        ClusterSession session, Func<ClusterView, CheckRunner> createRunner,
+        Func<CheckRunner, Task<CommandOutcome>> run, CancellationToken cancellationToken)
+    {
+        var start = session.Time.GetTimestamp();
+        var newSince = session.Time.GetUtcNow() - GracePeriod;
+        while (true)
+        {
+            CheckRunner? runner = null;
+            var outcome = await Inspector.InspectAsync(
+                session, cluster => run(runner = createRunner(cluster)), cancellationToken);
+            var failed = runner?.FailedServices ?? [];
+            if (failed.Count == 0 || !failed.TrueForAll(service => IsNew(service, newSince))
+                || session.Time.GetElapsedTime(start) >= GracePeriod)
+                return outcome;
+            session.Progress.Report($"waiting for the new IP of {failed[0].Name}");
+            await Task.Delay(RetryDelay, session.Time, cancellationToken);
+        }
+    }
+
+    /// <summary>A Service that the controller has rejected does not start to work by waiting.</summary>
+    private static bool IsNew(ServiceView service, DateTimeOffset since) => service.AllocationFailure is null
+        && (service.Object.Metadata.CreationTimestamp > since || service.AllocatedSince > since
+            || service.Statuses.Any(status => status.Metadata.CreationTimestamp > since));
+}
