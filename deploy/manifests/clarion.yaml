@@ -2038,6 +2038,20 @@ spec:
           membership:
             type: object
             properties:
+              beacons:
+                type: array
+                items:
+                  type: object
+                  properties:
+                    interface:
+                      type: string
+                      description: "The local interface."
+                    senders:
+                      type: array
+                      items:
+                        type: string
+                      description: "The nodes whose beacons have arrived on the interface, sorted by name."
+                description: "The served interfaces that have sent beacons for several seconds, sorted by name."
               gossipPort:
                 type: integer
                 format: int32

@@ -33,6 +33,9 @@ public sealed record MembershipState(
     /// <summary>The peers that are no longer received on a served network, sorted by interface and name.</summary>
     public ImmutableArray<SilentLink> SilentLinks { get; init; } = [];
 
+    /// <summary>The peers that have been received on each served network without the node IP.</summary>
+    public ImmutableArray<BeaconSenders> BeaconSenders { get; init; } = [];
+
     /// <summary>Whether this speaker lacks CPU time, and must therefore give the other speakers more time.</summary>
     public bool IsOverloaded { get; init; }
 

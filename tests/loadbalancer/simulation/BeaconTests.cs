@@ -32,6 +32,33 @@ public sealed class BeaconTests
     }
 
     [Fact]
+    public void Node_on_another_segment_lists_no_senders_until_it_is_connected()
+    {
+        var cluster = new VirtualCluster(seed: 2, nodeCount: 3, addressCount: 6);
+        cluster.Start();
+        var stray = cluster.Nodes[0];
+        cluster.SetConnected(stray, SecondInterface.Name, false);
+        foreach (var node in cluster.Nodes)
+            SetServedInterface(node, SecondInterface);
+        cluster.Run(4);
+        Assert.All(cluster.Nodes, node => Assert.Empty(node.Membership!.BeaconSenders));
+
+        cluster.Run(10);
+        Assert.Equal([0, 1, 1], CountSenders());
+
+        cluster.SetConnected(stray, SecondInterface.Name, true);
+        cluster.Run(3);
+        Assert.Equal([2, 2, 2], CountSenders());
+
+        stray.DropsFrames = true;
+        cluster.Run(3);
+        Assert.Empty(stray.Membership!.BeaconSenders);
+
+        int[] CountSenders() =>
+            [.. cluster.Nodes.Select(node => Assert.Single(node.Membership!.BeaconSenders).Peers.Length)];
+    }
+
+    [Fact]
     public void Silent_link_expires_when_the_peer_no_longer_serves_the_network()
     {
         var cluster = StartOnSecondNetwork();

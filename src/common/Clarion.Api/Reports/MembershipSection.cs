@@ -23,6 +23,9 @@ public sealed record MembershipSection
 
     /// <summary>The peers that are reachable on the cluster network, but no longer on a served network.</summary>
     public IReadOnlyList<MembershipSilentLink> SilentLinks { get; init => field = value ?? []; } = [];
+
+    /// <summary>The served interfaces that have sent beacons for several seconds, sorted by name.</summary>
+    public IReadOnlyList<MembershipBeacons> Beacons { get; init => field = value ?? []; } = [];
 }
 
 /// <summary>Another node, as a speaker observes it.</summary>
@@ -69,4 +72,14 @@ public sealed record MembershipSilentLink
 
     /// <summary>Whether beacons of another peer still arrive on the local interface.</summary>
     public bool ReceivesOtherNodes { get; init; }
+}
+
+/// <summary>The monitored nodes that an interface shares a network segment with.</summary>
+public sealed record MembershipBeacons
+{
+    /// <summary>The local interface.</summary>
+    public string Interface { get; init => field = value ?? ""; } = "";
+
+    /// <summary>The nodes whose beacons have arrived on the interface, sorted by name.</summary>
+    public IReadOnlyList<string> Senders { get; init => field = value ?? []; } = [];
 }

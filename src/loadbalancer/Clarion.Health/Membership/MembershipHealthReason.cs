@@ -48,7 +48,7 @@ public static class MembershipHealthReasons
             "A node reaches no other node and no gateway, so either its own link or all other nodes have failed.",
             "Check the other nodes and this node's network. To move the IPs of a failed node now, run clarion drain."),
         MembershipHealthReason.ServedNetworkUnreachable => (
-            "A node has lost contact with other nodes on a served network, although its interface has a carrier.",
+            "A node has no contact with other nodes on a served network, although its interface has a carrier.",
             "Check the switch port and the VLAN."),
         _ => throw new ArgumentOutOfRangeException(nameof(reason), reason, "The reason has no catalog entry."),
     };

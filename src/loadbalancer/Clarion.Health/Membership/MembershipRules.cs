@@ -2,6 +2,7 @@ using Clarion.Api.Reports;
 using Clarion.Health.Facts;
 using Clarion.Health.Flows;
 using Clarion.Membership;
+using Clarion.Membership.Paths;
 
 namespace Clarion.Health.Membership;
 
@@ -12,7 +13,7 @@ internal sealed class MembershipRules : HealthRules
     {
         if (cluster.Configuration.L2Rules.IsEmpty)
             return CheckIsolation(cluster);
-        return [.. CheckServedNetworks(cluster), .. CheckIsolation(cluster)];
+        return [.. CheckServedNetworks(cluster), .. CheckSegments(cluster), .. CheckIsolation(cluster)];
     }
 
     /// <summary>
@@ -79,6 +80,47 @@ internal sealed class MembershipRules : HealthRules
             yield return finding with { Affects = address => first.Serves(address) || second.Serves(address) };
         }
     }
+
+    /// <summary>
+    /// Reports each interface that has never had contact with the other nodes in its subnet, although they have contact
+    /// with each other. A firewall on a node lets its beacons out or makes it report none, and a switch that filters
+    /// all beacons leaves no nodes that have contact.
+    /// </summary>
+    private static IEnumerable<HealthFinding> CheckSegments(ObservedCluster cluster)
+    {
+        var subnets =
+            from entry in cluster.Reporting
+            from beacons in entry.Report.Membership.Beacons
+            from item in entry.Node.Network.Interfaces
+            where item.Name == beacons.Interface
+            from subnet in item.Subnets
+            where !subnet.Network.IsLinkLocal
+            group (End: new LinkEnd(entry.Node.Name, item.Name), beacons.Senders, entry.Report) by subnet;
+        HashSet<LinkEnd> reported = [];
+        foreach (var subnet in subnets)
+        {
+            var received = subnet.SelectMany(member => member.Senders).ToHashSet();
+            var connected = subnet.Where(member => member.Senders.Count > 0).ToList();
+            foreach (var (suspect, senders, _) in subnet)
+            {
+                if (senders.Count > 0 || received.Contains(suspect.Node.Value))
+                    continue;
+                var witnesses = connected.Where(member => Monitors(member.Report, suspect.Node))
+                    .Select(member => member.End.Node).Distinct().ToList();
+                if (witnesses.Count == 0 || !reported.Add(suspect))
+                    continue;
+                var finding = MembershipHealthReason.ServedNetworkUnreachable.ToFinding(
+                    DiagnosticEffect.Degraded, CauseRank.Membership,
+                    $"Interface {suspect} is in subnet {subnet.Key} but has no contact with "
+                    + $"{NameList.FormatNodes(witnesses)} in that subnet, so clients may not reach the IPs on it");
+                yield return finding with { Node = suspect.Node, Affects = suspect.Serves };
+            }
+        }
+    }
+
+    /// <summary>Returns whether a speaker would list the beacons of a peer if they arrived.</summary>
+    private static bool Monitors(SpeakerReport report, NodeName peer) => report.Membership.Peers.Any(
+        item => item.Node == peer.Value && item.Gossip == nameof(GossipReachability.Reachable));
 
     private static SpeakerReport? FindReport(NodeName node, ObservedCluster cluster) =>
         cluster.NodesByName.GetValueOrDefault(node)?.Report;

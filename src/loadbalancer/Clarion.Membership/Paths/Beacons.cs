@@ -35,11 +35,20 @@ internal sealed class Beacons(NodeName self, Peers peers)
 
     /// <summary>The local interfaces on which this node's firewall dropped the latest beacon.</summary>
     private readonly HashSet<string> filteredInterfaces = new(StringComparer.Ordinal);
+
+    /// <summary>The intervals in which each interface has sent beacons and could have received some.</summary>
+    private readonly Dictionary<string, int> observedIntervals = new(StringComparer.Ordinal);
     private ImmutableArray<Transmission> transmissions = [];
     private Instant nextBeaconAt;
 
     /// <summary>The links that have fallen silent. The instance changes only with its content.</summary>
     public ImmutableArray<SilentLink> SilentLinks { get; private set; } = [];
+
+    /// <summary>
+    /// The senders on each interface that has been observed for long enough to know all of them. The instance changes
+    /// only with its content.
+    /// </summary>
+    public ImmutableArray<BeaconSenders> Senders { get; private set; } = [];
 
     /// <summary>The local interfaces that are disconnected. The instance changes only with its content.</summary>
     public ImmutableHashSet<string> DisconnectedInterfaces { get; private set; } = [];
@@ -54,6 +63,8 @@ internal sealed class Beacons(NodeName self, Peers peers)
                 .Select(served => Transmission.CreateBeacon(new GossipMessage.Beacon(self, served.Name))),
         ];
         links.RemoveAll(link => !interfaces.Any(served => served.Name == link.Interface));
+        foreach (var name in observedIntervals.Keys.Where(name => !interfaces.Contains(new(name, false))))
+            observedIntervals.Remove(name);
         Publish();
     }
 
@@ -61,6 +72,7 @@ internal sealed class Beacons(NodeName self, Peers peers)
     public void Reset()
     {
         links.Clear();
+        observedIntervals.Clear();
         Publish();
     }
 
@@ -72,7 +84,11 @@ internal sealed class Beacons(NodeName self, Peers peers)
         nextBeaconAt = now + TimeSpan.FromSeconds(IntervalSeconds);
         filteredInterfaces.Clear();
         foreach (var transmission in transmissions)
+        {
             outbox.Add(transmission);
+            CountInterval(((GossipMessage.Beacon)transmission.Message).Interface);
+        }
+
         foreach (var link in links)
         {
             if (!IsOverdue(link))
@@ -112,7 +128,8 @@ internal sealed class Beacons(NodeName self, Peers peers)
     public void OnBeaconDropped(string localInterface)
     {
         filteredInterfaces.Add(localInterface);
-        if (links.RemoveAll(link => link.Interface == localInterface) > 0)
+        observedIntervals.Remove(localInterface, out var intervals);
+        if (links.RemoveAll(link => link.Interface == localInterface) > 0 || intervals > SilentAfterIntervals)
             Publish();
     }
 
@@ -129,6 +146,7 @@ internal sealed class Beacons(NodeName self, Peers peers)
         }
 
         var link = links.Find(known => known.Peer == sender && known.Interface == localInterface);
+        var isNew = link is null;
         if (link is null)
         {
             link = new BeaconLink(sender, localInterface);
@@ -137,7 +155,7 @@ internal sealed class Beacons(NodeName self, Peers peers)
 
         link.PeerInterface = peerInterface;
         link.DigestsSinceBeacon = 0;
-        if (!SilentLinks.IsEmpty)
+        if (isNew || !SilentLinks.IsEmpty)
             Publish();
     }
 
@@ -158,7 +176,34 @@ internal sealed class Beacons(NodeName self, Peers peers)
     public void OnMembershipChanged()
     {
         links.RemoveAll(link => link.Peer.IsDead || !link.Peer.IsWatched || peers.Find(link.Peer.Node) != link.Peer);
+
+        // The beacons of a peer that has just returned have had no time to arrive.
+        foreach (var name in observedIntervals.Keys.Where(name => !links.Exists(link => link.Interface == name)))
+            observedIntervals.Remove(name);
         Publish();
+    }
+
+    private void CountInterval(string localInterface)
+    {
+        var intervals = observedIntervals.GetValueOrDefault(localInterface);
+        if (intervals > SilentAfterIntervals)
+            return;
+        observedIntervals[localInterface] = intervals + 1;
+        if (intervals == SilentAfterIntervals)
+            Publish();
+    }
+
+    private void PublishSenders()
+    {
+        ImmutableArray<BeaconSenders> senders =
+        [
+            .. observedIntervals.Where(entry => entry.Value > SilentAfterIntervals).Select(entry => entry.Key)
+                .Order(StringComparer.Ordinal)
+                .Select(name => new BeaconSenders(
+                    name, [.. links.Where(link => link.Interface == name).Select(link => link.Peer.Node).Order()])),
+        ];
+        if (!senders.SequenceEqual(Senders))
+            Senders = senders;
     }
 
     private void Publish()
@@ -176,6 +221,7 @@ internal sealed class Beacons(NodeName self, Peers peers)
         ];
         if (!silentLinks.SequenceEqual(SilentLinks))
             SilentLinks = silentLinks;
+        PublishSenders();
         foreach (var name in DisconnectedInterfaces.Where(name => !HasFallenSilent(name)))
             DisconnectedInterfaces = DisconnectedInterfaces.Remove(name);
     }

@@ -116,7 +116,8 @@ internal sealed class PathMonitor(NodeName self, Peers peers, MembershipTiming t
         reachability.Update(state.Phase, now);
         var isCurrent = state.Reachability == reachability.Published
             && state.ServedInterfaces == servedInterfaces
-            && state.SilentLinks == beacons.SilentLinks;
+            && state.SilentLinks == beacons.SilentLinks
+            && state.BeaconSenders == beacons.Senders;
         if (isCurrent)
             return state;
         return state with
@@ -124,6 +125,7 @@ internal sealed class PathMonitor(NodeName self, Peers peers, MembershipTiming t
             Reachability = reachability.Published,
             ServedInterfaces = servedInterfaces,
             SilentLinks = beacons.SilentLinks,
+            BeaconSenders = beacons.Senders,
         };
     }
 

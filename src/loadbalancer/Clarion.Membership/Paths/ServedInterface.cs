@@ -12,3 +12,8 @@ public readonly record struct ServedInterface(string Name, bool HasNodeAddress);
 /// <param name="ReceivesOtherNodes">Whether beacons of another peer still arrive on the local interface.</param>
 public readonly record struct SilentLink(
     string Interface, NodeName Node, string PeerInterface, bool ReceivesOtherNodes);
+
+/// <summary>The watched peers whose beacons have ever arrived on an interface that sends beacons itself.</summary>
+/// <param name="Interface">The local interface.</param>
+/// <param name="Peers">The peers, sorted by name.</param>
+public readonly record struct BeaconSenders(string Interface, ValueArray<NodeName> Peers);

@@ -24,8 +24,12 @@ internal sealed class MembershipSectionBuilder(IGossip gossip, SpeakerOptions op
                 && state.Reachability.Any(peer => peer.Gossip == GossipReachability.Silent),
             ServedInterfaces = [.. state.ServedInterfaces.Select(served => served.Name)],
             SilentLinks = [.. state.SilentLinks.Select(ToReport)],
+            Beacons = [.. state.BeaconSenders.Select(ToReport)],
         };
     }
+
+    private static MembershipBeacons ToReport(BeaconSenders senders) =>
+        new() { Interface = senders.Interface, Senders = [.. senders.Peers.Select(peer => peer.Value)] };
 
     private static MembershipSilentLink ToReport(SilentLink link) => new()
     {

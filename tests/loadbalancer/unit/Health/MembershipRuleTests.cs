@@ -121,6 +121,29 @@ public sealed class MembershipRuleTests
         Assert.Equal(expected, cluster.Summarize(Ip));
     }
 
+    /// <summary>Each string has the senders on one node. Null is a node whose firewall drops its own beacons.</summary>
+    [Theory]
+    [InlineData("", "c", "b", "Reachable", "Degraded ServedNetworkUnreachable")]
+    [InlineData("c", "", "a", "Reachable", "Announced")]
+    [InlineData("", "", "", "Reachable", "Announced")]
+    [InlineData("", "ac", "ab", "Reachable", "Announced")]
+    [InlineData(null, "c", "b", "Reachable", "Announced")]
+    [InlineData("", "c", "b", "Unknown", "Announced")]
+    public void Owner_on_another_segment_degrades_its_IPs_unless_a_firewall_explains_the_missing_beacons(
+        string? onA, string onB, string onC, string gossip, string expected)
+    {
+        var cluster = CreateCluster("a", "b", "c").ReportPeer("b", CreatePeer("a", "Present", "Reachable", gossip));
+        foreach (var (node, senders) in new[] { ("a", onA), ("b", onB), ("c", onC) })
+        {
+            MembershipBeacons[] beacons = senders is null
+                ? []
+                : [new MembershipBeacons { Interface = "eth0", Senders = [.. senders.Select(name => $"{name}")] }];
+            Change(cluster, node, section => section with { Beacons = beacons });
+        }
+
+        Assert.Equal(expected, cluster.Summarize(Ip));
+    }
+
     [Fact]
     public void Silent_link_without_a_third_node_names_both_ends_and_does_not_advise_a_drain()
     {
