@@ -6,8 +6,7 @@ Takes the root context.
 {{- define "clarion.checkAddresses" -}}
 {{- $ranges := list }}
 {{- range $entry := .Values.addresses }}
-{{- $template := contains "/" $entry | ternary "clarion.parseCIDR" "clarion.parseRange" }}
-{{- $ends := include $template (trim $entry) | splitList "-" }}
+{{- $ends := include "clarion.parseEntry" $entry | splitList "-" }}
 {{- $range := dict "entry" $entry "first" (first $ends) "last" (last $ends) }}
 {{- range $ranges }}
 {{- if and (eq (len .first) (len $range.first)) (le .first $range.last) (le $range.first .last) }}
@@ -24,6 +23,28 @@ Takes the root context.
 {{- end }}
 {{- end }}
 {{- end }}
+{{- end }}
+
+{{/* Returns the Ingress IPs that are outside "addresses", unless that list is empty. Takes the root context. */}}
+{{- define "clarion.ingressIPsOutsideAddresses" -}}
+{{- $outside := list }}
+{{- range $ip := .Values.ingress.service.loadBalancerIPs }}
+{{- $bits := include "clarion.parseIP" $ip }}
+{{- $isCovered := empty $.Values.addresses }}
+{{- range $.Values.addresses }}
+{{- $ends := include "clarion.parseEntry" . | splitList "-" }}
+{{- if and (eq (len $bits) (len (first $ends))) (le (first $ends) $bits) (le $bits (last $ends)) }}
+{{- $isCovered = true }}
+{{- end }}
+{{- end }}
+{{- if not $isCovered }}{{ $outside = append $outside $ip }}{{ end }}
+{{- end }}
+{{- join " and " $outside }}
+{{- end }}
+
+{{/* Returns the bits of the first and last IP of an entry of "addresses", separated by a hyphen, or fails. */}}
+{{- define "clarion.parseEntry" -}}
+{{- include (contains "/" . | ternary "clarion.parseCIDR" "clarion.parseRange") (trim .) }}
 {{- end }}
 
 {{/* Returns the bits of a range's first and last IP, separated by a hyphen, or fails. */}}

@@ -1,4 +1,7 @@
-{{- /* The account and its permissions exist only while the test runs. The pod remains, so that its log can be read. */}}
+{{- /*
+The account and its permissions exist only while the test runs. The pod remains, so that its log can be read.
+All objects have the pod's name, because "helm test --logs" of Helm 3 requests the log of a pod for each hook's name.
+*/}}
 {{- define "clarion.testMetadata" -}}
 labels: {app: metallb, component: status}
 annotations:
@@ -17,7 +20,7 @@ metadata:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
-  name: metallb-system:status
+  name: clarion-status
   {{- include "clarion.testMetadata" . | nindent 2 }}
 rules:
   # A Role cannot grant access to the proxies' pods, because their namespace may not exist.
@@ -44,9 +47,9 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
-  name: metallb-system:status
+  name: clarion-status
   {{- include "clarion.testMetadata" . | nindent 2 }}
-roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "metallb-system:status"}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: clarion-status}
 subjects:
   - {kind: ServiceAccount, name: clarion-status, namespace: {{ toYaml .Release.Namespace }}}
 ---

@@ -156,6 +156,15 @@ public sealed class ChartTests
     [InlineData("controller.replicas=1", "addresses: [192.168.1.240-192.168.1.250]", "Ingress")]
     [InlineData("addresses={192.0.2.0/28}", "to get an IP from 192.0.2.0/28.", "IPAddressPool")]
     [InlineData("ingress.enabled=true,ingress.service.loadBalancerIPs={192.0.2.1}", "names to 192.0.2.1.", "kubectl")]
+    [InlineData(
+        "addresses={192.0.2.0-192.0.2.9},ingress.enabled=true,ingress.service.loadBalancerIPs={192.0.2.10}",
+        "WARNING: \"addresses\" does not contain 192.0.2.10 from", "DNS")]
+    [InlineData(
+        "addresses={192.0.2.0/24},ingress.enabled=true,ingress.service.loadBalancerIPs={192.0.2.1,c000:201::1}",
+        "does not contain c000:201::1 from", "DNS")]
+    [InlineData(
+        "addresses={fd00::/64,192.0.2.0/29},ingress.enabled=true,ingress.service.loadBalancerIPs={192.0.2.7,fd00::}",
+        "\"ingressClassName: clarion\", and point their DNS names to 192.0.2.7 and fd00::.", "WARNING")]
     public void Installation_notes_list_only_the_remaining_steps(string values, string expected, string unexpected)
     {
         var output = Chart.Helm.Run(
@@ -164,6 +173,17 @@ public sealed class ChartTests
 
         Assert.Contains(expected, notes, StringComparison.Ordinal);
         Assert.DoesNotContain(unexpected, notes, StringComparison.Ordinal);
+    }
+
+    /// <summary>With <c>--logs</c>, Helm 3 requests the log of a pod for the name of each test hook.</summary>
+    [Fact]
+    public void Every_test_hook_has_the_name_of_the_pod()
+    {
+        var hooks = Chart.Helm.Run(
+            ["template", "clarion", Repository.GetPath("deploy/chart"), "--show-only=templates/test.yaml"]);
+        var names = hooks.Split('\n').Where(line => line.StartsWith("  name: ", StringComparison.Ordinal));
+
+        Assert.Equal(["  name: clarion-status"], names.Distinct());
     }
 
     [Fact]

@@ -51,7 +51,7 @@ public sealed class HelmTestHookTests(DeployServer server) : IClassFixture<Deplo
     /// <returns>The output of the pod's command.</returns>
     private async Task<string> RunHookAsync(string phase)
     {
-        var helm = server.RunHelmAsync("test", "clarion");
+        var helm = server.RunHelmAsync("test", "clarion", "--logs");
         var account = await Eventually.WaitUntilAsync(
             "Helm has created the pod", TimeSpan.FromSeconds(60),
             async _ => (string?)(await server.GetAsync("/api/v1/namespaces/metallb-system/pods/clarion-status"))
