@@ -175,7 +175,7 @@ public sealed class ChartTests
         Assert.DoesNotContain(unexpected, notes, StringComparison.Ordinal);
     }
 
-    /// <summary>With <c>--logs</c>, Helm 3 requests the log of a pod for the name of each test hook.</summary>
+    /// <summary>Helm 3 requests the log of a pod for the name of each test hook, if it gets <c>--logs</c>.</summary>
     [Fact]
     public void Every_test_hook_has_the_name_of_the_pod()
     {

@@ -2,7 +2,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Clarion.Hosting.Http;
 
-/// <summary>By default, .NET downloads a missing issuer from a URL in the certificate of a server.</summary>
+/// <summary>Stops .NET from downloading a missing issuer from a URL in a server's certificate.</summary>
 public static class OfflineChainPolicy
 {
     /// <summary>Creates a policy that causes no network requests.</summary>

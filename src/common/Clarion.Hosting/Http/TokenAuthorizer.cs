@@ -73,14 +73,15 @@ public abstract class TokenAuthorizer(TimeProvider time)
         {
             if (cache.TryGetValue(key, out var cached) && now < cached.ExpiresAt)
                 return cached.Verdict;
-            if (!pending.ContainsKey(key))
+            if (!pending.TryGetValue(key, out var entry))
             {
                 if (!TryCountReview(source, now))
                     return TokenAuthorization.RateLimited;
-                pending[key] = (Task.Run(() => ReviewAndCacheAsync(token, key), CancellationToken.None), source);
+                entry = (Task.Run(() => ReviewAndCacheAsync(token, key), CancellationToken.None), source);
+                pending[key] = entry;
             }
 
-            review = pending[key].Review;
+            review = entry.Review;
         }
 
         return await review.WaitAsync(cancellationToken);

@@ -92,7 +92,8 @@ public sealed class KubectlComparisonTests(ApiServerFixture api) : IDisposable
             // The token of a ServiceAccount is a JWT that the API server accepts without an identity provider.
             var ns = await server.CreateNamespaceAsync(Cancellation);
             await server.RunKubectlAsync($"create serviceaccount -n {ns} user", null, Cancellation);
-            text.Replace("JWT", (await server.RunKubectlAsync($"create token -n {ns} user", null, Cancellation)).Trim());
+            var token = await server.RunKubectlAsync($"create token -n {ns} user", null, Cancellation);
+            text.Replace("JWT", token.Trim());
         }
 
         await WriteAsync("config", $"---\n{text}");
