@@ -18,7 +18,7 @@ internal sealed class ComparisonRig : IDisposable
     private const int Concurrency = 12;
 
     /// <summary>The time after which a combination with short timeouts only waits, so that the next can start.</summary>
-    private static readonly TimeSpan BusyTime = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan BusyTime = TimeSpan.FromSeconds(1);
 
     private readonly Site site = new();
     private readonly FrontPorts nginxPorts = new() { H2c = FreePorts.Take(1)[0] };

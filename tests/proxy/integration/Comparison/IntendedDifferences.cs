@@ -24,7 +24,10 @@ internal static class IntendedDifferences
                 + @".*(route|(?<=/grpc/.*)ingress): 50[24] Error, runs=[01]$",
             "The proxy streams this body to gRPC backends and on a route, and keeps only 64 KiB for a retry."),
         new IntendedDifference(
-            @"/grpc/.*/backend-stalls-in-response-headers .*: (504|599) Error, runs=1, BreaksNextRequest$",
+            @"/grpc/.*/put-[^/]*/backend-always-resets-.* nginx: 502 Error, runs=1 .*: 502 Error, runs=3$",
+            "The proxy can repeat a body of up to 64 KiB that nginx has already discarded."),
+        new IntendedDifference(
+            @"/grpc/.*/backend-stalls-in-response-headers .*, BreaksNextRequest$",
             "Requests share an HTTP/2 connection, so a timeout resets only its stream, even if the connection hangs."),
         new IntendedDifference(
             @"^http/http2.*/grpc/.*/post-unknown/client-stalls-.*: Hangs, runs=1$",

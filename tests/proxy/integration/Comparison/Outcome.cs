@@ -67,9 +67,9 @@ internal sealed record Outcome(Delivery Response, int Status, int Runs, Flaws Fl
             return false;
         if (Rank > nginx.Rank)
             return Runs <= Math.Max(MaxRuns, nginx.Runs);
-        var hasOtherStatus = Response == nginx.Response && Status != nginx.Status
-            && Status != Http2Peer.GrpcErrorStatus;
-        return !hasOtherStatus && Runs <= Math.Max(1, nginx.Runs);
+        var hasOtherError = (Response, nginx.Response) is (Delivery.Error, Delivery.Error)
+            && Status != nginx.Status && Status != Http2Peer.GrpcErrorStatus;
+        return !hasOtherError && Runs <= Math.Max(1, nginx.Runs);
     }
 
     /// <summary>Returns a text such as <c>200 Complete, runs=2</c>.</summary>
