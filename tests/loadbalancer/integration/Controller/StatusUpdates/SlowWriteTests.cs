@@ -1,4 +1,3 @@
-using Clarion.Tests.Integration.Controller.Support;
 using Clarion.Tests.Integration.Kubernetes;
 
 namespace Clarion.Tests.Integration.Controller.StatusUpdates;
