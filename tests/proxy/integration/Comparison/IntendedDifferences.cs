@@ -21,8 +21,8 @@ internal static class IntendedDifferences
             "A backend that has started its response has run the request, so the proxy does not send it again."),
         new IntendedDifference(
             @"^http/(?!.*https.*before-request).*/put-large/backend-(closes|half-closes|resets|stalls|is-slow)-"
-                + @".*(route|(?<=/grpc/.*)ingress): 50[24] Error, runs=[01]$",
-            "The proxy streams this body to gRPC backends and on a route, and keeps only 64 KiB for a retry."),
+                + @".* route: 50[24] Error, runs=[01]$",
+            "A route streams a body that has a length, and keeps only 64 KiB for a retry."),
         new IntendedDifference(
             @"/grpc/.*/put-[^/]*/backend-always-resets-.* nginx: 502 Error, runs=1 .*: 502 Error, runs=3$",
             "The proxy can repeat a body of up to 64 KiB that nginx has already discarded."),
