@@ -3,6 +3,7 @@ using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Telemetry;
+using Clarion.Proxy.Transport;
 using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Exchanges;
@@ -76,6 +77,27 @@ internal sealed class ClientBody(Exchange exchange)
     {
         consumedBytes += bytes;
         reader.AdvanceTo(data.GetPosition(bytes), data.End);
+    }
+
+    /// <summary>Drops the rest of the body until it ends or fails, or until the time has passed.</summary>
+    public async Task DiscardAsync(TimeSpan maxDuration)
+    {
+        using var timeout = new CancellationTokenSource(maxDuration, RealTime.Clock);
+        using var registration = timeout.Token.UnsafeRegister(CancelRead, reader);
+        try
+        {
+            ReadResult result;
+            do
+            {
+                result = await reader.ReadAsync(CancellationToken.None);
+                reader.AdvanceTo(result.Buffer.End);
+            }
+            while (!result.IsCompleted && !timeout.IsCancellationRequested);
+        }
+        catch (Exception exception) when (exception is IOException or OperationCanceledException)
+        {
+            // The response is complete, so the client's reset or invalid data changes nothing.
+        }
     }
 
     /// <summary>

@@ -12,6 +12,12 @@ namespace Clarion.Proxy.Requests;
 /// </remarks>
 internal static class ResponseEnd
 {
+    /// <summary>
+    /// How long an HTTP/2 upload can continue after its response. Kestrel then resets the stream with NO_ERROR (RFC
+    /// 9113, section 8.1), and curl 7.88 drops a response that it reads together with that reset.
+    /// </summary>
+    private static readonly TimeSpan ResetDelay = TimeSpan.FromMilliseconds(200);
+
     /// <summary>Sends the response unless it has started, and aborts it if that fails. It does not throw.</summary>
     public static async Task SendAsync(Exchange exchange)
     {
@@ -28,6 +34,11 @@ internal static class ResponseEnd
                 await LocalError.SendBodyAsync(exchange);
             else
                 await response.CompleteAsync();
+            if (exchange is { IsHttp2: true, IsUploading: true, RoutableRequest.IsGrpc: false, Upgrade: null })
+            {
+                await response.CompleteAsync();
+                await exchange.Body.DiscardAsync(ResetDelay);
+            }
         }
         catch (Exception exception)
         {

@@ -2,8 +2,8 @@ namespace Clarion.Proxy.Transport;
 
 /// <summary>
 /// The system clock, for the few tasks that measure the machine rather than implement a timeout: accounting for CPU
-/// time, and polling the kernel for state that it does not signal. Everything else uses the injected
-/// <see cref="TimeProvider"/>, so that a test can control it.
+/// time, polling the kernel for state that it does not signal, and spacing out frames. Everything else uses the
+/// injected <see cref="TimeProvider"/>, so that a test can control it.
 /// </summary>
 internal static class RealTime
 {
