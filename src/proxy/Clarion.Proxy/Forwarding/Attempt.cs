@@ -54,6 +54,18 @@ internal sealed class Attempt(Exchange exchange)
     /// <summary>Whether a login or a persistent session has selected the endpoint.</summary>
     public bool IsPinned => Login is not null || Endpoint == exchange.SessionEndpoint;
 
+    /// <summary>The endpoints of the earlier attempts, in order.</summary>
+    public BackendEndpoint[] FailedEndpoints { get; set; } = [];
+
+    /// <summary>How often the request can still move to another endpoint without using a retry of its rule.</summary>
+    public int FailoversLeft { get; set; } = FailoverRules.GetMaxFailovers(exchange.UpstreamSettings);
+
+    /// <summary>
+    /// Whether an endpoint has aborted an earlier attempt. All idle connections could be stale for the same reason, so
+    /// the later attempts open new ones.
+    /// </summary>
+    public bool WasAborted { get; private set; }
+
     /// <summary>Whether the attempt has used a connection that was already open.</summary>
     public bool IsConnectionReused { get; set; }
 
@@ -106,9 +118,10 @@ internal sealed class Attempt(Exchange exchange)
         return new TimeoutSource(time.GetElapsedTime(now, Math.Max(Deadline, now)), time, ClientDisconnected);
     }
 
-    /// <summary>Forgets the result of the previous attempt.</summary>
+    /// <summary>Prepares the next attempt.</summary>
     public void Reset()
     {
+        WasAborted |= Failure is { IsAbort: true };
         Failure = null;
         IsConnectionReused = false;
         HasResponseData = false;

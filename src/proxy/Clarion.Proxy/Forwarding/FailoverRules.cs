@@ -1,4 +1,5 @@
 using Clarion.Api.Vocabulary;
+using Clarion.Proxy.Backends;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
@@ -23,9 +24,11 @@ internal static class FailoverRules
     public static int GetMaxFailovers(UpstreamRule? settings) =>
         settings?.FailoverAfter == FailoverCondition.Never ? 0 : (settings?.FailoverAttempts ?? DefaultAttempts) - 1;
 
-    /// <summary>Returns whether the failure of an attempt allows trying another endpoint.</summary>
-    public static bool AllowsFailover(Attempt attempt)
+    /// <summary>Returns whether a failed attempt is followed by one on another endpoint.</summary>
+    public static bool AllowsFailover(Attempt attempt, IEndpointSelector endpoints)
     {
+        if (attempt.FailoversLeft == 0 || !endpoints.HasAlternativeTo([.. attempt.FailedEndpoints, attempt.Endpoint]))
+            return false;
         if (attempt.Failure?.Retry == RetryPermission.Always)
             return true;
         if (!AllowsRepetition(attempt))
@@ -36,16 +39,17 @@ internal static class FailoverRules
     }
 
     /// <summary>
-    /// Returns whether the request is sent to the same endpoint once more. The endpoint may have closed an idle
-    /// connection just as the request arrived, and only a new connection shows whether that of a session is dead.
+    /// Returns whether a request goes to the same endpoint once more. A stale connection must not fail a request that
+    /// cannot fail over, and only a new connection shows whether the endpoint of a session is dead.
     /// </summary>
-    public static bool AllowsResend(Attempt attempt)
+    public static bool AllowsResend(Attempt attempt, IEndpointSelector endpoints)
     {
         if (attempt.Failure is not { IsAbort: true } failure)
             return false;
-        return failure.Retry == RetryPermission.Always
-            ? attempt.IsConnectionReused
-            : (attempt.IsConnectionReused || attempt.IsPinned) && AllowsRepetition(attempt);
+        if (failure.Retry == RetryPermission.Always)
+            return attempt.IsConnectionReused;
+        var isInconclusive = !attempt.WasAborted && (attempt.IsConnectionReused || attempt.IsPinned);
+        return isInconclusive && AllowsRepetition(attempt) && !AllowsFailover(attempt, endpoints);
     }
 
     /// <summary>Creates the recording of the request's body, or returns null if no attempt can use one.</summary>

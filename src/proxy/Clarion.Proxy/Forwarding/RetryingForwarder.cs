@@ -19,7 +19,7 @@ namespace Clarion.Proxy.Forwarding;
 /// Send the request and stream the response, with <see cref="Http1Forwarder"/> for HTTP/1.1 and
 /// <see cref="HttpClientForwarder"/> for HTTP/2.
 /// </item>
-/// <item>If the endpoint closed a reused connection, resend an idempotent request on a new one.</item>
+/// <item>If a stale connection would otherwise fail the request, resend it on a new connection.</item>
 /// <item>Record the result for outlier ejection (<see cref="BackendEndpoint"/>).</item>
 /// <item>Fail over to another endpoint, retry, or send a local reply that describes the failure.</item>
 /// </list>
@@ -71,48 +71,46 @@ internal sealed class RetryingForwarder : IDisposable
         attempt.KeepsBody = rule.Retry is not null || selectedMirrors is not null;
         attempt.Replay = FailoverRules.CreateReplay(exchange, attempt.KeepsBody);
         var retriesLeft = rule.Retry?.Attempts ?? 0;
-        var failoversLeft = FailoverRules.GetMaxFailovers(attempt.Settings);
-        BackendEndpoint[] failed = [];
-        while (TrySelectEndpoint(attempt, rule, endpoints, failed))
+        while (TrySelectEndpoint(attempt, rule, endpoints))
         {
-            attempt.IsLastResort = failoversLeft == 0 || endpoints.IsLastResort(attempt.Endpoint, failed);
             attempt.RetriableStatusCodes = retriesLeft > 0 ? rule.Retry!.Codes : null;
             AttemptResult result;
             attempt.Endpoint.BeginRequest();
             try
             {
-                result = attempt.Reuse != ReuseMode.Never
-                    ? await RunAttemptAsync(attempt, backend)
-                    : await RunOnPrivateConnectionAsync(attempt, backend);
-                if (result == AttemptResult.Failed && FailoverRules.AllowsResend(attempt) && CanRetry(attempt))
-                    result = await ResendAsync(attempt, backend);
+                result = await RunAttemptAsync(attempt, backend);
+                if (result == AttemptResult.Failed && FailoverRules.AllowsResend(attempt, endpoints)
+                    && CanRetry(attempt))
+                {
+                    attempt.Reset();
+                    result = await RunAttemptAsync(attempt, backend);
+                }
             }
             finally
             {
                 attempt.Endpoint.EndRequest();
             }
 
-            RecordResult(attempt, result);
             if (result == AttemptResult.Completed)
             {
+                RecordResult(attempt, result);
                 exchange.RecordCause(attempt.Failure);
                 break;
             }
 
-            failed = [.. failed, attempt.Endpoint];
-            var isFailover = failoversLeft > 0 && FailoverRules.AllowsFailover(attempt)
-                && endpoints.HasAlternativeTo(failed);
+            var isFailover = FailoverRules.AllowsFailover(attempt, endpoints);
             var hasAttemptLeft = isFailover || retriesLeft > 0;
             if (!hasAttemptLeft || !CanRetry(attempt))
             {
+                RecordResult(attempt, result);
                 exchange.Fail(GetFinalFailure(attempt));
                 break;
             }
 
-            exchange.AddRetriedFailure(attempt.Endpoint.Address, attempt.Failure ?? Failure.RetriableStatus);
+            RecordRetry(attempt, result, isFailover);
             if (isFailover)
             {
-                failoversLeft--;
+                attempt.FailoversLeft--;
                 continue;
             }
 
@@ -152,10 +150,10 @@ internal sealed class RetryingForwarder : IDisposable
     }
 
     /// <returns>True if an endpoint was selected for the next attempt. Otherwise a local reply has been set.</returns>
-    private bool TrySelectEndpoint(
-        Attempt attempt, HttpRule rule, IEndpointSelector endpoints, BackendEndpoint[] failed)
+    private bool TrySelectEndpoint(Attempt attempt, HttpRule rule, IEndpointSelector endpoints)
     {
         var exchange = attempt.Exchange;
+        var failed = attempt.FailedEndpoints;
         var preferred = attempt.Login?.Endpoint ?? exchange.SessionEndpoint;
         var usesPreferred = failed.Length == 0 && preferred is { IsUnreachable: false, IsRemoved: false }
             && exchange.EndpointSelector?.Allows(preferred) != false;
@@ -169,28 +167,23 @@ internal sealed class RetryingForwarder : IDisposable
         attempt.Login?.Endpoint = endpoint;
         attempt.Endpoint = endpoint;
         attempt.Reset();
+        attempt.IsLastResort = attempt.FailoversLeft == 0 || endpoints.IsLastResort(endpoint, failed);
         exchange.EndpointAddress = endpoint.Address;
         attempt.Deadline = Math.Min(
             GetDeadline(rule.AttemptTimeout), GetDeadline(rule.Timeout, exchange.StartTimestamp));
         return true;
     }
 
-    private ValueTask<AttemptResult> RunAttemptAsync(Attempt attempt, WeightedBackend backend)
+    private ValueTask<AttemptResult> RunAttemptAsync(Attempt attempt, WeightedBackend backend) =>
+        attempt.Reuse == ReuseMode.Never ? RunOnPrivateConnectionAsync(attempt, backend) : SendAsync(attempt, backend);
+
+    private ValueTask<AttemptResult> SendAsync(Attempt attempt, WeightedBackend backend)
     {
         if (!backend.UsesHttp2)
             return http1.ForwardAsync(attempt);
         return attempt.Upgrade is { } upgrade
             ? UpgradeHttp2EndpointAsync(attempt, upgrade)
             : HttpClientForwarder.ForwardAsync(attempt);
-    }
-
-    /// <summary>Repeats an attempt on a new connection. The HTTP client has already dropped the broken one.</summary>
-    private ValueTask<AttemptResult> ResendAsync(Attempt attempt, WeightedBackend backend)
-    {
-        attempt.Reset();
-        if (attempt.Reuse == ReuseMode.Never)
-            return RunOnPrivateConnectionAsync(attempt, backend);
-        return backend.UsesHttp2 ? RunAttemptAsync(attempt, backend) : http1.ForwardOnNewConnectionAsync(attempt);
     }
 
     /// <summary>
@@ -205,7 +198,7 @@ internal sealed class RetryingForwarder : IDisposable
         connection.Charge(bytes);
         try
         {
-            return await RunAttemptAsync(attempt, backend);
+            return await SendAsync(attempt, backend);
         }
         finally
         {
@@ -223,6 +216,17 @@ internal sealed class RetryingForwarder : IDisposable
         if (upgrade.IsWebSocket && await ExtendedConnectForwarder.TryForwardAsync(attempt, upgrade) is { } result)
             return result;
         return await http1.ForwardAsync(attempt);
+    }
+
+    /// <summary>Records an attempt that another one follows.</summary>
+    private static void RecordRetry(Attempt attempt, AttemptResult result, bool isFailover)
+    {
+        attempt.FailedEndpoints = [.. attempt.FailedEndpoints, attempt.Endpoint];
+        // A working endpoint can close an idle connection just as a request arrives.
+        if (isFailover && attempt is { IsConnectionReused: true, Failure.IsAbort: true })
+            return;
+        RecordResult(attempt, result);
+        attempt.Exchange.AddRetriedFailure(attempt.Endpoint.Address, attempt.Failure ?? Failure.RetriableStatus);
     }
 
     /// <summary>Updates the ejection state. A result that the client can bring about leaves it unchanged.</summary>

@@ -49,6 +49,37 @@ public sealed class FailoverTests
     }
 
     [Theory]
+    [MemberData(nameof(Protocols))]
+    public async Task Request_that_breaks_every_reused_connection_runs_three_times(UpstreamProtocol protocol)
+    {
+        await using var rig = new UpstreamRig(protocol);
+        var isBroken = false;
+        await ServeAsync(rig, 3, int.MaxValue, pod => isBroken ? AbortAfterBodyAsync(pod) : EchoAsync(pod));
+        while (visits.Distinct().Count() < 3)
+            Assert.Equal("200 0", await SendAsync(rig, "GET"));
+        isBroken = true;
+        visits.Clear();
+
+        Assert.Equal("502", await SendAsync(rig, "GET"));
+        Assert.Equal(3, visits.Count);
+        Assert.Distinct(visits);
+    }
+
+    [Fact]
+    public async Task Request_succeeds_without_a_warning_if_all_idle_connections_are_stale()
+    {
+        await using var rig = new UpstreamRig(UpstreamProtocol.Http1);
+        var used = new ConcurrentDictionary<ScriptedConnection, bool>();
+        await ServeAsync(rig, 3, int.MaxValue, pod => used.TryAdd(pod, true) ? EchoAsync(pod) : pod.ResetAsync());
+
+        for (var i = 0; i < 30; i++)
+            Assert.Equal("200 0", await SendAsync(rig, "GET"));
+
+        Assert.True(visits.Count > 30);
+        Assert.Empty(rig.Logs.Warnings);
+    }
+
+    [Theory]
     [InlineData(UpstreamProtocol.Http1, "POST", 0, false)]
     [InlineData(UpstreamProtocol.Http1, "POST", 2, true)]
     [InlineData(UpstreamProtocol.Http1, "PATCH", 300_000, true)]

@@ -22,10 +22,11 @@ public sealed class FailureTests
     [InlineData("DnsError", "503 NoReadyPod Upstream Never")]
     [InlineData("BackendRemoved", "503 NoReadyPod Client Never")]
     [InlineData("RequestLoop", "508 LoopDetected Client Never")]
-    [InlineData("ReadTimeout", "504 TimedOut Upstream IfConfigured")]
-    [InlineData("ConnectionReset", "502 PodFailed Upstream IfConfigured")]
+    [InlineData("ReadTimeout", "504 TimedOut Upstream IfIdempotent")]
+    [InlineData("ConnectionReset", "502 PodFailed Upstream IfIdempotent")]
     [InlineData("EndpointSilent", "502 PodFailed Upstream IfIdempotent")]
-    [InlineData("OutOfSockets", "502 PodFailed Proxy IfConfigured")]
+    [InlineData("InvalidResponse", "502 PodFailed Upstream IfConfigured")]
+    [InlineData("OutOfSockets", "502 PodFailed Proxy Never")]
     public void Cause_determines_the_reply_the_side_and_the_retries(string cause, string expected)
     {
         var failure = new Failure(cause, "");

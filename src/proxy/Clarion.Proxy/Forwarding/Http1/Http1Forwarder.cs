@@ -25,13 +25,15 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
     /// <summary>Makes one attempt, on a pooled connection if one is available.</summary>
     public ValueTask<AttemptResult> ForwardAsync(Attempt attempt)
     {
-        var idle = attempt.ConnectionPool.TryRent(attempt.Endpoint, attempt.Upstream, attempt.Client.Loop, reaper);
+        var idle = attempt.WasAborted
+            ? null
+            : attempt.ConnectionPool.TryRent(attempt.Endpoint, attempt.Upstream, attempt.Client.Loop, reaper);
         attempt.IsConnectionReused = idle is not null;
         return idle is null ? ForwardOnNewConnectionAsync(attempt) : ForwardAsync(attempt, idle);
     }
 
     /// <summary>Makes one attempt on a new connection.</summary>
-    public async ValueTask<AttemptResult> ForwardOnNewConnectionAsync(Attempt attempt)
+    private async ValueTask<AttemptResult> ForwardOnNewConnectionAsync(Attempt attempt)
     {
         // An upgrade can bring HTTP/1.1 to an HTTP/2 endpoint. A failed ALPN negotiation would eject that endpoint.
         SslApplicationProtocol? protocol = attempt.Backend.Reference.UsesHttp2 ? null : SslApplicationProtocol.Http11;
