@@ -67,8 +67,7 @@ internal static class Combinations
     [
         .. Pick(Tcp, combination => combination.Incident)
             .Union(Pick(Tcp, combination => combination.Traffic))
-            .Union(Pick(Tcp, each => (each.Route, each.Client, each.ClientUsesTls, each.Backend)))
-            .Where(combination => combination is not { ReusesConnection: true, Incident.Act: Act.AlwaysResets }),
+            .Union(Pick(Tcp, each => (each.Route, each.Client, each.ClientUsesTls, each.Backend))),
         .. Pick(Udp, combination => combination.Length),
     ];
 

@@ -17,7 +17,7 @@ internal sealed class ComparisonRig : IDisposable
     /// <summary>The number of combinations that compete for the CPU.</summary>
     private const int Concurrency = 12;
 
-    /// <summary>The time after which a combination with short timeouts only waits, so that the next can start.</summary>
+    /// <summary>The time after which a combination with short timeouts lets the next one start.</summary>
     private static readonly TimeSpan BusyTime = TimeSpan.FromSeconds(1);
 
     private readonly Site site = new();
