@@ -21,13 +21,15 @@ public static class SnapshotFormat
     /// <summary>Returns an encoded snapshot message as a proxy with the given format can read it.</summary>
     public static byte[] Convert(byte[] message, int format)
     {
-        if (format >= Current)
+        var unknownNames = OptionalFields.Where(field => field.Format > format).Select(field => field.Name).ToList();
+        // Few snapshots have such a field, and parsing a large one is expensive.
+        if (!unknownNames.Exists(name => message.AsSpan().IndexOf(Encoding.UTF8.GetBytes(name)) >= 0))
             return message;
         var change = JsonNode.Parse(message.AsSpan(SnapshotMessages.HeaderLength))!;
         foreach (var part in change["parts"]!.AsArray())
         {
-            foreach (var field in OptionalFields.Where(field => field.Format > format))
-                part!["policy"]?["upstream"]?.AsObject().Remove(field.Name);
+            foreach (var name in unknownNames)
+                part!["policy"]?["upstream"]?.AsObject().Remove(name);
         }
 
         return SnapshotMessages.AddHeader(Encoding.UTF8.GetBytes(change.ToJsonString()));

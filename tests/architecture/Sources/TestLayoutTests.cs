@@ -8,7 +8,8 @@ public sealed partial class TestLayoutTests
     private static readonly string[] Areas = ["cli", "common", "loadbalancer", "proxy"];
 
     /// <summary>The folders whose tests cover a whole product instead of one of its source folders.</summary>
-    private static readonly string[] WholeProductFolders = ["Applications", "Deploy", "Fuzzing", "Processes"];
+    private static readonly string[] WholeProductFolders =
+        ["Applications", "Comparison", "Deploy", "Fuzzing", "Processes"];
 
     /// <summary>
     /// For <c>tests/proxy/integration/Translation/Policies</c>, the source folder is

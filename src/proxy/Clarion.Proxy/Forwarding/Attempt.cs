@@ -78,7 +78,7 @@ internal sealed class Attempt(Exchange exchange)
     /// <summary>The recording of the request body, or null if the body is sent at most once.</summary>
     public ReplayBuffer? Replay { get; set; }
 
-    /// <summary>Whether the rule's retries or mirrors can need the body after a response has arrived.</summary>
+    /// <summary>Whether a retry, a mirror or an upload can need the recording after a response has arrived.</summary>
     public bool KeepsBody { get; set; }
 
     /// <summary>Upstream status codes that trigger a retry, or null on the last attempt.</summary>

@@ -48,8 +48,13 @@ internal static class FailoverRules
             return false;
         if (failure.Retry == RetryPermission.Always)
             return attempt.IsConnectionReused;
+        if (!AllowsRepetition(attempt))
+            return false;
+        // A rule's retries count every attempt, except one on an idle HTTP/1.1 connection.
+        if (attempt.Exchange.Rule!.Retry is not null)
+            return attempt.IsConnectionReused && !attempt.Backend.Reference.UsesHttp2;
         var isInconclusive = !attempt.WasAborted && (attempt.IsConnectionReused || attempt.IsPinned);
-        return isInconclusive && AllowsRepetition(attempt) && !AllowsFailover(attempt, endpoints);
+        return isInconclusive && !AllowsFailover(attempt, endpoints);
     }
 
     /// <summary>Creates the recording of the request's body, or returns null if no attempt can use one.</summary>

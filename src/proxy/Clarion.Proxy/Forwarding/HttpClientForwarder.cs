@@ -43,6 +43,8 @@ internal static class HttpClientForwarder
             if (attempt.RetriableStatusCodes?.Contains((int)response.StatusCode) == true
                 && (body is null || body.TryReserveReplay()))
                 return AttemptResult.RetriableStatus;
+            // The upload after a refused stream starts asynchronously, and may not have read the recording yet.
+            attempt.KeepsBody |= body is { IsResent: true };
             attempt.AcceptResponse();
             await CopyResponseAsync(attempt.Exchange, response, deadlineToken, timer);
             return AttemptResult.Completed;
@@ -98,6 +100,7 @@ internal static class HttpClientForwarder
         // A reset of only the stream is no sign of a stale connection.
         var isStreamReset = !isUnsent && exception.InnerException is HttpProtocolException;
         attempt.IsConnectionReused = !message.HasOpenedConnection && !isStreamReset;
+        attempt.HasResponseData |= message.HasResponseHeaders;
         return attempt.Fail(failure, body);
     }
 

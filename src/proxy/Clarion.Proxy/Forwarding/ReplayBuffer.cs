@@ -9,7 +9,7 @@ namespace Clarion.Proxy.Forwarding;
 /// The start of a body that the proxy has received completely, or null. With a file, only the last part of the body is
 /// recorded, and <see cref="MaxLength"/> does not apply.
 /// </param>
-internal sealed class ReplayBuffer(Action<long> charge, BufferedBody? file = null)
+internal sealed class ReplayBuffer(Action<long> charge, BufferedBody? file = null) : IDisposable
 {
     public const int MaxLength = 64 * 1024;
 
@@ -50,6 +50,8 @@ internal sealed class ReplayBuffer(Action<long> charge, BufferedBody? file = nul
 
         file?.StopKeeping();
     }
+
+    public void Dispose() => Discard();
 
     /// <summary>Suspends the limit until <see cref="EndReservation"/>. The upload must be stopped meanwhile.</summary>
     /// <returns>False if the recording was already discarded.</returns>

@@ -33,6 +33,9 @@ internal sealed class RequestBody(Exchange exchange, ReplayBuffer? replay) : Htt
     /// <summary>Whether an upload has started, which happens as soon as the headers are sent.</summary>
     public bool HasStarted => upload is not null;
 
+    /// <summary>Whether the HTTP client has started another upload after a refused stream.</summary>
+    public bool IsResent { get; private set; }
+
     /// <summary>Whether the body can be sent again, because it has not been read yet or has been recorded.</summary>
     public bool IsReplayable => Fault is null && (!HasStarted || replay is { IsDiscarded: false });
 
@@ -65,6 +68,7 @@ internal sealed class RequestBody(Exchange exchange, ReplayBuffer? replay) : Htt
     /// </remarks>
     protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context)
     {
+        IsResent = HasStarted;
         var stopSource = new CancellationTokenSource();
         upload = new Upload(UploadAsync(stream, upload, stopSource.Token), stopSource);
         return upload.Completion;

@@ -69,7 +69,8 @@ internal sealed class RetryingForwarder : IDisposable
         var exchange = attempt.Exchange;
         var selectedMirrors = RequestMirrors.Choose(rule, backend);
         attempt.KeepsBody = rule.Retry is not null || selectedMirrors is not null;
-        attempt.Replay = FailoverRules.CreateReplay(exchange, attempt.KeepsBody);
+        using var replay = FailoverRules.CreateReplay(exchange, attempt.KeepsBody);
+        attempt.Replay = replay;
         var retriesLeft = rule.Retry?.Attempts ?? 0;
         while (TrySelectEndpoint(attempt, rule, endpoints))
         {
@@ -121,7 +122,6 @@ internal sealed class RetryingForwarder : IDisposable
 
         if (selectedMirrors is not null)
             mirrors.Send(attempt, selectedMirrors);
-        attempt.Replay?.Discard();
     }
 
     /// <summary>Checks for a loop, and waits for the backend's first addresses and for its hash ring.</summary>

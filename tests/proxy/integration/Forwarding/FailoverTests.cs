@@ -165,6 +165,32 @@ public sealed class FailoverTests
     }
 
     [Fact]
+    public async Task Request_with_an_interim_HTTP2_response_runs_only_once()
+    {
+        await using var rig = new UpstreamRig(UpstreamProtocol.H2c);
+        await ServeAsync(rig, endpointCount: 2, failureCount: 1, async pod =>
+        {
+            await pod.SendHeadersAsync(103, "link: </a>");
+            await pod.ResetAsync();
+        });
+
+        Assert.Equal("502", await SendAsync(rig, "GET"));
+        Assert.Single(visits);
+    }
+
+    [Fact]
+    public async Task Retry_rule_counts_the_attempt_on_a_reused_HTTP2_connection()
+    {
+        await using var rig = new UpstreamRig(UpstreamProtocol.H2c);
+        rig.Rule = rig.Rule with { Retry = new RetryRule([], 1, TimeSpan.Zero) };
+        await ServeAsync(rig, 1, int.MaxValue, pod => visits.Count == 1 ? EchoAsync(pod) : AbortAfterBodyAsync(pod));
+
+        Assert.Equal("200 0", await SendAsync(rig, "GET"));
+        Assert.Equal("502", await SendAsync(rig, "GET"));
+        Assert.Equal(3, visits.Count);
+    }
+
+    [Fact]
     public async Task Retry_rule_alone_limits_the_attempts_after_an_abort()
     {
         await using var rig = new UpstreamRig(UpstreamProtocol.Http1);

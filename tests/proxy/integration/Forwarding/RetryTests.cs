@@ -67,7 +67,7 @@ public sealed class RetryTests : ScriptedBackendTest
     public void Data_that_arrives_after_the_decision_for_a_retry_does_not_prevent_it()
     {
         var part = new ReadOnlySequence<byte>(new byte[ReplayBuffer.MaxLength]);
-        var replay = new ReplayBuffer(_ => { });
+        using var replay = new ReplayBuffer(_ => { });
         replay.Add(part, isLast: false);
 
         Assert.True(replay.TryReserve());

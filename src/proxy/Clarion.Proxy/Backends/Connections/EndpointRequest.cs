@@ -37,6 +37,9 @@ internal sealed class EndpointRequest(HttpMethod method, Upstream upstream, Back
     /// <summary>Whether the HTTP client has opened a connection for this request.</summary>
     public bool HasOpenedConnection { get; set; }
 
+    /// <summary>Whether a response header has arrived, even if the response is interim or incomplete.</summary>
+    public bool HasResponseHeaders => headerCount > 0;
+
     /// <summary>The creation time, in <see cref="TimeProvider"/> timestamp ticks.</summary>
     public long CreatedAt { get; } = endpoint.Time.GetTimestamp();
 

@@ -26,6 +26,12 @@ internal sealed class LibraryStream(UpstreamSocket socket) : AsyncStream
     /// <summary>Whether every read continues in a turn, because its data is a step of a TLS handshake.</summary>
     public bool IsInTlsHandshake { get; set; }
 
+    /// <summary>
+    /// Whether only a read reports the end of the connection. After a failed write, such as a SETTINGS ack, the HTTP/2
+    /// client would drop the responses and the GOAWAY that have already arrived.
+    /// </summary>
+    public bool IgnoresWriteErrors { get; set; }
+
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         var needsTurn = IsInTlsHandshake || immediateReads == MaxImmediateReads;
@@ -56,6 +62,11 @@ internal sealed class LibraryStream(UpstreamSocket socket) : AsyncStream
         try
         {
             await socket.WriteAsync(buffer, cancellationToken);
+        }
+        catch (IOException exception) when (IgnoresWriteErrors && exception.InnerException
+            is SocketException { SocketErrorCode: SocketError.ConnectionReset or SocketError.Shutdown })
+        {
+            // The reader reaches the end of the connection after the remaining data.
         }
         finally
         {

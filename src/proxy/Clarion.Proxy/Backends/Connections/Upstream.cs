@@ -95,6 +95,7 @@ internal sealed class Upstream
             PeerChainLimits.OnRejected.Value = error => failure = new Failure(FailureCause.TlsError, error);
             var encrypted = await EndpointConnector.StartTlsAsync(stream, options, timeoutSource.Token);
             stream.IsInTlsHandshake = false;
+            stream.IgnoresWriteErrors = protocol == SslApplicationProtocol.Http2;
             return (socket, encrypted);
         }
         catch (Exception exception) when (exception is AuthenticationException or CryptographicException or IOException
@@ -157,6 +158,6 @@ internal sealed class Upstream
         socket.SkipTimeWait();
         if (request.IsLastOnConnection)
             socket.ResetOnClose();
-        return stream as SslStream ?? (Stream)new LibraryStream(socket);
+        return stream as SslStream ?? (Stream)new LibraryStream(socket) { IgnoresWriteErrors = isHttp2 };
     }
 }
