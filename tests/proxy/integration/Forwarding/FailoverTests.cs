@@ -165,13 +165,13 @@ public sealed class FailoverTests
     }
 
     [Fact]
-    public async Task Request_with_an_interim_HTTP2_response_runs_only_once()
+    public async Task Request_with_incomplete_HTTP2_response_headers_runs_only_once()
     {
         await using var rig = new UpstreamRig(UpstreamProtocol.H2c);
         await ServeAsync(rig, endpointCount: 2, failureCount: 1, async pod =>
         {
-            await pod.SendHeadersAsync(103, "link: </a>");
-            await pod.ResetAsync();
+            await ((ScriptedHttp2Connection)pod).SendIncompleteHeadersAsync();
+            await pod.CloseAsync();
         });
 
         Assert.Equal("502", await SendAsync(rig, "GET"));

@@ -104,6 +104,10 @@ internal sealed class ScriptedHttp2Connection(Socket socket, Stream stream) : Sc
         await base.ResetAsync();
     }
 
+    /// <summary>Sends a HEADERS frame without the CONTINUATION frame that it announces.</summary>
+    public Task SendIncompleteHeadersAsync() =>
+        SendFrameAsync(Headers, 0, [.. Encode(":status: 200"), .. Encode("x-first: yes")]);
+
     /// <summary>Resets the current stream with REFUSED_STREAM.</summary>
     public Task RefuseStreamAsync() => SendFrameAsync(ResetStream, 0, [0, 0, 0, 7]);
 

@@ -37,7 +37,7 @@ internal sealed class EndpointRequest(HttpMethod method, Upstream upstream, Back
     /// <summary>Whether the HTTP client has opened a connection for this request.</summary>
     public bool HasOpenedConnection { get; set; }
 
-    /// <summary>Whether a response header has arrived, even if the response is interim or incomplete.</summary>
+    /// <summary>Whether a header of the final response has arrived. The HTTP client hides interim ones.</summary>
     public bool HasResponseHeaders => headerCount > 0;
 
     /// <summary>The creation time, in <see cref="TimeProvider"/> timestamp ticks.</summary>

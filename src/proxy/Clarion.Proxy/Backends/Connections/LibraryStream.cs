@@ -45,8 +45,7 @@ internal sealed class LibraryStream(UpstreamSocket socket) : AsyncStream
         if (buffer.IsEmpty)
             return ValueTask.FromResult(0);
         immediateReads++;
-        // The loop has no pending read, and tolerates finding the socket empty.
-        var length = socket.Socket.Receive(buffer.Span, SocketFlags.None, out var error);
+        var length = socket.ReceiveNow(buffer.Span, out var error);
         return error switch
         {
             SocketError.Success => ValueTask.FromResult(length),

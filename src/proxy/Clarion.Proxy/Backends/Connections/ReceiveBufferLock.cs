@@ -41,6 +41,7 @@ internal sealed class ReceiveBufferLock
     private readonly Socket socket;
     private long burstBytes;
     private long receivedAt;
+    private bool isReading;
 
     /// <summary>The socket that the data goes to, or null for an HTTP/2 connection, which has flow control.</summary>
     private Socket? client;
@@ -74,8 +75,10 @@ internal sealed class ReceiveBufferLock
     /// <summary>Records that the proxy has passed on the previous data, and asks for more.</summary>
     public void OnReadStarted()
     {
-        if (burstBytes < MeasuredBurstBytes)
+        // SslStream waits for data with an empty read, so the read after that one must not count the wait as a delay.
+        if (burstBytes < MeasuredBurstBytes || isReading)
             return;
+        isReading = true;
         if (RealTime.Clock.GetElapsedTime(receivedAt) > MaxDelay)
             burstBytes = 0;
         client ??= ClientConnection.Current?.Socket.Socket;
@@ -91,6 +94,7 @@ internal sealed class ReceiveBufferLock
             return true;
         }
 
+        isReading = false;
         burstBytes += length;
         if (burstBytes >= MeasuredBurstBytes)
             receivedAt = RealTime.Clock.GetTimestamp();

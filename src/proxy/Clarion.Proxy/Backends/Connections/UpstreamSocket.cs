@@ -111,12 +111,13 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint, Socket socket, Ev
         return base.ReadAsync(buffer, cancellationToken);
     }
 
-    public override int TryReceive(Span<byte> buffer)
+    public override int TryReceive(Span<byte> buffer) => CountReceived(base.TryReceive(buffer));
+
+    /// <summary>Receives on any thread while no read is pending. The loop tolerates finding the socket empty.</summary>
+    public int ReceiveNow(Span<byte> buffer, out SocketError error)
     {
-        var length = base.TryReceive(buffer);
-        if (length > 0 && bufferLock?.OnReceived(length) == true)
-            bufferLock = null;
-        return length;
+        bufferLock?.OnReadStarted();
+        return CountReceived(Socket.Receive(buffer, SocketFlags.None, out error));
     }
 
     /// <summary>
@@ -162,6 +163,13 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint, Socket socket, Ev
     }
 
     protected override void OnReleased() => SilenceMonitor.Remove(this);
+
+    private int CountReceived(int length)
+    {
+        if (length > 0 && bufferLock?.OnReceived(length) == true)
+            bufferLock = null;
+        return length;
+    }
 
     private void LimitRetransmissionInterval()
     {

@@ -37,8 +37,10 @@ public sealed class ReceiveBufferTests
         }
     }
 
-    [Fact]
-    public async Task Buffer_grows_for_a_reader_that_keeps_up()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Buffer_grows_for_a_reader_that_keeps_up(bool readsLikeSslStream)
     {
         using var listener = StartEndlessDownload(_ => { });
         var pool = new EndpointPool();
@@ -50,8 +52,14 @@ public sealed class ReceiveBufferTests
 
         // Only the kernel's own sizing goes beyond the first step.
         var buffer = new byte[1024 * 1024];
+        await using var library = new LibraryStream(socket);
         while (socket.Socket.ReceiveBufferSize <= 4 * initialBytes)
-            Assert.NotEqual(0, await socket.ReadAsync(buffer, timeout.Token));
+        {
+            if (readsLikeSslStream)
+                Assert.Equal(0, await library.ReadAsync(Memory<byte>.Empty, timeout.Token));
+            Stream stream = readsLikeSslStream ? library : socket;
+            Assert.NotEqual(0, await stream.ReadAsync(buffer, timeout.Token));
+        }
     }
 
     private static LoopbackListener StartEndlessDownload(Action<int> onSent) => new(async socket =>
