@@ -28,7 +28,7 @@ spec:
               $client->blocking(0);
               $open->add($client);
             }
-            syswrite $_, $data or $open->remove($_) for @$writable;
+            syswrite $_, $data or $!{EAGAIN} or $open->remove($_) for @$writable;
           }
 ---
 apiVersion: v1
