@@ -25,9 +25,15 @@ public sealed class ControllerComponent : IDisposable
 {
     /// <summary>
     /// The time allowed for writing pending Events at shutdown. It is short because the earlier shutdown steps need
-    /// most of the pod's default 30s termination grace period.
+    /// most of the pod's 10s termination grace period.
     /// </summary>
     private static readonly TimeSpan EventDrainTimeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>
+    /// The time allowed for the leader's writes in flight at shutdown. It leaves half of the termination grace period
+    /// for releasing the Lease.
+    /// </summary>
+    private static readonly TimeSpan WriteDrainTimeout = TimeSpan.FromSeconds(5);
 
     private readonly TimeProvider time;
     private readonly ILogger logger;
@@ -36,6 +42,7 @@ public sealed class ControllerComponent : IDisposable
     private readonly ControllerOptions options;
     private readonly LeaderElector elector;
     private readonly EventRecorder events;
+    private readonly CancellationTokenSource abortWrites;
     private readonly LeaderClient leaderClient;
     private readonly HostedLoop[] backgroundLoops;
     private readonly HostedLoop leaderLoop;
@@ -64,7 +71,8 @@ public sealed class ControllerComponent : IDisposable
         elector = new LeaderElector(client, election, time, kubernetesLogger);
         events = new EventRecorder(
             client, new Api.Core.EventSource() { Component = "metallb-controller" }, time, kubernetesLogger);
-        leaderClient = new LeaderClient(client, elector);
+        abortWrites = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
+        leaderClient = new LeaderClient(client, elector, abortWrites.Token);
         defaultPool = new DefaultPoolReconciler(informers, client, options, () => elector.IsLeader, time, logger);
         // Only the leader reports the configuration, because the result applies to the whole cluster.
         var stateWriter = new ConfigurationStateWriter(
@@ -135,6 +143,8 @@ public sealed class ControllerComponent : IDisposable
     /// </summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        await using var onShutdown = cancellationToken.Register(() => abortWrites.CancelAfter(WriteDrainTimeout));
+
         // The background loops have a separate token, so that they keep running until the Lease is released and the
         // pending Events are written.
         using var backgroundCancellation = new CancellationTokenSource();
@@ -149,6 +159,7 @@ public sealed class ControllerComponent : IDisposable
     {
         Meter.Dispose();
         configurations.Dispose();
+        abortWrites.Dispose();
     }
 
     private static string DescribeUnsynced(IInformer informer) => informer.ErrorMessage is { } error

@@ -100,6 +100,13 @@ internal sealed class GatewayWriter(
         var failures = 0;
         while (true)
         {
+            // The loop wakes at every tick, so a slow write needs no signal.
+            if (await scheduler.CollectSlowWritesAsync() is { } slowResult)
+            {
+                onPassEnded?.Invoke(writeErrors);
+                retryAt = Instant.Earliest(retryAt, ScheduleNextPass(slowResult));
+            }
+
             var hasChanged = changes.ConsumeChanges();
             var health = proxies.Health;
             hasChanged |= !ReferenceEquals(health, lastHealth);
@@ -110,18 +117,21 @@ internal sealed class GatewayWriter(
                 var pass = scheduler.RunPassAsync(getWrites(current), cancellationToken);
                 var result = await signal.WaitWithHeartbeatAsync(pass, cancellationToken);
                 onPassEnded?.Invoke(writeErrors);
-                failures = result == WritePassResult.NeedsRetry ? failures + 1 : 0;
-                retryAt = result switch
-                {
-                    WritePassResult.Complete => null,
-                    WritePassResult.Interrupted => Instant.Now(time),
-                    _ => Instant.Now(time) + Backoff.GetDelay(failures - 1),
-                };
+                retryAt = ScheduleNextPass(result);
                 lastWrittenResult = current;
             }
 
             await signal.WaitAsync(retryAt, cancellationToken);
             await Task.Delay(DebounceInterval, time, cancellationToken);
+        }
+
+        Instant? ScheduleNextPass(WritePassResult result)
+        {
+            if (result == WritePassResult.NeedsRetry)
+                return Instant.Now(time) + Backoff.GetDelay(failures++);
+            if (result != WritePassResult.Pending)
+                failures = 0;
+            return result == WritePassResult.Interrupted ? Instant.Now(time) : null;
         }
     }
 

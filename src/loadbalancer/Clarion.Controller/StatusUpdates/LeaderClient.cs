@@ -8,7 +8,8 @@ namespace Clarion.Controller.StatusUpdates;
 /// Starts a write only while this process is the leader. A resourceVersion precondition cannot stop two
 /// leaders from assigning the same address to different Services, so every write checks the Lease.
 /// </summary>
-internal sealed class LeaderClient(KubernetesClient client, LeaderElector elector)
+/// <param name="abortToken">Cancels the writes in flight when the process can no longer wait for them.</param>
+internal sealed class LeaderClient(KubernetesClient client, LeaderElector elector, CancellationToken abortToken)
 {
     private long failureCount;
 
@@ -28,8 +29,8 @@ internal sealed class LeaderClient(KubernetesClient client, LeaderElector electo
         cancellationToken.ThrowIfCancellationRequested();
         if (!elector.IsLeader)
             return null;
-        // Do not cancel a request that was sent: the API server could still apply it after the Lease is released.
-        var result = await client.PatchAsync(kind, key, patch, CancellationToken.None);
+        // The caller cannot cancel a sent request: the API server could still apply it after the Lease is released.
+        var result = await client.PatchAsync(kind, key, patch, abortToken);
         if (result.Error is { Reason: not (ApiErrorReason.Conflict or ApiErrorReason.NotFound) })
             Interlocked.Increment(ref failureCount);
         return result;

@@ -36,7 +36,7 @@ internal sealed class SpeakerReportWriter(
     /// <summary>How long the watch may lag behind a write before the stored report counts as modified.</summary>
     private static readonly TimeSpan WatchGracePeriod = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long a change may remain unwritten before the stored report counts as stale.</summary>
+    /// <summary>How long after a change the stored report counts as stale, if a write has failed.</summary>
     private static readonly TimeSpan StaleAfter = TimeSpan.FromSeconds(10);
 
     private static readonly Backoff RetryBackoff = new(TimeSpan.FromMilliseconds(500), TimeSpan.FromSeconds(30));
@@ -87,7 +87,10 @@ internal sealed class SpeakerReportWriter(
                 if (isDue)
                 {
                     unwrittenSince ??= now;
-                    await WaitForWriteAsync(WriteAsync(report, stored, cancellationToken));
+                    var write = WriteAsync(report, stored, cancellationToken);
+                    // A slow first attempt is no fault. The peers report the staleness, so each slow write would
+                    // otherwise make them write too, without end.
+                    await (failureCount == 0 ? write : WaitForRetryAsync(write));
                 }
 
                 if (!isDue || failureCount == 0)
@@ -100,8 +103,8 @@ internal sealed class SpeakerReportWriter(
         }
     }
 
-    /// <summary>Waits for a write, and reports in the meantime if the stored report becomes stale.</summary>
-    private async Task WaitForWriteAsync(Task write)
+    /// <summary>Waits for a retry, and reports in the meantime if the stored report becomes stale.</summary>
+    private async Task WaitForRetryAsync(Task write)
     {
         var untilStale = unwrittenSince!.Value + StaleAfter - Instant.Now(time);
         if (untilStale > TimeSpan.Zero)

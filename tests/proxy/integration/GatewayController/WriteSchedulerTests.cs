@@ -15,6 +15,7 @@ public sealed class WriteSchedulerTests
     private readonly Lock gate = new();
     private readonly ConcurrentQueue<string> sent = [];
     private readonly ConcurrentDictionary<(string Kind, ObjectKey Key), ApiError> errors = [];
+    private readonly TaskCompletionSource<bool> slowResult = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly WriteScheduler scheduler;
     private bool doWritesFail;
 
@@ -67,6 +68,60 @@ public sealed class WriteSchedulerTests
         Assert.Equal(new ObjectKey("a", "failing"), Assert.Single(errors.Keys).Key);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(100)]
+    public async Task Slow_writes_are_sent_once_and_do_not_delay_another_namespace(int count)
+    {
+        var slow = CreateWrites(count, i => new ObjectKey("slow", $"{i}"));
+        while (await RunSlowPassAsync(slow) == WritePassResult.Interrupted)
+            Assert.InRange(sent.Count, 0, WriteScheduler.MaxSlowWrites);
+
+        var result = await RunPassAsync([.. slow, .. CreateWrites(1, _ => new ObjectKey("victim", "a"))]);
+
+        Assert.Equal(WritePassResult.Pending, result);
+        Assert.Equal("victim/a", sent.Last());
+        Assert.Equal(Math.Min(count, WriteScheduler.MaxSlowWrites) + 1, sent.Count);
+        Assert.Distinct(sent);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Object_is_written_again_after_its_slow_write_with_a_backoff_only_after_a_failure(bool succeeds)
+    {
+        var writes = CreateWrites(1, _ => new ObjectKey("slow", "a"));
+        Assert.Equal(WritePassResult.Pending, await RunSlowPassAsync(writes));
+        Assert.Null(await scheduler.CollectSlowWritesAsync());
+
+        slowResult.SetResult(succeeds);
+
+        var expected = succeeds ? WritePassResult.Interrupted : WritePassResult.NeedsRetry;
+        Assert.Equal(expected, await scheduler.CollectSlowWritesAsync());
+        await RunPassAsync(writes);
+        Assert.Equal(2, sent.Count);
+    }
+
+    [Fact]
+    public async Task Slow_writes_in_many_namespaces_are_limited()
+    {
+        const int Limit = WriteScheduler.MaxSlowWrites + WriteScheduler.MaxConcurrentWrites;
+        var pass = RunPassAsync(CreateWrites(100, i => new ObjectKey($"slow{i}", "a")));
+        while (sent.Count < Limit)
+        {
+            await time.WaitForTimerAsync(_ => true, TestContext.Current.CancellationToken);
+            time.Advance(WriteScheduler.MaxPassDuration);
+        }
+
+        time.Advance(WriteScheduler.MaxPassDuration);
+
+        Assert.Equal(Limit, sent.Count);
+        Assert.False(pass.IsCompleted);
+        slowResult.SetResult(true);
+        await pass;
+        Assert.Equal(100, sent.Count);
+    }
+
     private static List<ApiWrite> CreateWrites(int count, Func<int, ObjectKey> getKey) =>
     [
         .. Enumerable.Range(0, count)
@@ -76,9 +131,18 @@ public sealed class WriteSchedulerTests
     private Task<WritePassResult> RunPassAsync(List<ApiWrite> writes) =>
         scheduler.RunPassAsync(writes, TestContext.Current.CancellationToken);
 
+    private async Task<WritePassResult> RunSlowPassAsync(List<ApiWrite> writes)
+    {
+        var pass = RunPassAsync(writes);
+        await time.AdvanceUntilAsync(pass, WriteScheduler.MaxPassDuration, TestContext.Current.CancellationToken);
+        return await pass;
+    }
+
     private Task<bool> SendAsync(ApiWrite write, CancellationToken cancellationToken)
     {
         sent.Enqueue(write.Key.ToString());
+        if (write.Key.Namespace.StartsWith("slow", StringComparison.Ordinal))
+            return slowResult.Task;
         lock (gate)
             time.Advance(WriteScheduler.MaxPassDuration / WritesPerPass);
         return Task.FromResult(!doWritesFail);

@@ -50,7 +50,7 @@ public sealed class ServiceWriterTests
         var elector = new LeaderElector(
             client, new LeaderElectionOptions(new Api.Meta.ObjectKey("t", "lease"), "us"), time, logs);
         var writer = new ServiceWriter(
-            new LeaderClient(client, elector),
+            new LeaderClient(client, elector, Cancellation),
             new(new(client, new EventSource() { Component = "test" }, time, logs), logs), time,
             () => writeCompleted.Release(), logs);
         var becameLeader = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

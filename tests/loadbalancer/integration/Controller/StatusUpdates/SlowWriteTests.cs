@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Clarion.Tests.Integration.Kubernetes;
 
 namespace Clarion.Tests.Integration.Controller.StatusUpdates;
@@ -75,6 +76,37 @@ public sealed class SlowWriteTests(EmbeddedApiServerFixture api)
         {
             if (IsForLateService(request))
                 await isApplied.Task.WaitAsync(cancellationToken);
+            return await forward();
+        }
+    }
+
+    [Fact]
+    public async Task Terminated_controller_cancels_a_slow_write_and_releases_its_Lease()
+    {
+        var isSent = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var harness = await ControllerHarness.CreateAsync(api);
+        await harness.CreatePoolAsync("first", "10.89.0.200/32");
+        await harness.CreateServiceAsync("late");
+        var client = InterceptingHandler.CreateClient(await api.GetServerAsync(), HoldAssignmentAsync);
+        var controller = harness.StartController(client, "old", null);
+        await isSent.Task.WaitAsync(Cancellation);
+
+        // Without the cancellation, the controller would stop only after the write's timeout of 30 s.
+        await controller.DisposeAsync().AsTask().WaitAsync(TimeSpan.FromSeconds(25), TimeProvider.System, Cancellation);
+
+        var path = $"/apis/coordination.k8s.io/v1/namespaces/{harness.Namespace}/leases/clarion-controller";
+        var lease = JsonNode.Parse(await harness.SendAsync(HttpMethod.Get, path, null))!;
+        Assert.Empty((string?)lease["spec"]!["holderIdentity"] ?? "");
+
+        async Task<HttpResponseMessage> HoldAssignmentAsync(
+            HttpRequestMessage request, Func<Task<HttpResponseMessage>> forward, CancellationToken cancellationToken)
+        {
+            if (IsForLateService(request))
+            {
+                isSent.TrySetResult();
+                await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, cancellationToken);
+            }
+
             return await forward();
         }
     }
