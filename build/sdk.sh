@@ -2,10 +2,12 @@
 # Defines ensure_dotnet_sdk for the scripts that need the .NET SDK. Source this file; do not run it.
 
 # The version to install. The lock files name packages that come with this version of the SDK.
-dotnet_sdk_version=10.0.401
-# The SHA-256 checksums of Microsoft's archives of that version.
-dotnet_sdk_x64_checksum=137268c8ad939c064ff1ee2a6fdf0899d8725377114ea012fbd1ad5fa2550418
-dotnet_sdk_arm64_checksum=91d3d67f2ed065909bd2e1ba50a37192aff6df15178304939d5b55634d72da6a
+dotnet_sdk_version=11.0.100
+# The SHA-512 checksums of Microsoft's archives of that version, from its releases.json.
+dotnet_sdk_x64_checksum=1bec9cca2ec689b1e80245b84f2b53c9441d1aa6daccf2ceb27490768bffa959
+dotnet_sdk_x64_checksum+=54fa585bd275def31069d874d543d9ba9e6591fe9ade2dbd9f34ec5c0fd0050c
+dotnet_sdk_arm64_checksum=cfa248bb1377606e868602fb5b4d66fa16b7546156593937d1982f7f2142e6de
+dotnet_sdk_arm64_checksum+=d76d71c4a26efdab99f87c46ab40c3c672ab1b57ef7fa25449efe5b140a55af4
 dotnet_install_folder=$(dirname -- "$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")")")/.dotnet
 
 # Finds a suitable SDK or installs one into .dotnet, and exports PATH and DOTNET_ROOT so that both `dotnet` and the
@@ -31,13 +33,11 @@ ensure_dotnet_sdk() {
 find_dotnet_sdk() {
     local major=${dotnet_sdk_version%%.*} candidate
     local candidates=("$(command -v dotnet)" "${DOTNET_ROOT:-}/dotnet" "${HOME:-}/.dotnet/dotnet")
-    if [ -e "$dotnet_install_folder/installed" ]; then
-        candidates+=("$dotnet_install_folder/dotnet" "$dotnet_install_folder/lib/dotnet/dotnet")
-    fi
+    [ ! -e "$dotnet_install_folder/installed" ] || candidates+=("$dotnet_install_folder/dotnet")
     for candidate in "${candidates[@]}"; do
         [ -f "$candidate" ] || continue
         "$candidate" --list-runtimes 2>/dev/null | grep "^Microsoft.AspNetCore.App $major\." >/dev/null || continue
-        # A line reads "10.0.401 [/usr/share/dotnet/sdk]". The candidate itself may be a wrapper script elsewhere.
+        # A line reads "11.0.100 [/usr/share/dotnet/sdk]". The candidate itself may be a wrapper script elsewhere.
         "$candidate" --list-sdks | sed -n "s|^$major\.[0-9.]* \[\(.*\)/sdk\]$|\1|p" | tail -n 1 | grep . && return
     done
     return 1
@@ -50,18 +50,9 @@ install_dotnet_sdk() (
     find_dotnet_sdk >/dev/null && return
 
     rm -rf "$dotnet_install_folder"
-    local notice="clarion: no .NET ${dotnet_sdk_version%%.*} SDK found. Installing version $dotnet_sdk_version"
-    local conda
-    if conda=$(type -P micromamba || type -P mamba || type -P conda); then
-        echo "$notice from conda-forge into $dotnet_install_folder"
-        local options=(--yes --quiet --prefix "$dotnet_install_folder" --override-channels --channel conda-forge)
-        "$conda" create "${options[@]}" "dotnet-sdk=$dotnet_sdk_version" || return
-        # conda-forge's ASP.NET Core lags behind its SDK and would downgrade it. It also runs on the newer runtime.
-        "$conda" install "${options[@]}" --no-deps "dotnet-aspnetcore=${dotnet_sdk_version%.*}" || return
-    else
-        echo "$notice from Microsoft into $dotnet_install_folder"
-        download_dotnet_sdk || return
-    fi
+    echo "clarion: no .NET ${dotnet_sdk_version%%.*} SDK found. Installing version $dotnet_sdk_version" \
+        "from Microsoft into $dotnet_install_folder"
+    download_dotnet_sdk || return
     # An interrupted installation lacks this file and is repeated.
     touch "$dotnet_install_folder/installed"
 )
@@ -84,7 +75,7 @@ download_dotnet_sdk() {
         echo "clarion: the download needs curl or wget."
         return 1
     fi
-    if ! sha256sum --check --status <<<"$checksum  $archive"; then
+    if ! sha512sum --check --status <<<"$checksum  $archive"; then
         echo "clarion: $url does not have the checksum $checksum."
         return 1
     fi

@@ -33,10 +33,14 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           # The lock files require this exact version. Keep it equal to the one in build/sdk.sh.
-          dotnet-version: 10.0.401
+          dotnet-version: 11.0.100
         env:
           # A separate folder prevents a newer, preinstalled SDK from being selected.
           DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet
+      - uses: actions/setup-node@v6
+        if: matrix.level != 'basic'
+        with:
+          node-version: 26
       - name: Fetch Debian's kernels for the tests in QEMU
         if: matrix.level == 'all'
         # The first boot fills the cache. Debian's QEMU is deleted, so that the suite later unpacks Ubuntu's.

@@ -29,7 +29,7 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           # The lock files require this exact version. Keep it equal to the one in build/sdk.sh.
-          dotnet-version: 10.0.401
+          dotnet-version: 11.0.100
         env:
           # A separate folder prevents a newer, preinstalled SDK from being selected.
           DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet

@@ -47,7 +47,8 @@ internal sealed class ServiceChurn(ApiSession api, int seed)
         foreach (var (address, count) in addresses.CountBy(address => address))
         {
             if (count > 1 && DuplicateAddresses.Add(address))
-                await Console.Error.WriteLineAsync($"VIOLATION: {count} Services have the IP {address}");
+                await Console.Error.WriteLineAsync(
+                    $"VIOLATION: {count} Services have the IP {address}", CancellationToken.None);
         }
     }
 }

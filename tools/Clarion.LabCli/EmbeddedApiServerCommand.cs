@@ -63,13 +63,13 @@ internal sealed class EmbeddedApiServerCommand : DocumentedCommand
         try
         {
             await using var server = await EmbeddedApiServerHost.StartAsync(options, cancellationToken);
-            await Console.Out.WriteLineAsync($"export KUBECONFIG={server.AdminKubeconfigPath}");
+            await Console.Out.WriteLineAsync($"export KUBECONFIG={server.AdminKubeconfigPath}", CancellationToken.None);
             await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, cancellationToken);
             return ExitCode.Success;
         }
         catch (EmbeddedApiServerStartException exception)
         {
-            await Console.Error.WriteLineAsync($"clarion api-server: {exception.Message}");
+            await Console.Error.WriteLineAsync($"clarion api-server: {exception.Message}", CancellationToken.None);
             return ExitCode.ProblemFound;
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)

@@ -58,7 +58,7 @@ internal sealed class LabControlCommands(Invocation invocation, Setting<string> 
         }
         if (!reply.IsSuccess)
             return invocation.Fail(reply.Text, ExitCode.ProblemFound);
-        await invocation.Terminal.Output.WriteLineAsync(reply.Text);
+        await invocation.Terminal.Output.WriteLineAsync(reply.Text, CancellationToken.None);
         return ExitCode.Success;
     }
 

@@ -65,7 +65,7 @@ public sealed class ReferenceTests
 
     private static AssemblyUsage ReadViolatingAssembly()
     {
-        // The output folder, such as bin/Debug/net10.0, depends on the configuration.
+        // The output folder, such as bin/Debug/net11.0, depends on the configuration.
         var project = Repository.GetPath("tests/architecture");
         var output = Path.GetRelativePath(project, AppContext.BaseDirectory);
         return AssemblyUsage.Read(Path.Combine(project, "violations", output, "Clarion.Violations.dll"));

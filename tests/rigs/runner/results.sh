@@ -46,7 +46,8 @@ show_progress() {
 # run_tests NAME COMMAND...: runs an xUnit executable and records its results.
 run_tests() {
     local name=$1 started=$SECONDS status=0 passed failed skipped output
-    local report=$results/$name.json options=(-ctrf "$results/$name.json" -reporter verbose -noLogo -noColor)
+    local report=$results/$name.json
+    local options=(-result-ctrf "$report" -reporter verbose -noLogo -noColor)
     [ -z "$filter" ] || options+=(-method "*$filter*")
     options+=("${version_filters[@]}")
     log "$name"

@@ -1,7 +1,9 @@
 using PuppeteerSharp;
+using Xunit.Sdk;
+using Xunit.v3;
 
 [assembly: AssemblyFixture(typeof(Clarion.Tests.Browser.Chromium))]
-[assembly: CollectionBehavior(DisableTestParallelization = true)]
+[assembly: Parallelization(Mode = ParallelMode.None)]
 
 namespace Clarion.Tests.Browser;
 

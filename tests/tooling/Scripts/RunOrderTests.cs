@@ -18,9 +18,9 @@ public sealed class RunOrderTests
             install_prerequisites() { :; }; find_obstacle() { :; }; find_missing_prerequisite() { :; }'
         fake $runner/lint '[ "lint $1" != "$FAILING" ]'
         for suite in unit integration; do
-            fake tests/$suite/bin/Debug/net10.0/$suite 'all="$*" && call="${0##*/} ${all% -ctrf *}"
+            fake tests/$suite/bin/Debug/net11.0/$suite 'all="$*" && call="${0##*/} ${all% -result-ctrf *}"
                 echo "call: $call" && [ "$call" != "$FAILING" ] || exit
-                report=${all#* -ctrf } && echo "\"summary\":{\"passed\":10}" >"${report%% *}"'
+                report=${all#* -result-ctrf } && echo "\"summary\":{\"passed\":10}" >"${report%% *}"'
             touch tests/$suite/$suite.csproj
         done
         printf '%s\n' 'basics tests/unit basic' 'scripts tests full' 'proxy tests/integration split' >$runner/suites

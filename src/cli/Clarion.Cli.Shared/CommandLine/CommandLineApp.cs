@@ -25,7 +25,7 @@ internal static class CommandLineApp
         foreach (var error in errors)
             invocation.Fail(error, ExitCode.UsageError);
         var path = CommandText.GetPath(parsed.CommandResult.Command, invocation.ProgramName);
-        await invocation.Terminal.Error.WriteLineAsync($"Run \"{path} --help\" for usage.");
+        await invocation.Terminal.Error.WriteLineAsync($"Run \"{path} --help\" for usage.", CancellationToken.None);
         return ExitCode.UsageError;
     }
 
@@ -63,7 +63,8 @@ internal static class CommandLineApp
         catch (Exception exception)
         {
             await invocation.Terminal.Error.WriteLineAsync(
-                $"{Invocation.ExecutableName}: Internal error. Report this bug with these details: {exception}");
+                $"{Invocation.ExecutableName}: Internal error. Report this bug with these details: {exception}",
+                CancellationToken.None);
             return ExitCode.ProblemFound;
         }
     }

@@ -21,7 +21,7 @@ internal static class StrictJson
     };
 
     /// <summary>Returns a contract that throws <see cref="JsonException"/> for unknown input.</summary>
-    public static JsonTypeInfo<T> GetContract<T>() => (JsonTypeInfo<T>)Options.GetTypeInfo(typeof(T));
+    public static JsonTypeInfo<T> GetContract<T>() => Options.GetTypeInfo<T>();
 
     private static void AddChecks(JsonTypeInfo type)
     {

@@ -159,8 +159,14 @@ public sealed class FailoverTests
         async Task ExpireAsync(Task closed)
         {
             var pause = TimeSpan.FromMilliseconds(200);
-            while (await Task.WhenAny(closed, Task.Delay(pause, TimeProvider.System)) != closed)
+            while (true)
+            {
+                await closed.WaitAsync(pause).ConfigureAwait(
+                    ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+                if (closed.IsCompleted)
+                    return;
                 time.Advance(TimeSpan.FromSeconds(4));
+            }
         }
     }
 

@@ -105,13 +105,15 @@ public sealed class HostileClientTests : ProxyTest
         Assert.StartsWith($"HTTP/1.1 {status}", response, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task Content_Length_is_normalized_before_forwarding()
+    [Theory]
+    [InlineData("004", "\nContent-Length: 4\n")]
+    [InlineData("+4", "HTTP/1.1 400 ")]
+    public async Task Content_Length_is_normalized_or_rejected(string length, string expected)
     {
         await ServeAsync(CreateRule());
         var response = await SendRawAsync(
-            "POST / HTTP/1.1\r\nHost: a.example\r\nConnection: close\r\nContent-Length: +4\r\n\r\nbody");
-        Assert.Contains("\nContent-Length: 4\n", response, StringComparison.Ordinal);
+            $"POST / HTTP/1.1\r\nHost: a.example\r\nConnection: close\r\nContent-Length: {length}\r\n\r\nbody");
+        Assert.Contains(expected, response, StringComparison.Ordinal);
     }
 
     [Theory]

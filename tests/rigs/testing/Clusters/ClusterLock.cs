@@ -21,7 +21,8 @@ internal static class ClusterLock
             catch (IOException) when (!cancellation.IsCancellationRequested)
             {
                 if (!hasLogged)
-                    await Console.Error.WriteLineAsync($"cluster: waiting for another test run to release {Path}");
+                    await Console.Error.WriteLineAsync(
+                        $"cluster: waiting for another test run to release {Path}", cancellation);
                 await Task.Delay(RetryInterval, TimeProvider.System, cancellation);
             }
         }

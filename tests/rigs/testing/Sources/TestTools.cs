@@ -41,8 +41,9 @@ public static class TestTools
         Requested?.Invoke(name);
         var folders = $"{InheritedSearchPath}:/usr/sbin:/sbin".Split(':');
         return folders.Select(folder => Path.Combine(folder, name)).FirstOrDefault(File.Exists)
-            ?? throw new MissingPrerequisiteException(
-                $"{name} is missing. On Debian or Ubuntu, install it with sudo tests/rigs/runner/packages.");
+            ?? throw new MissingPrerequisiteException(name == "node"
+                ? "node is missing. Install Node.js 26, and put it on the PATH."
+                : $"{name} is missing. On Debian or Ubuntu, install it with sudo tests/rigs/runner/packages.");
     }
 
     /// <summary>Declares the programs of the distribution that a script runs by name.</summary>

@@ -20,6 +20,6 @@ public sealed class ComparisonScenarioTests(ClusterFixture fixture) : ClusterTes
 
         var output = await (command with { TimeLimit = TimeSpan.FromMinutes(15) }).RunOrThrowAsync(Cancellation);
 
-        await Console.Error.WriteLineAsync(output);
+        await Console.Error.WriteLineAsync(output, TestContext.Current.CancellationToken);
     }
 }

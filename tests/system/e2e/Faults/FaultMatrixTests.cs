@@ -74,7 +74,7 @@ public sealed class FaultMatrixTests(ClusterFixture fixture) : ClusterTest(fixtu
             .Where(faults => Regex.IsMatch(GetName(faults), pattern))
             .ToLookup(faults => faults.All(fault => fault.Scope == FaultScope.Service));
         Assert.NotEmpty(trials);
-        await Console.Error.WriteLineAsync($"  CLARION_FAULT_SEED={seed}");
+        await Console.Error.WriteLineAsync($"  CLARION_FAULT_SEED={seed}", TestContext.Current.CancellationToken);
 
         var options = new ParallelOptions
         {
@@ -92,7 +92,7 @@ public sealed class FaultMatrixTests(ClusterFixture fixture) : ClusterTest(fixtu
 
         await EnsureWorkingClusterAsync();
         var summary = $"{failedTrials.Count} of {trialCount} faults and pairs failed with CLARION_FAULT_SEED={seed}.";
-        await Console.Error.WriteLineAsync($"  {summary}");
+        await Console.Error.WriteLineAsync($"  {summary}", TestContext.Current.CancellationToken);
         Assert.True(failedTrials.IsEmpty, $"{summary}\n{string.Join('\n', failedTrials)}");
     }
 

@@ -1,9 +1,13 @@
 using Clarion.Testing.Clusters;
 using Clarion.Tests.E2E.Setup;
+using Xunit.Sdk;
+using Xunit.v3;
 
 [assembly: AssemblyFixture(typeof(ClusterFixture))]
-[assembly: CollectionBehavior(DisableTestParallelization = true)]
+[assembly: Parallelization(Mode = ParallelMode.None)]
 [assembly: TestCollectionOrderer(typeof(TestOrderer))]
+[assembly: TestClassOrderer(typeof(TestOrderer))]
+[assembly: TestMethodOrderer(typeof(TestOrderer))]
 [assembly: TestCaseOrderer(typeof(TestOrderer))]
 
 namespace Clarion.Tests.E2E.Setup;

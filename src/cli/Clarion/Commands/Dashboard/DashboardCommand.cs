@@ -66,8 +66,10 @@ internal sealed class DashboardCommand : DocumentedCommand
             await using var server = await SimpleHttpServer.StartAsync(
                 options => options.Listen(IPAddress.Loopback, requestedPort, endpoint => listenOptions = endpoint),
                 handler.HandleAsync, cancellationToken);
-            await invocation.Terminal.Error.WriteLineAsync("Open this URL in your browser. Press Ctrl-C to stop.");
-            await invocation.Terminal.Output.WriteLineAsync($"http://{listenOptions!.IPEndPoint}{handler.RootPath}");
+            await invocation.Terminal.Error.WriteLineAsync(
+                "Open this URL in your browser. Press Ctrl-C to stop.", CancellationToken.None);
+            await invocation.Terminal.Output.WriteLineAsync(
+                $"http://{listenOptions!.IPEndPoint}{handler.RootPath}", CancellationToken.None);
             await overview.RunAsync(cancellationToken);
             return ExitCode.Success;
         }

@@ -20,7 +20,7 @@ internal sealed class DnsBackends(TimeProvider time, ILogger logger) : IDisposab
     private volatile HashSet<IpAddress> gatewayAddresses = [];
 
     /// <summary>The resolver. If it is null, the first name that is resolved creates it.</summary>
-    public DnsResolver? Resolver { get; set; }
+    public AddressResolver? Resolver { get; set; }
 
     public void Dispose()
     {
@@ -83,7 +83,7 @@ internal sealed class DnsBackends(TimeProvider time, ILogger logger) : IDisposab
     {
         try
         {
-            Resolver ??= new DnsResolver(DnsSettings.ReadFromSystem(), time);
+            Resolver ??= new AddressResolver(DnsSettings.ReadFromSystem(), time);
         }
         catch (Exception exception)
             when (exception is IOException or UnauthorizedAccessException or NetworkInformationException

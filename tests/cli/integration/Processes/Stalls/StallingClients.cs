@@ -103,7 +103,8 @@ internal sealed class StallingClients(StallState state, StallRoutes routes, bool
             var payload = stream.WriteAsync(payloads[GetAttacker(index) % payloads.Length]).AsTask();
             if (index % 2 == 0)
                 _ = TrickleAsync(stream, payload);
-            await Task.WhenAny(payload, Task.Delay(StalledSockets.TrickleInterval, TimeProvider.System));
+            await payload.WaitAsync(StalledSockets.TrickleInterval)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         catch (Exception exception) when (exception is IOException or AuthenticationException
             or SocketException { SocketErrorCode: SocketError.ConnectionReset or SocketError.ConnectionRefused })

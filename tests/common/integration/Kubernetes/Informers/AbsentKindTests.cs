@@ -15,9 +15,6 @@ public sealed class AbsentKindTests : IAsyncDisposable
 {
     private const int WatchFailedEventId = 1010;
 
-    /// <summary>The timer resolution. Delays are truncated to whole milliseconds.</summary>
-    private static readonly TimeSpan Resolution = TimeSpan.FromMilliseconds(1);
-
     private readonly ManualTime time = new();
     private readonly ScriptedServer server = new();
     private readonly CapturingLogger log = new();
@@ -92,9 +89,9 @@ public sealed class AbsentKindTests : IAsyncDisposable
         await server.WaitForRequestAsync(Cancellation);
         expectedJitter.Next();
         var backoff = TimeSpan.FromSeconds(maxSeconds) * (1 - (expectedJitter.Next() / 2));
-        // The backoff may have started while the clock was still advancing, so it can be off by up to twice the
-        // resolution.
-        await time.WaitForTimerAsync(span => (span - backoff).Duration() < 3 * Resolution, Cancellation);
-        return backoff + Resolution;
+        // The clock must stop exactly at the timer, because the next backoff can start before Advance returns.
+        var wholeMilliseconds = TimeSpan.FromMilliseconds((long)backoff.TotalMilliseconds);
+        await time.WaitForTimerAsync(span => span == wholeMilliseconds, Cancellation);
+        return wholeMilliseconds;
     }
 }

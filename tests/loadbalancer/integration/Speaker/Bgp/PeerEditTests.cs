@@ -90,7 +90,7 @@ public sealed class PeerEditTests(EmbeddedApiServerFixture api) : IAsyncLifetime
         await WaitForReportAsync(report => HasProblem(report, BgpProblemKind.BfdNotUp));
 
         await EditAsync("""{"bfdProfile": null}""");
-        await WaitForReportAsync(report => report.State == BgpSessionReport.Established && !report.Problems.Any());
+        await WaitForReportAsync(report => report.State == BgpSessionReport.Established && report.Problems is []);
         second.Close();
         using var third = await AcceptAsync(holdSeconds: 90, restartSeconds: 15);
     }

@@ -31,7 +31,7 @@ public sealed class DnsBackendTests : ProxyTest
             Classify = address =>
                 address.Equals(IPAddress.Loopback) ? DestinationKind.Private : Destinations.Classify(address),
         };
-        Proxy.DnsBackends.Resolver = new DnsResolver(settings, TimeProvider.System);
+        Proxy.DnsBackends.Resolver = new AddressResolver(settings, TimeProvider.System);
         manualBackends = new DnsBackends(time, Logs) { Resolver = Proxy.DnsBackends.Resolver };
     }
 

@@ -217,7 +217,7 @@ public sealed class JwksDownloadTests : AccessFilterTest
     }
 
     private void ClassifyAddresses(Func<IPAddress, DestinationKind> classify) => Proxy.DnsBackends.Resolver =
-        new DnsResolver(
+        new AddressResolver(
             dns.Settings with { ClusterDomain = "cluster.local", Classify = classify }, TimeProvider.System);
 
     private Task ServeUrlAsync() => ServeAsync(new ProxyPolicy { Jwt = new JwtRule(TestIssuer.Name, JwksUrl: Url) });

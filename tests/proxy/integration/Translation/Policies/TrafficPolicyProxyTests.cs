@@ -162,7 +162,7 @@ public sealed class TrafficPolicyProxyTests : TlsProxyTest
             var result = Translator.Translate(WithGatewayPolicy(objects, $"tls: {{cipherSuites: [{name}]}}"));
             var isSupported = TlsRequirements.Get(new ListenerTlsSettings(CipherSuites: [name])).FindError([]) is null
                 && !name.Contains("_CCM", StringComparison.Ordinal);
-            Assert.True(isSupported == result.Snapshot.Policies.Any(), name);
+            Assert.True(isSupported == result.Snapshot.Policies.Count > 0, name);
         }
     }
 

@@ -27,7 +27,7 @@ internal sealed class VerificationRunner(
                 var activity = $"Comparing request {index + 1} of {comparisons.Count}";
                 progress.Report($"{activity}: {comparison.Request}");
                 if (!invocation.Terminal.ShowsProgress && index % ProgressInterval == 0)
-                    await invocation.Terminal.Error.WriteLineAsync(activity);
+                    await invocation.Terminal.Error.WriteLineAsync(activity, CancellationToken.None);
                 await CompareAsync(comparison, cancellationToken);
             }
         }

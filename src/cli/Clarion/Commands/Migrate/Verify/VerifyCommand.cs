@@ -86,7 +86,7 @@ internal sealed class VerifyCommand : DocumentedCommand
 
         await invocation.Terminal.Error.WriteAsync(DocumentWriter.Write(
             VerificationDocuments.CreatePlan(plan, summary), OutputFormat.Table,
-            invocation.Terminal with { HasColors = false }));
+            invocation.Terminal with { HasColors = false }), CancellationToken.None);
         if (!await ConfirmAsync(parsed, cancellationToken))
             return invocation.Fail("No requests were sent. To confirm the plan, add --yes.", ExitCode.UsageError);
         return await CompareAsync(
@@ -126,7 +126,7 @@ internal sealed class VerifyCommand : DocumentedCommand
         var terminal = invocation.Terminal;
         if (!terminal.CanPrompt)
             return false;
-        await terminal.Error.WriteAsync("Send these requests? [y/N] ");
+        await terminal.Error.WriteAsync("Send these requests? [y/N] ", CancellationToken.None);
 
         // A read from the console cannot be canceled, so Ctrl+C ends only the wait.
         var reply = await Task.Run(terminal.Input.ReadLine, cancellationToken).WaitAsync(cancellationToken);

@@ -9,7 +9,7 @@ using Clarion.Testing.Waiting;
 namespace Clarion.Tests.Integration.Proxy.Backends.Dns;
 
 /// <summary>Tests name resolution against CoreDNS and a scripted server.</summary>
-public sealed class DnsResolverTests
+public sealed class AddressResolverTests
 {
     private const string Hosts = """
         192.0.2.1 both.test
@@ -93,13 +93,13 @@ public sealed class DnsResolverTests
         Assert.Equal("10.96.0.9 90s", await DescribeAsync(settings, "web.shop.svc"));
         // No search domain is appended, so the server refuses the query.
         Assert.Equal("DnsError", await DescribeAsync(settings, "web.shop"));
-        var many = await new DnsResolver(settings, TimeProvider.System).ResolveAsync("many.test");
+        var many = await new AddressResolver(settings, TimeProvider.System).ResolveAsync("many.test");
         Assert.Equal(300, many.Addresses.Count);
     }
 
     private static async Task<string> DescribeAsync(DnsSettings settings, string host)
     {
-        var result = await new DnsResolver(settings, TimeProvider.System).ResolveAsync(host);
+        var result = await new AddressResolver(settings, TimeProvider.System).ResolveAsync(host);
         return result.Failure?.Cause ?? $"{string.Join(' ', result.Addresses)} {result.Ttl.TotalSeconds}s";
     }
 }

@@ -2,7 +2,6 @@ using System.Net;
 using Clarion.Api.Vocabulary;
 using Clarion.Proxy.Telemetry;
 using DnsClient;
-using DnsClient.Protocol;
 
 namespace Clarion.Proxy.Backends.Dns;
 
@@ -10,7 +9,7 @@ namespace Clarion.Proxy.Backends.Dns;
 /// Resolves names to addresses with their TTL, which the system resolver does not reveal. Names are absolute: the
 /// search list is that of the proxy's namespace, so it would be wrong for a tenant. This class is thread-safe.
 /// </summary>
-internal sealed class DnsResolver(DnsSettings settings, TimeProvider time)
+internal sealed class AddressResolver(DnsSettings settings, TimeProvider time)
 {
     /// <summary>The limit on further queries for a CNAME chain that the server has not followed to its end.</summary>
     private const int MaxCnameQueries = 8;
@@ -81,10 +80,11 @@ internal sealed class DnsResolver(DnsSettings settings, TimeProvider time)
                 return DnsResult.CreateError(name, $"{response.NameServer} responded with \"{response.ErrorMessage}\"");
             foreach (var record in response.Answers)
                 ttlSeconds = Math.Min(ttlSeconds, record.InitialTimeToLive);
-            IPAddress[] addresses = [.. response.Answers.OfType<AddressRecord>().Select(record => record.Address)];
+            IPAddress[] addresses =
+                [.. response.Answers.OfType<DnsClient.Protocol.AddressRecord>().Select(record => record.Address)];
             if (addresses.Length > 0)
                 return new DnsResult(addresses, TimeSpan.FromSeconds(ttlSeconds));
-            if (response.Answers.OfType<CNameRecord>().LastOrDefault() is not { } alias)
+            if (response.Answers.OfType<DnsClient.Protocol.CNameRecord>().LastOrDefault() is not { } alias)
                 return null;
             current = alias.CanonicalName.Original;
         }
