@@ -11,6 +11,7 @@ internal static unsafe partial class LibSsl
     public const int BIO_FLAGS_SHOULD_RETRY = 0x8;
     public const int BIO_TYPE_SOURCE_SINK = 0x400;
     public const int CRYPTO_EX_INDEX_SSL_CTX = 1;
+    public const int SSL_CB_HANDSHAKE_START = 0x10;
     public const int SSL_CTRL_MODE = 33;
     public const int SSL_CTRL_SET_SESS_CACHE_MODE = 44;
     public const int SSL_CTRL_SET_MAX_CERT_LIST = 51;
@@ -76,6 +77,7 @@ internal static unsafe partial class LibSsl
     [LibraryImport(Library)] public static partial int SSL_CTX_set_cipher_list(nint ctx, byte* names);
     [LibraryImport(Library)] public static partial int SSL_CTX_set_num_tickets(nint ctx, nuint count);
     [LibraryImport(Library)] public static partial void SSL_CTX_set_alpn_select_cb(nint ctx, void* call, nint data);
+    [LibraryImport(Library)] public static partial void SSL_CTX_set_info_callback(nint ctx, void* call);
     [LibraryImport(Library)] public static partial void SSL_CTX_set_client_hello_cb(nint ctx, void* call, nint data);
 
     [LibraryImport(Library)]
@@ -118,6 +120,7 @@ internal static unsafe partial class LibSsl
 
     // These overloads are for the connections of .NET, which a callback receives as pointers.
     [LibraryImport(Library)] public static partial nint SSL_ctrl(nint ssl, int command, nint number, byte* text);
+    [LibraryImport(Library)] public static partial nint SSL_get_SSL_CTX(nint ssl);
     [LibraryImport(Library)] public static partial void SSL_set_verify(nint ssl, int mode, nint callback);
 
     /// <summary>Describes an entry of the calling thread's error queue.</summary>

@@ -6,8 +6,8 @@ namespace Clarion.Tls;
 
 /// <summary>Limits the certificate chain of every TLS peer before any of its signatures is verified.</summary>
 /// <remarks>
-/// <c>SslStream</c> lets OpenSSL verify a chain, ignores the result, and verifies the chain again before it calls a
-/// validation callback. These limits replace the first verification. The second one decides whether a peer is trusted.
+/// <c>SslStream</c> verifies a chain in a callback of OpenSSL, or after the handshake if that callback has not run.
+/// These limits replace the callback, so the verification after the handshake decides whether a peer is trusted.
 /// </remarks>
 public static unsafe class PeerChainLimits
 {
@@ -31,7 +31,16 @@ public static unsafe class PeerChainLimits
     internal static void Apply(nint context)
     {
         SSL_CTX_ctrl(context, SSL_CTRL_SET_MAX_CERT_LIST, MaxChainBytes, null);
-        SSL_CTX_set_cert_verify_callback(context, (delegate* unmanaged<nint, nint, int>)&CheckChain, 0);
+        SSL_CTX_set_info_callback(context, (delegate* unmanaged<nint, int, int, void>)&OnStateChanged);
+    }
+
+    /// <summary>Replaces the callback when a handshake starts, because .NET sets its own on a new context.</summary>
+    [UnmanagedCallersOnly]
+    private static void OnStateChanged(nint ssl, int state, int result)
+    {
+        if (state != SSL_CB_HANDSHAKE_START)
+            return;
+        SSL_CTX_set_cert_verify_callback(SSL_get_SSL_CTX(ssl), (delegate* unmanaged<nint, nint, int>)&CheckChain, 0);
     }
 
     /// <returns>1 to continue the handshake, or 0 to fail it.</returns>

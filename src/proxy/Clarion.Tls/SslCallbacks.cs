@@ -32,6 +32,7 @@ internal static unsafe class SslCallbacks
     /// <summary>Replaces the callbacks of <c>TlsDefaults</c>, which are for the contexts of .NET.</summary>
     public static void Register(nint context)
     {
+        SSL_CTX_set_info_callback(context, null);
         SSL_CTX_set_client_hello_cb(context, null, 0);
         SSL_CTX_set_cert_verify_callback(context, (delegate* unmanaged<nint, nint, int>)&VerifyChain, 0);
         SSL_CTX_set_alpn_select_cb(
