@@ -148,7 +148,8 @@ public sealed class OpenShiftTests : IAsyncLifetime
         var run = controller.RunAsync(stop.Token);
         try
         {
-            await WaitForOutputAsync("False WriteRejected: Writes of the generated EndpointSlice time", GetProgrammed);
+            var condition = await WaitForOutputAsync("False WriteRejected", GetProgrammed);
+            Assert.Contains("failed calling webhook \"silent.example.com\"", condition, StringComparison.Ordinal);
 
             await RunKubectlAsync("delete validatingwebhookconfiguration silent");
             await WaitForOutputAsync(OnlyProxiesAreMissing, GetProgrammed);
