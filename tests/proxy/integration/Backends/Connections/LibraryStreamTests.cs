@@ -39,6 +39,25 @@ public sealed class LibraryStreamTests : IDisposable
         Assert.Equal(Length, Array.IndexOf(received, (byte)'!'));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Failed_write_leaves_the_end_of_an_HTTP2_connection_to_the_reader(bool isHttp2)
+    {
+        var socket = await EndpointConnector.ConnectAsync(endpoint, true, Cancellation);
+        await using var stream = new LibraryStream(socket) { IgnoresWriteErrors = isHttp2 };
+        using var peer = await listener.AcceptAsync(Cancellation);
+        await peer.SendAsync("!"u8.ToArray(), Cancellation);
+        peer.Close(timeout: 0);
+
+        // The write exceeds all buffers, so it cannot end before the reset has arrived.
+        var error = await Record.ExceptionAsync(() => stream.WriteAsync(new byte[8 << 20], Cancellation).AsTask());
+
+        Assert.Equal(isHttp2 ? null : typeof(IOException), error?.GetType());
+        Assert.Equal(1, await stream.ReadAsync(new byte[2], Cancellation));
+        Assert.Equal(0, await stream.ReadAsync(new byte[2], Cancellation));
+    }
+
     /// <summary>An unsolicited 200 from an authorization server would be the verdict for the next client.</summary>
     [Fact]
     public async Task HTTP_client_does_not_take_an_unsolicited_response_for_the_next_request()
