@@ -98,7 +98,7 @@ internal static class HttpClientForwarder
             failure = failure with { Retry = RetryPermission.Always };
 
         // A reset of only the stream is no sign of a stale connection.
-        var isStreamReset = !isUnsent && exception.InnerException is HttpProtocolException;
+        var isStreamReset = exception.InnerException is HttpProtocolException cause && Failure.IsStreamReset(cause);
         attempt.IsConnectionReused = !message.HasOpenedConnection && !isStreamReset;
         attempt.HasResponseData |= message.HasResponseHeaders;
         return attempt.Fail(failure, body);

@@ -157,6 +157,14 @@ internal sealed record Failure
         return new Failure(FailureCause.InvalidResponse, exception.GetBaseException().Message);
     }
 
+    /// <summary>Returns whether the endpoint has sent RST_STREAM.</summary>
+    /// <remarks>
+    /// HttpClient uses the same exception type and error codes for RST_STREAM and GOAWAY as for the violations that it
+    /// detects. Only its message distinguishes them.
+    /// </remarks>
+    public static bool IsStreamReset(HttpProtocolException exception) =>
+        exception.Message.Contains("server reset", StringComparison.Ordinal);
+
     /// <summary>Returns a copy with the same reply that is logged with the given cause and detail.</summary>
     public Failure WithCause(string cause, string detail) =>
         this with { Cause = cause, Detail = detail, HasCause = true };
@@ -199,13 +207,9 @@ internal sealed record Failure
         _ => null,
     };
 
-    /// <summary>
-    /// HttpClient uses the same exception type and error codes for RST_STREAM and GOAWAY as for the violations that it
-    /// detects. Only its message distinguishes them.
-    /// </summary>
+    /// <inheritdoc cref="IsStreamReset" path="/remarks"/>
     private static bool IsResetByServer(HttpProtocolException exception) =>
-        exception.Message.Contains("server reset", StringComparison.Ordinal)
-        || exception.Message.Contains("server closed", StringComparison.Ordinal);
+        IsStreamReset(exception) || exception.Message.Contains("server closed", StringComparison.Ordinal);
 
     private static string GetCause(SocketError error) => error switch
     {

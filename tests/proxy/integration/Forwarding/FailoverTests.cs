@@ -221,6 +221,38 @@ public sealed class FailoverTests
         Assert.Equal(3, count);
     }
 
+    [Fact]
+    public async Task Idempotent_request_is_resent_to_the_only_endpoint_if_it_closes_after_GOAWAY()
+    {
+        await using var rig = new UpstreamRig(UpstreamProtocol.H2c);
+        await ServeAsync(rig, endpointCount: 1, failureCount: 2, async pod =>
+        {
+            if (visits.Count == 1)
+            {
+                await EchoAsync(pod);
+                return;
+            }
+
+            await ((ScriptedHttp2Connection)pod).GoAwayAsync();
+            await pod.CloseAsync();
+        });
+
+        Assert.Equal("200 0", await SendAsync(rig, "GET"));
+        Assert.Equal("200 0", await SendAsync(rig, "GET"));
+    }
+
+    [Fact]
+    public async Task Request_whose_stream_is_reset_runs_once_on_the_only_endpoint()
+    {
+        await using var rig = new UpstreamRig(UpstreamProtocol.H2c);
+        await ServeAsync(
+            rig, endpointCount: 1, failureCount: 2,
+            pod => visits.Count == 1 ? EchoAsync(pod) : ((ScriptedHttp2Connection)pod).FailStreamAsync());
+
+        Assert.Equal("200 0", await SendAsync(rig, "GET"));
+        Assert.Equal("502", await SendAsync(rig, "GET"));
+    }
+
     [Theory]
     [InlineData(true, 0, 1)]
     [InlineData(true, 300, 1)]

@@ -111,11 +111,17 @@ internal sealed class ScriptedHttp2Connection(Socket socket, Stream stream) : Sc
     /// <summary>Resets the current stream with REFUSED_STREAM.</summary>
     public Task RefuseStreamAsync() => SendFrameAsync(ResetStream, 0, [0, 0, 0, 7]);
 
+    /// <summary>Resets the current stream with INTERNAL_ERROR.</summary>
+    public Task FailStreamAsync() => SendFrameAsync(ResetStream, 0, [0, 0, 0, 2]);
+
     /// <summary>Sends GOAWAY with the previous stream as the last one that is processed.</summary>
-    public Task RefuseWithGoAwayAsync()
+    public Task RefuseWithGoAwayAsync() => GoAwayAsync(Math.Max(0, streamId - 2));
+
+    /// <param name="lastStreamId">The last stream that may be processed, or null for the current one.</param>
+    public Task GoAwayAsync(int? lastStreamId = null)
     {
         var payload = new byte[8];
-        BinaryPrimitives.WriteInt32BigEndian(payload, Math.Max(0, streamId - 2));
+        BinaryPrimitives.WriteInt32BigEndian(payload, lastStreamId ?? streamId);
         return SendFrameAsync(GoAway, 0, payload);
     }
 
