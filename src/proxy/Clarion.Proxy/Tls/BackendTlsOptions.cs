@@ -24,7 +24,10 @@ internal static class BackendTlsOptions
         SslApplicationProtocol? protocol,
         Action<Failure> onRejected)
     {
-        var policy = TrustedCas.CreateChainPolicy(settings.CaCertificates);
+        // SslStream always builds the chain, and a search of the system's CAs costs several times the handshake.
+        var policy = settings.IsVerified
+            ? TrustedCas.CreateChainPolicy(settings.CaCertificates)
+            : ChainPolicies.Create([]);
         return new SslClientAuthenticationOptions()
         {
             TargetHost = settings.Hostname,
