@@ -32,7 +32,11 @@ internal sealed class ComparisonRig : IDisposable
         List<Result> results = [];
         // The combinations that wait for timeouts come last, when the code has been compiled.
         foreach (var batch in combinations.OrderBy(combination => combination.HasShortTimeouts).Chunk(BatchLength))
+        {
             results.AddRange(await RunBatchAsync(batch));
+            Console.WriteLine($"{results.Count} comparisons have finished.");
+        }
+
         return results;
     }
 

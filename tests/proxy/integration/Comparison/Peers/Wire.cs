@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 
@@ -81,8 +82,16 @@ internal sealed class Wire(Socket socket, CancellationToken cancellation) : IDis
     /// <summary>Sends TLS's close_notify and a FIN.</summary>
     public async Task HalfCloseAsync()
     {
-        if (Stream is SslStream tls)
-            await tls.ShutdownAsync();
+        try
+        {
+            if (Stream is SslStream tls)
+                await tls.ShutdownAsync();
+        }
+        catch (CryptographicException)
+        {
+            // OpenSSL sends no close_notify while a concurrent read is within a session ticket, or has failed.
+        }
+
         socket.Shutdown(SocketShutdown.Send);
     }
 
