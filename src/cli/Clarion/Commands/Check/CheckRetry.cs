@@ -6,7 +6,10 @@ namespace Clarion.Commands.Check;
 /// </summary>
 internal static class CheckRetry
 {
-    /// <summary>How long a Service, its IP or its announcement counts as new, and how long the retries last.</summary>
+    /// <summary>
+    /// How long a Service, its IP or its announcement counts as new. The last attempt starts at least this long after
+    /// the first.
+    /// </summary>
     private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
@@ -21,12 +24,13 @@ internal static class CheckRetry
         var newSince = session.Time.GetUtcNow() - GracePeriod;
         while (true)
         {
+            // The start of an attempt decides, because a slow attempt can fail on what it has read at its start.
+            var isLastAttempt = session.Time.GetElapsedTime(start) >= GracePeriod;
             CheckRunner? runner = null;
             var outcome = await Inspector.InspectAsync(
                 session, cluster => run(runner = createRunner(cluster)), cancellationToken);
             var failed = runner?.FailedServices ?? [];
-            if (failed.Count == 0 || !failed.TrueForAll(service => IsNew(service, newSince))
-                || session.Time.GetElapsedTime(start) >= GracePeriod)
+            if (isLastAttempt || failed.Count == 0 || !failed.TrueForAll(service => IsNew(service, newSince)))
                 return outcome;
             session.Progress.Report($"waiting for the new IP of {failed[0].Name}");
             await Task.Delay(RetryDelay, session.Time, cancellationToken);

@@ -60,6 +60,29 @@ public sealed class NewServiceTests
     }
 
     [Fact]
+    public async Task Check_tries_again_although_the_first_attempt_took_ten_seconds()
+    {
+        await using var api = await StartWithoutAnnouncementAsync();
+        api.Set("Service/web/metadata/creationTimestamp", JustNow);
+        var firstAttempt = TimeSpan.FromSeconds(10);
+
+        // A stale Lease makes the command measure one write, while no request with a shorter timeout is pending.
+        api.Set("Lease/clarion-controller/spec/renewTime", "'2025-12-31T23:58:00.000000Z'");
+        api.OnRequest = path =>
+        {
+            if (path.EndsWith("/selfsubjectreviews", StringComparison.Ordinal))
+                time.Advance(firstAttempt);
+        };
+
+        var run = RecordedCli.RunAsync(api, Check, time: time);
+        await SkipDelaysAsync(run);
+
+        Assert.Equal(ExitCode.ProblemFound, (await run).ExitCode);
+        Assert.Equal(firstAttempt + RetryDelay, time.GetElapsedTime(0));
+        Assert.Equal(2, api.Requests.Count(request => request.Contains("/leases/", StringComparison.Ordinal)));
+    }
+
+    [Fact]
     public async Task Check_reports_an_older_fault_at_once()
     {
         await using var api = await StartWithoutAnnouncementAsync();
