@@ -8,7 +8,7 @@ list_package_groups() {
     ! is_basic_only "$1" || return 0
     case $1 in
     docs | bench) ;;
-    faults | comparison | platforms) echo "$1" cluster ;;
+    faults | comparison | platforms | installers) echo "$1" cluster ;;
     e2e)
         if ! uses_external_cluster; then
             echo e2e cluster
@@ -63,6 +63,8 @@ has_linters() { ls -L "$CLARION_TOOLS"/{shellcheck,ruff,mypy,javascript} >/dev/n
 
 has_applications() { ls -L "$CLARION_TOOLS"/{etcd,kube-apiserver,kubectl,rclone,weed,jupyter-lab} >/dev/null 2>&1; }
 
+has_installers() { ls -L "$CLARION_TOOLS"/{helm,helm3/helm,argocd} >/dev/null 2>&1; }
+
 has_metallb() { ls -L "$CLARION_TOOLS"/metallb-{controller,speaker,native.yaml} >/dev/null 2>&1; }
 
 # Prints why a suite cannot run on this machine, whatever is installed. Prints nothing if it can.
@@ -71,7 +73,7 @@ find_obstacle() {
         echo "The fault matrix does not run on an external cluster. Unset CLARION_KUBECONFIG."
     elif [ "$1" = e2e ] && uses_external_cluster; then
         return
-    elif [[ $1 =~ ^(network|browser|applications|e2e|faults|comparison|platforms|kubeadm|release)$ ]] &&
+    elif [[ $1 =~ ^(network|browser|applications|e2e|faults|comparison|platforms|installers|kubeadm|release)$ ]] &&
         [ "$EUID" != 0 ]; then
         echo "The suite needs root. Run it with sudo."
     elif [ "$1" = scripts ] && [ ! -e .git ]; then
@@ -102,6 +104,9 @@ find_missing_prerequisite() {
     elif [ "$1" = applications ] && ! has_applications; then
         echo "Kubernetes, rclone, SeaweedFS or JupyterLab is missing. Put micromamba on the PATH and run" \
             "tests/rigs/runner/install tests/system/applications."
+    elif [ "$1" = installers ] && ! has_installers; then
+        echo "Helm 3, Helm 4 or Argo CD is missing. Put micromamba on the PATH and run" \
+            "tests/rigs/runner/install tests/system/installers."
     elif [ "$1" = comparison ] && ! has_metallb; then
         echo "MetalLB is missing. Run tests/rigs/runner/install with access to quay.io and github.com."
     elif [ "$1" = scripts ] && ! has_linters; then

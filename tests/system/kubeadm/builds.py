@@ -15,8 +15,8 @@ class Build:
     image: str
 
 
-def publish_current():
-    return _publish("current", layout.REPOSITORY, os.environ["CLARION_EXECUTABLE"], os.environ["CLARION_IMAGE"])
+def publish_current(tag="current"):
+    return _publish(tag, layout.REPOSITORY, os.environ["CLARION_EXECUTABLE"], os.environ["CLARION_IMAGE"])
 
 
 def publish_previous():

@@ -16,6 +16,12 @@ def get_values(link):
     return re.findall(r"^```yaml\n# values\.yaml\n(.*?)^```$", _get_section(link), re.MULTILINE | re.DOTALL)
 
 
+def get_manifest(link):
+    """Returns the only YAML block of a section."""
+    [block] = re.findall(r"^```yaml\n(.*?)^```$", _get_section(link), re.MULTILINE | re.DOTALL)
+    return block
+
+
 def _get_section(link):
     name, anchor = link.split("#")
     [page] = (REPOSITORY / "docs").rglob(name)

@@ -19,6 +19,7 @@ public sealed partial class SuiteSelectionTests
     [InlineData("--suite integration", "common load-balancer proxy cli embedded-api-server")]
     [InlineData("--all --suite kernel", "kernel")]
     [InlineData("--all --suite applications", "applications")]
+    [InlineData("--all --suite installers", "installers")]
     [InlineData("--suite platforms cilium", "platforms")]
     [InlineData("allocatorproperty", "load-balancer-unit")]
     [InlineData("Controller.AllocationTests+OnApiServer", "load-balancer")]
