@@ -9,6 +9,7 @@ internal static class FaultCatalog
     [
         .. ServiceFaults.All, .. AddressFaults.All, .. Layer2PathFaults.All, .. SecondLanFaults.All, .. NodeFaults.All,
         .. BgpRouteFaults.All, .. BgpSessionFaults.All, .. StableFlowFaults.All, .. DataFaults.All,
+        .. ApiServerFaults.All,
     ];
 
     /// <summary>Returns a random sample of the pairs of faults that apply to the same kind of Service.</summary>

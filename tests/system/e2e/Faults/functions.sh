@@ -131,6 +131,61 @@ taint() {
     kubectl taint node "$1" "$2"
 }
 
+# ---- A slow API server
+
+# disturb_writes ARGUMENT...: passes every write to slow-webhook, which gets the arguments.
+disturb_writes() {
+    : >"$STATE/log/$NAME.log"
+    background nsenter --net=/run/netns/kl-cp python3 -u tests/system/e2e/Faults/slow-webhook "$@"
+    undo kubectl delete validatingwebhookconfiguration slow-webhook --ignore-not-found
+    apply <<EOF
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingWebhookConfiguration
+metadata: {name: slow-webhook}
+webhooks:
+  - name: slow.example.com
+    admissionReviewVersions: [v1]
+    sideEffects: None
+    failurePolicy: Ignore
+    timeoutSeconds: 30
+    clientConfig: {url: "https://127.0.0.1:18443/", caBundle: $(base64 --wrap=0 "$STATE/pki/ca.crt")}
+    rules: [{apiGroups: ["*"], apiVersions: ["*"], operations: [CREATE, UPDATE, DELETE], resources: ["*/*"]}]
+EOF
+    # The kubelets renew their Leases every few seconds.
+    retry grep -q '^ignored ' "$STATE/log/$NAME.log"
+}
+
+# delay_writes SECONDS [EXEMPT_RESOURCE]
+delay_writes() { disturb_writes delay "$@"; }
+
+throttle_writes() { disturb_writes throttle; }
+
+# The API server receives nothing more from a client in the set, so it applies the write. The client gets a reset.
+lose_responses() {
+    on cp nft 'table ip lost_responses { set clients { type ipv4_addr . inet_service; }
+        chain requests { type filter hook input priority 0
+            ip saddr . tcp sport @clients tcp dport 6443 reject with tcp reset; }
+        chain responses { type filter hook output priority 0
+            ip daddr . tcp dport @clients tcp sport 6443 tcp flags & rst == 0 drop; }; }'
+    undo on cp nft delete table ip lost_responses
+    disturb_writes lose-response
+}
+
+# was_disturbed RESOURCE: the API server ignores a webhook that fails, so a test could otherwise pass without a fault.
+was_disturbed() { grep -q "^disturbed $1 " "$STATE/log/$NAME.log"; }
+
+# Waits until a controller would have lost its Lease, if it could not renew it.
+outlast_lease() { sleep 15; }
+
+# Waits until the Lease is stale, and verifies that `clarion explain` names the true cause.
+expect_explanation_of_slow_writes() {
+    local output=$STATE/$NAME.explanation
+    retry prints 'Lease was last renewed' clarion warnings -o json
+    clarion explain "$NAME" >"$output" || true
+    cat "$output" >&2
+    grep -qE 'the API server takes [0-9]+s for a write' "$output" && ! grep clock "$output"
+}
+
 # ---- Hosts
 
 # set_sysctl HOST NAME VALUE
