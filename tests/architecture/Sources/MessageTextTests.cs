@@ -21,6 +21,7 @@ public sealed class MessageTextTests
 
         // .NET has no code that tells whether the server or the client ended an HTTP/2 stream.
         "Failure.IsResetByServer",
+        "Failure.IsStreamReset",
 
         // The API server has no code that distinguishes a denial by RBAC from a denial by admission.
         "ErrorReader.FormatMessage",

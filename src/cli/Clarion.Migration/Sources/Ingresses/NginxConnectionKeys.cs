@@ -121,7 +121,8 @@ internal static class NginxConnectionKeys
             return;
         }
 
-        upstream["failoverAfter"] = NextUpstreamSyntax.ToCondition(text).ToString();
+        if (NextUpstreamSyntax.ToCondition(text) is { } condition)
+            upstream["failoverAfter"] = condition.ToString();
         if (NextUpstreamSyntax.FindUnsupported(text) is { } word)
             reader.Lose(Key, $"Clarion does not apply {word}.", NextUpstreamSyntax.UnsupportedFix);
     }

@@ -52,9 +52,11 @@ internal static class BackendAnnotations
     private static FailoverCondition? ReadFailoverCondition(AnnotationReader reader)
     {
         const string Name = "proxy-next-upstream";
-        if (reader.ReadText(Name, NextUpstreamSyntax.IsValid, NextUpstreamSyntax.Fix) is not { } text)
+        if (reader.ReadText(Name, _ => true, NextUpstreamSyntax.Fix) is not { } text)
             return null;
-        if (NextUpstreamSyntax.FindUnsupported(text) is { } word)
+        if (!NextUpstreamSyntax.IsValid(text))
+            reader.ReportInvalid(Name, NextUpstreamSyntax.Fix);
+        else if (NextUpstreamSyntax.FindUnsupported(text) is { } word)
             reader.ReportUnsupported(Name, $"Clarion does not apply {word}", NextUpstreamSyntax.UnsupportedFix);
         return NextUpstreamSyntax.ToCondition(text);
     }

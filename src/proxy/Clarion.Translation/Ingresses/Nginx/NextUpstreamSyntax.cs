@@ -23,13 +23,15 @@ public static class NextUpstreamSyntax
     public static string? FindUnsupported(string text) =>
         Split(text).Contains("off") ? null : Split(text).FirstOrDefault(UnsupportedWords.Contains);
 
-    public static FailoverCondition ToCondition(string text)
+    /// <summary>Applies the words that Clarion supports. Returns null if there are none.</summary>
+    public static FailoverCondition? ToCondition(string text)
     {
         var words = Split(text);
         if (words.Contains("off"))
             return FailoverCondition.Never;
-        return (words.Contains("error") ? FailoverCondition.Error : FailoverCondition.Never)
+        var condition = (words.Contains("error") ? FailoverCondition.Error : FailoverCondition.Never)
             | (words.Contains("timeout") ? FailoverCondition.Timeout : FailoverCondition.Never);
+        return condition == FailoverCondition.Never ? null : condition;
     }
 
     /// <param name="tries">The number of tries. In nginx, 0 means that there is no limit.</param>

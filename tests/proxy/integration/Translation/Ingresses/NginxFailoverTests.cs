@@ -15,6 +15,8 @@ public sealed class NginxFailoverTests : AnnotationTest
     [InlineData("proxy-next-upstream=error  timeout", 3, "")]
     [InlineData("proxy-next-upstream=error http_502", 3, "does not apply http_502")]
     [InlineData("proxy-next-upstream=eror", 3, "Use off, or error and timeout")]
+    [InlineData("proxy-next-upstream=eror timeout", 1, "Use off, or error and timeout")]
+    [InlineData("proxy-next-upstream=http_503", 3, "does not apply http_503")]
     [InlineData("proxy-next-upstream-tries=2", 2, "")]
     [InlineData("proxy-next-upstream-tries=0", EndpointCount, "")]
     [InlineData("proxy-next-upstream-tries=-1", 3, "Use a whole number")]
