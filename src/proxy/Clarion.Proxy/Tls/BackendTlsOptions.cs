@@ -24,10 +24,7 @@ internal static class BackendTlsOptions
         SslApplicationProtocol? protocol,
         Action<Failure> onRejected)
     {
-        // SslStream always builds the chain, and a search of the system's CAs costs several times the handshake.
-        var policy = settings.IsVerified
-            ? TrustedCas.CreateChainPolicy(settings.CaCertificates)
-            : ChainPolicies.Create([]);
+        var policy = TrustedCas.CreateChainPolicy(settings.CaCertificates);
         return new SslClientAuthenticationOptions()
         {
             TargetHost = settings.Hostname,
