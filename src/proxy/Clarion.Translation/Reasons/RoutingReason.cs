@@ -196,8 +196,8 @@ public static class RoutingReasons
             "Check the proxy's log, and delete the pod if it does not recover."),
         RoutingReason.WriteRejected => (
             "The API server rejects the Service or the EndpointSlices of a Gateway or IngressClass.",
-            "Correct the permission, quota or admission policy that the error names. The gateway controller retries "
-                + "within a minute."),
+            "Correct the permission, quota or admission policy that the error names, or repair the webhook that does "
+                + "not respond. The gateway controller retries within a minute."),
         RoutingReason.NotAllowed => (
             "The Gateway does not allow ListenerSets from this namespace.",
             "Allow the namespace in the Gateway's allowedListeners."),
