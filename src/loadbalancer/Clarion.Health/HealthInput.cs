@@ -1,5 +1,4 @@
 using Clarion.Api.Core;
-using Clarion.Api.Discovery;
 using Clarion.Api.MetalLb;
 using Clarion.Api.Reports;
 using Clarion.Flows.Planning;
@@ -51,7 +50,7 @@ public sealed record HealthInput(ClusterState Cluster)
     /// complete. Every IP is then Unknown, because an unreadable object cannot be distinguished from a missing one.
     /// </summary>
     public string? ObjectsError { get; init; }
-}
 
-/// <summary>A LoadBalancer Service that Clarion manages, with its parsed request and its EndpointSlices.</summary>
-public sealed record ManagedService(Service Resource, ServiceRequest Request, IReadOnlyList<EndpointSlice> Slices);
+    /// <summary>Returns a copy in which the Services whose IPs are new at the given time are marked.</summary>
+    public HealthInput At(DateTimeOffset now) => this with { Services = [.. Services.Select(item => item.At(now))] };
+}

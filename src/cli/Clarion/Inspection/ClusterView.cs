@@ -192,7 +192,7 @@ internal sealed class ClusterView
         var input = HealthInputReader.Read(
             Configuration, LoadBalancerClass, services, Snapshot.EndpointSlices.Items,
             Snapshot.Nodes.Items, [.. Speakers.Select(pod => pod.Object)], Snapshot.Reports.Items);
-        return input with
+        return input.At(Snapshot.Timestamp) with
         {
             AllocationFailures = input.Services.Select(service => ServiceView.FindAllocationFailure(service.Resource))
                 .OfType<Diagnostic>()

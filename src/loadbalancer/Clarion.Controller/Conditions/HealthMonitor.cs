@@ -38,6 +38,10 @@ internal sealed class HealthMonitor(
     private static readonly TimeSpan MinPause = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentQueue<HealthUpdate> updates = [];
+
+    /// <summary>The Services that were last evaluated with new IPs. Their verdicts can change with time alone.</summary>
+    private readonly Dictionary<ServiceName, ManagedService> newServices = [];
+
     private HashSet<ServiceName> changedServices = [];
     private HealthTracker? tracker;
     private ClusterHealth? health;
@@ -74,6 +78,7 @@ internal sealed class HealthMonitor(
         {
             var start = Instant.Now(time);
             var affectsAll = changes.ConsumeChanges();
+            MarkAgedServices();
             var error = GetReportsError();
             var configuration = configurations.Current;
             affectsAll |= !ReferenceEquals(configuration, evaluatedConfiguration) || error != evaluatedError;
@@ -125,10 +130,28 @@ internal sealed class HealthMonitor(
         tracker = new HealthTracker(input, name => ReadService(name, configuration));
     }
 
-    private ManagedService? ReadService(ServiceName name, Configuration configuration) =>
-        FindService(name) is { } service
-            ? HealthInputReader.ReadService(service, configuration, options.LoadBalancerClass, informers.GetSlices)
-            : null;
+    private ManagedService? ReadService(ServiceName name, Configuration configuration)
+    {
+        if (FindService(name) is not { } resource)
+            return null;
+        var service = HealthInputReader
+            .ReadService(resource, configuration, options.LoadBalancerClass, informers.GetSlices)?.At(time.GetUtcNow());
+        if (service is { HasNewAddresses: true })
+            newServices[name] = service;
+        return service;
+    }
+
+    private void MarkAgedServices()
+    {
+        var now = time.GetUtcNow();
+        foreach (var (name, service) in newServices)
+        {
+            if (service.At(now).HasNewAddresses)
+                continue;
+            newServices.Remove(name);
+            changedServices.Add(name);
+        }
+    }
 
     private Service? FindService(ServiceName name) =>
         informers.Services.Store.TryGet(new ObjectKey(name.Namespace, name.Name), out var service) ? service : null;

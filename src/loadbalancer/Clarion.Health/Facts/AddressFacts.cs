@@ -24,6 +24,9 @@ public sealed record AddressFacts(
     /// <summary>Whether a BGPAdvertisement selects one of the Services, or a node has sent a route.</summary>
     public bool UsesBgp => Routes.Count > 0 || Services.Any(service => !service.Eligibility.BgpRules.IsEmpty);
 
+    /// <summary>Whether the IP is so new that a speaker may announce it without having reported it.</summary>
+    internal bool IsNew => Services.All(service => service.HasNewAddresses);
+
     /// <summary>Whether any node with a speaker may advertise the IP over BGP.</summary>
     internal bool CanBeAdvertised => Services.Any(service => service.Eligibility.HasBgpSpeaker());
 

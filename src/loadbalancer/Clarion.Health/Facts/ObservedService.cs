@@ -15,6 +15,9 @@ public sealed class ObservedService(ManagedService service, ClusterState cluster
 
     public ServiceRequest Request => service.Request;
 
+    /// <inheritdoc cref="ManagedService.HasNewAddresses"/>
+    public bool HasNewAddresses => service.HasNewAddresses;
+
     /// <summary>Whether <c>spec.externalTrafficPolicy</c> is Local.</summary>
     public bool IsLocal => Resource.Spec.ExternalTrafficPolicy == nameof(ExternalTrafficPolicy.Local);
 

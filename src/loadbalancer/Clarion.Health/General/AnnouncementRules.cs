@@ -48,7 +48,8 @@ internal sealed class AnnouncementRules : HealthRules
         var findings = new List<HealthFinding>();
         if (address.Layer2Nodes.IsEmpty && CheckMissingReply(address, cluster) is { } layer2Finding)
             findings.Add(layer2Finding);
-        if (address.BgpNodes.IsEmpty && CheckMissingRoute(address, cluster) is { } bgpFinding)
+        if (address.BgpNodes.IsEmpty && CheckMissingRoute(address, cluster) is { } bgpFinding
+            && !findings.Contains(bgpFinding))
             findings.Add(bgpFinding);
 
         // The failure of one protocol does not make the IP Down while the other protocol works or may work.
@@ -112,6 +113,8 @@ internal sealed class AnnouncementRules : HealthRules
             return null;
         if (eligible.Find(node => cluster.Lag.MayHideTakeover(node, address.Address)) is { } lagging)
             return SpeakerRules.CreateTakeoverUnreported(address, lagging);
+        if (address.IsNew)
+            return SpeakerRules.CreateNewAddressUnreported(address);
         var silence = $"No node replies to {(address.Address.Family == IpFamily.IPv4 ? "ARP" : "NDP")} requests";
         return HealthReason.AnnouncementMissing
             .ToFinding(DiagnosticEffect.Down, CauseRank.Announcement, $"{silence} for {address.Address}")
@@ -170,6 +173,8 @@ internal sealed class AnnouncementRules : HealthRules
         bool PreventsRoutes(BgpSessionProblem problem) => Bgp.BgpRules.PreventsRoutes(problem, address.Address.Family);
         var impaired = FindSession(address, cluster, session => session.Problems.Any(PreventsRoutes)).Session;
         var problem = impaired?.Problems.First(PreventsRoutes);
+        if (problem is null && address.IsNew)
+            return SpeakerRules.CreateNewAddressUnreported(address);
         var suffix = problem is null ? "" : $": {problem.Detail}";
         var notSent = HealthReason.RouteNotSent.ToFinding(DiagnosticEffect.Down, CauseRank.Announcement,
             $"No node has sent a route for {address.Address} to a BGP peer{suffix}");

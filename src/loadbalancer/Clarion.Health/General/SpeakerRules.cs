@@ -28,6 +28,14 @@ internal sealed class SpeakerRules : HealthRules
         return finding.WithFix($"If this persists, check the connection from {node.Name} to the API server.");
     }
 
+    /// <summary>Creates the finding for a new IP that no report lists yet.</summary>
+    public static HealthFinding CreateNewAddressUnreported(AddressFacts address)
+    {
+        var finding = HealthReason.HealthDataMissing.ToFinding(DiagnosticEffect.Unknown, CauseRank.Announcement,
+            $"The announcement of {address.Address} is unknown, because the IP is new and no speaker has reported it");
+        return finding.WithFix("Wait up to a minute. A slow API server delays the speakers' reports.");
+    }
+
     /// <summary>Creates the finding for an IP when <see cref="HealthInput.ObjectsError"/> is set.</summary>
     public static HealthFinding CreateObjectsUnreadable(AddressFacts address)
     {

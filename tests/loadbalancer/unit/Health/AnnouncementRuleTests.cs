@@ -25,6 +25,36 @@ public sealed class AnnouncementRuleTests
     public void IP_for_which_no_node_replies_is_down() =>
         HasCause(CreateLayer2Cluster().Evaluate(Ip), HealthState.Down, "AnnouncementMissing");
 
+    [Theory]
+    [InlineData(0, HealthState.Unknown, "HealthDataMissing")]
+    [InlineData(59, HealthState.Unknown, "HealthDataMissing")]
+    [InlineData(60, HealthState.Down, "AnnouncementMissing")]
+    [InlineData(-3600, HealthState.Down, "AnnouncementMissing")]
+    public void New_IP_is_unknown_while_the_report_of_its_owner_may_be_on_its_way(
+        int ageSeconds, HealthState state, string reason) =>
+        HasCause(CreateLayer2Cluster().SetAllocationAge("web", ageSeconds).Evaluate(Ip), state, reason);
+
+    [Theory]
+    [InlineData(59, HealthState.Unknown, "HealthDataMissing")]
+    [InlineData(60, HealthState.Down, "RouteNotSent")]
+    public void New_IP_is_unknown_while_the_report_of_its_route_may_be_on_its_way(
+        int ageSeconds, HealthState state, string reason)
+    {
+        var cluster = new TestCluster("a").AddBgpAdvertisement().AddPeer("router").AddService("web", RoutedIp, "a")
+            .AddSession("a", TestCluster.Established("router")).SetAllocationAge("web", ageSeconds);
+
+        HasCause(cluster.Evaluate(RoutedIp), state, reason);
+    }
+
+    [Fact]
+    public void New_IP_is_down_at_once_if_a_report_shows_the_cause()
+    {
+        var cluster = new TestCluster("a").AddBgpAdvertisement().AddPeer("router").AddService("web", RoutedIp, "a")
+            .AddSession("a", Rejected).SetAllocationAge("web", 1);
+
+        HasCause(cluster.Evaluate(RoutedIp), HealthState.Down, "SessionDown");
+    }
+
     [Fact]
     public void IP_without_an_advertisement_is_down_even_without_reports()
     {

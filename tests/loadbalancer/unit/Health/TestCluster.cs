@@ -4,6 +4,7 @@ using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
 using Clarion.Api.Reports;
+using Clarion.Api.Vocabulary;
 using Clarion.Health;
 using Clarion.Inputs;
 using Clarion.Inputs.Flows;
@@ -21,6 +22,7 @@ namespace Clarion.Tests.Unit.Health;
 internal sealed class TestCluster
 {
     private static readonly Condition Ready = new() { Type = "Ready", Status = "True" };
+    private static readonly DateTimeOffset Now = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     public TestCluster(params string[] nodes)
     {
@@ -128,6 +130,17 @@ internal sealed class TestCluster
         return this;
     }
 
+    /// <summary>Records that the controller assigned the Service's IPs a number of seconds ago.</summary>
+    public TestCluster SetAllocationAge(string name, int seconds) => ChangeService(name, service =>
+    {
+        var allocated = Ready with
+        {
+            Type = ConditionTypes.AddressAllocated,
+            LastTransitionTime = Now.AddSeconds(-seconds),
+        };
+        return service with { Status = service.Status with { Conditions = [allocated] } };
+    });
+
     public TestCluster UseLocalPolicy(string name) =>
         ChangeService(name, service => service with { Spec = service.Spec with { ExternalTrafficPolicy = "Local" } });
 
@@ -171,7 +184,7 @@ internal sealed class TestCluster
 
     public HealthInput CreateInput() => HealthInputReader.Read(
         new ConfigurationTracker().Update(Configuration), "", Services.Values, Slices, [.. Nodes.Values],
-        [.. Pods.Values], [.. Reports.Values]);
+        [.. Pods.Values], [.. Reports.Values]).At(Now);
 
     /// <summary>
     /// Evaluates everything at once, as the CLI does. It also checks that the controller's way of adding one Service
@@ -199,7 +212,7 @@ internal sealed class TestCluster
         name => Services.TryGetValue(name.Name, out var service)
             ? HealthInputReader.ReadService(
                 service, new ConfigurationTracker().Update(Configuration), "",
-                _ => Slices.Where(slice => FactsReader.GetServiceName(slice) == name))
+                _ => Slices.Where(slice => FactsReader.GetServiceName(slice) == name))?.At(Now)
             : null);
 
     public static void AssertSameVerdicts(ClusterHealth expected, ClusterHealth actual)

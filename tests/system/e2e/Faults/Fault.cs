@@ -31,9 +31,6 @@ public sealed record Fault(string Name, Outage Outage, string? Diagnosis)
 
     public FaultScope Scope { get; init; }
 
-    /// <summary>The time that the fault adds to each write, and therefore to each report of a speaker.</summary>
-    public TimeSpan WriteDelay { get; init; }
-
     /// <summary>
     /// Whether the fault leaves every path between the nodes intact, because it is on the client's side or in the
     /// application. Only step 5 can find such a fault, so the check with <c>--no-connect</c> is replaced with

@@ -17,13 +17,10 @@ internal sealed class FaultTrial(FaultyService service, IReadOnlyList<Fault> fau
     /// <summary>The limit for each wait. Kubernetes takes up to 50 s to mark a node NotReady.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(90);
 
-    private Observation? observation;
+    /// <summary>The time that a speaker gets to report an announcement that the client has already used.</summary>
+    private static readonly TimeSpan ReportDelay = TimeSpan.FromSeconds(3);
 
-    /// <summary>
-    /// The time that a speaker gets to report an announcement that the client has already used. The report may have to
-    /// wait for the write of the previous one.
-    /// </summary>
-    private TimeSpan ReportDelay => TimeSpan.FromSeconds(3) + (2 * faults.Max(fault => fault.WriteDelay));
+    private Observation? observation;
 
     /// <summary>The expectations apply only to a single fault, because one fault can hide or heal another.</summary>
     private Fault? SingleFault => faults is [var fault] ? fault : null;

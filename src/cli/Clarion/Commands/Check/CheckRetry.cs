@@ -1,8 +1,8 @@
 namespace Clarion.Commands.Check;
 
 /// <summary>
-/// Repeats a failed check of a new Service. The controller, the speakers and kube-proxy need a few seconds until a new
-/// IP works.
+/// Repeats the check of a new Service that has failed or whose verdict is unknown. The controller, the speakers and
+/// kube-proxy need a few seconds until a new IP works.
 /// </summary>
 internal static class CheckRetry
 {
@@ -30,9 +30,10 @@ internal static class CheckRetry
             var outcome = await Inspector.InspectAsync(
                 session, cluster => run(runner = createRunner(cluster)), cancellationToken);
             var failed = runner?.FailedServices ?? [];
-            if (isLastAttempt || failed.Count == 0 || !failed.TrueForAll(service => IsNew(service, newSince)))
+            var awaited = failed.Concat(runner?.UnknownServices ?? []).FirstOrDefault(item => IsNew(item, newSince));
+            if (isLastAttempt || awaited is null || !failed.TrueForAll(service => IsNew(service, newSince)))
                 return outcome;
-            session.Progress.Report($"waiting for the new IP of {failed[0].Name}");
+            session.Progress.Report($"waiting for the new IP of {awaited.Name}");
             await Task.Delay(RetryDelay, session.Time, cancellationToken);
         }
     }

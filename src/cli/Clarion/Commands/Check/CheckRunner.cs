@@ -1,5 +1,6 @@
 using Clarion.Checks.Evaluation;
 using Clarion.Commands.Check.Sites;
+using Clarion.Health;
 using Clarion.Inspection.Findings;
 using Clarion.Inspection.Sites;
 
@@ -13,12 +14,10 @@ internal sealed class CheckRunner(
     private readonly CheckReport report = new(cluster);
 
     /// <summary>The Services whose check has failed in this run.</summary>
-    public List<ServiceView> FailedServices =>
-    [
-        .. from subject in report.Subjects
-           where subject is { Result.Outcome: CheckOutcome.Failed, Service: not null, Site: null }
-           select cluster.GetService(subject.Service!.Value),
-    ];
+    public List<ServiceView> FailedServices => FindServices(subject => subject.Result.Outcome == CheckOutcome.Failed);
+
+    /// <summary>The Services with an IP whose verdict was unknown in this run.</summary>
+    public List<ServiceView> UnknownServices => FindServices(subject => subject.Verdict == HealthState.Unknown);
 
     /// <param name="argument">The subject, or null to check everything.</param>
     /// <param name="ns">The value of <c>-n</c>, or null.</param>
@@ -125,4 +124,11 @@ internal sealed class CheckRunner(
 
     private List<ServiceView> GetServices(string? ns) =>
         [.. cluster.Services.Where(service => ns is null || service.Name.Namespace == ns)];
+
+    private List<ServiceView> FindServices(Func<CheckedSubject, bool> matches) =>
+    [
+        .. from subject in report.Subjects
+           where subject is { Service: not null, Site: null } && matches(subject)
+           select cluster.GetService(subject.Service!.Value),
+    ];
 }

@@ -31,17 +31,27 @@ public sealed class NewServiceTests
     public async Task Check_waits_for_the_first_announcement_of_a_new_IP()
     {
         await using var api = await StartWithoutAnnouncementAsync();
-        api.Set("Service/web/status/conditions", $$"""
-            [{type: clarion-lb.dev/AddressAllocated, status: "True", lastTransitionTime: {{JustNow}}}]
-            """);
+        SetAllocationTime(api, JustNow);
 
         var run = RecordedCli.RunAsync(api, Check, time: time);
-        await WaitForDelayAsync(run);
+        Assert.True(await WaitForDelayAsync(run));
         api.SetReport("n1", "layer2", "{addresses: [{address: 192.0.2.1, interfaces: [eth0]}]}");
         time.Advance(RetryDelay);
 
         // The recorded speaker sends no probes, so the check cannot pass.
         Assert.Equal(ExitCode.Inconclusive, (await run).ExitCode);
+    }
+
+    [Fact]
+    public async Task Check_does_not_fail_a_new_IP_whose_report_is_delayed()
+    {
+        await using var api = await StartWithoutAnnouncementAsync();
+        SetAllocationTime(api, "'2025-12-31T23:59:30Z'");
+
+        var run = await RecordedCli.RunAsync(api, Check, time: time);
+
+        Assert.Equal(ExitCode.Inconclusive, run.ExitCode);
+        Assert.DoesNotContain("AnnouncementMissing", run.Output, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -96,6 +106,11 @@ public sealed class NewServiceTests
 
     private static async Task<RecordedApiServer> StartWithoutAnnouncementAsync() =>
         (await RecordedApiServer.StartAsync("healthy")).SetReport("n1", "layer2", "{addresses: []}");
+
+    private static void SetAllocationTime(RecordedApiServer api, string timestamp) =>
+        api.Set("Service/web/status/conditions", $$"""
+            [{type: clarion-lb.dev/AddressAllocated, status: "True", lastTransitionTime: {{timestamp}}}]
+            """);
 
     /// <returns>False if the command has ended instead.</returns>
     private async Task<bool> WaitForDelayAsync(Task run) =>

@@ -5,10 +5,10 @@ internal static class ApiServerFaults
 {
     public static IReadOnlyList<Fault> All { get; } =
     [
-        CreateHarmless("writes take 3 s", "delay_writes 3; outlast_lease", delaySeconds: 3),
-        CreateHarmless("writes other than Leases take 12 s", "delay_writes 12 leases", delaySeconds: 12),
-        CreateHarmless("writes get 429 with Retry-After", "throttle_writes; outlast_lease", delaySeconds: 2),
-        CreateHarmless("writes are applied but their responses are lost", "lose_responses", delaySeconds: 0),
+        CreateHarmless("writes take 3 s", "delay_writes 3; outlast_lease"),
+        CreateHarmless("writes other than Leases take 12 s", "delay_writes 12 leases"),
+        CreateHarmless("writes get 429 with Retry-After", "throttle_writes; outlast_lease"),
+        CreateHarmless("writes are applied but their responses are lost", "lose_responses"),
         new Fault("writes are too slow for the Lease", Outage.None, "Neighbor passed : Only the owner n1 ")
         {
             // Without the preference, an IP that has moved does not return.
@@ -18,11 +18,10 @@ internal static class ApiServerFaults
     ];
 
     /// <summary>Creates a condition under which a new Service must get its IPs and pass the check.</summary>
-    private static Fault CreateHarmless(string name, string script, int delaySeconds) => new(name, Outage.None, null)
+    private static Fault CreateHarmless(string name, string script) => new(name, Outage.None, null)
     {
         Prepare = script,
         Repair = "was_disturbed services/status; revert prepare",
-        WriteDelay = TimeSpan.FromSeconds(delaySeconds),
         Scope = FaultScope.ClusterAlone,
     };
 }
