@@ -142,6 +142,10 @@ rules:
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [get, list, watch]
+  # Read the nodes' addresses, which never skip a login.
+  - apiGroups: [""]
+    resources: [nodes]
+    verbs: [get, list, watch]
   # Read listener certificates, CA certificates and the objects that TrafficPolicies name.
   - apiGroups: [""]
     resources: [configmaps, secrets]

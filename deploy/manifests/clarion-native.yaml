@@ -2282,6 +2282,17 @@ spec:
                     required:
                     - name
                     description: "A Secret with an htpasswd file in the key auth or .htpasswd. A line with a locked, unsupported or too expensive hash affects only its user."
+                  skipSourceRanges:
+                    type: array
+                    items:
+                      type: string
+                      maxLength: 49
+                      x-kubernetes-validations:
+                      - rule: "isCIDR(self)"
+                        message: "must be a CIDR such as 10.0.0.0/8"
+                    description: "The CIDRs of the clients that need no password."
+                    minItems: 1
+                    maxItems: 1024
                 required:
                 - secretRef
                 description: "Requires HTTP Basic authentication."
@@ -2360,10 +2371,11 @@ spec:
                       message: "must be an HTTP header name"
                   key:
                     type: string
-                    description: "The property that identifies a client. Defaults to ClientIP."
+                    description: "The property that identifies a client. A login verifies User. Defaults to ClientIP."
                     enum:
                     - ClientIP
                     - Header
+                    - User
                   max:
                     type: integer
                     format: int32
@@ -2582,7 +2594,7 @@ spec:
                     description: "The Service of the authorization server."
                   path:
                     type: string
-                    description: "The fixed path of each authorization request. For HTTP only. Defaults to /."
+                    description: "The fixed path and query of each authorization request. For HTTP only. Defaults to /."
                     minLength: 1
                     maxLength: 1024
                     x-kubernetes-validations:
@@ -2624,6 +2636,17 @@ spec:
                     x-kubernetes-validations:
                     - rule: "self.matches('^(/|https?://)')"
                       message: "must start with /, http:// or https://"
+                  skipSourceRanges:
+                    type: array
+                    items:
+                      type: string
+                      maxLength: 49
+                      x-kubernetes-validations:
+                      - rule: "isCIDR(self)"
+                        message: "must be a CIDR such as 10.0.0.0/8"
+                    description: "The CIDRs of the clients for which the server is not queried."
+                    minItems: 1
+                    maxItems: 1024
                 required:
                 - backendRef
                 x-kubernetes-validations:
@@ -2790,12 +2813,88 @@ spec:
                         maxItems: 32
                     description: "The changes to the headers of responses to clients."
                 description: "Modifies request and response headers."
+              identityProvider:
+                type: object
+                properties:
+                  caCertificateRef:
+                    type: object
+                    properties:
+                      key:
+                        type: string
+                        description: "The key in the ConfigMap's data."
+                        minLength: 1
+                        maxLength: 253
+                      name:
+                        type: string
+                        description: "The name of the ConfigMap."
+                        minLength: 1
+                        maxLength: 253
+                      namespace:
+                        type: string
+                        description: "The namespace, if it is not that of the policy. It requires a ReferenceGrant."
+                        minLength: 1
+                        maxLength: 63
+                    required:
+                    - key
+                    - name
+                    description: "The ConfigMap entry with the CA certificates of the provider. By default, the public CAs are trusted."
+                  clientRef:
+                    type: object
+                    properties:
+                      name:
+                        type: string
+                        description: "The name of the Secret."
+                        minLength: 1
+                        maxLength: 253
+                      namespace:
+                        type: string
+                        description: "The namespace, if it is not that of the policy. It requires a ReferenceGrant."
+                        minLength: 1
+                        maxLength: 63
+                    required:
+                    - name
+                    description: "A Secret with the keys client-id and client-secret."
+                  issuer:
+                    type: string
+                    description: "The provider's HTTPS URL, exactly as its discovery document states it."
+                    minLength: 1
+                    maxLength: 1024
+                    x-kubernetes-validations:
+                    - rule: "self.startsWith('https://')"
+                      message: "must start with https://"
+                  redirectURL:
+                    type: string
+                    description: "The redirect URI for all sites, on a host that serves no application. By default, each site needs the redirect URI https://HOST/.clarion/callback."
+                    minLength: 1
+                    maxLength: 1024
+                    x-kubernetes-validations:
+                    - rule: "self.startsWith('https://')"
+                      message: "must start with https://"
+                  scopes:
+                    type: array
+                    items:
+                      type: string
+                      maxLength: 256
+                    description: "The scopes to request in addition to openid. Defaults to email and profile."
+                    maxItems: 32
+                  sessionDuration:
+                    type: string
+                    description: "How long a user stays signed in, from 1m to 720h. Defaults to 8h."
+                    minLength: 1
+                    maxLength: 32
+                    x-kubernetes-validations:
+                    - rule: "self.matches('^(([0-9]+[.]?[0-9]*|[.][0-9]+)(ns|us|µs|ms|s|m|h))+$|^0$')"
+                      message: "must be a duration such as 30s"
+                required:
+                - clientRef
+                - issuer
+                description: "Declares the OpenID Connect provider for signIn. By itself, it protects nothing."
               ingressOverrides:
                 type: object
                 properties:
                   acmeChallenges:
                     type: boolean
-                    description: "Whether a path that sends HTTP-01 challenges to a solver of cert-manager skips externalAuth. Defaults to false."
+                    description: "Whether a path that sends HTTP-01 challenges to a solver of cert-manager skips externalAuth and signIn. Defaults to false."
                   allowList:
                     type: boolean
                     description: "Whether the annotation allowlist-source-range or whitelist-source-range replaces sourceRanges.allow. Defaults to false."
@@ -2806,6 +2905,49 @@ spec:
               jwt:
                 type: object
                 properties:
+                  allow:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        anyUser:
+                          type: boolean
+                          description: "Admits every user of the provider. With a public provider, that is everyone."
+                        claim:
+                          type: string
+                          description: "The name of a claim, or a path such as realm_access.roles."
+                          minLength: 1
+                          maxLength: 256
+                        email:
+                          type: string
+                          description: "An email address that the provider has verified."
+                          minLength: 1
+                          maxLength: 320
+                        emailDomain:
+                          type: string
+                          description: "The domain of a verified email address. Its subdomains do not match."
+                          minLength: 1
+                          maxLength: 253
+                        group:
+                          type: string
+                          description: "A value of the claim groups."
+                          minLength: 1
+                          maxLength: 1024
+                        value:
+                          type: string
+                          description: "The value that the claim must have or contain. The claim scope is split at spaces."
+                          minLength: 1
+                          maxLength: 1024
+                      x-kubernetes-validations:
+                      - rule: "[has(self.group), has(self.email), has(self.emailDomain), has(self.claim), has(self.anyUser)].exists_one(isSet, isSet)"
+                        message: "must have exactly one of group, email, emailDomain, claim and anyUser"
+                      - rule: "has(self.claim) == has(self.value)"
+                        message: "claim and value must be set together"
+                      - rule: "!has(self.anyUser) || self.anyUser"
+                        message: "anyUser must be true"
+                    description: "The entries of which a token must match at least one. By default, any token has access."
+                    minItems: 1
+                    maxItems: 256
                   audiences:
                     type: array
                     items:
@@ -2933,10 +3075,11 @@ spec:
                       message: "must be an HTTP header name"
                   key:
                     type: string
-                    description: "The property that identifies a client. Defaults to ClientIP."
+                    description: "The property that identifies a client. A login verifies User. Defaults to ClientIP."
                     enum:
                     - ClientIP
                     - Header
+                    - User
                   per:
                     type: string
                     description: "The period, from 1s to 24h. Defaults to 1s."
@@ -3022,6 +3165,66 @@ spec:
                     - rule: "self.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')"
                       message: "must be a name such as example.com/internal"
                 description: "Configures the LoadBalancer Service of a Gateway. For Gateways only."
+              signIn:
+                type: object
+                properties:
+                  allow:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        anyUser:
+                          type: boolean
+                          description: "Admits every user of the provider. With a public provider, that is everyone."
+                        claim:
+                          type: string
+                          description: "The name of a claim, or a path such as realm_access.roles."
+                          minLength: 1
+                          maxLength: 256
+                        email:
+                          type: string
+                          description: "An email address that the provider has verified."
+                          minLength: 1
+                          maxLength: 320
+                        emailDomain:
+                          type: string
+                          description: "The domain of a verified email address. Its subdomains do not match."
+                          minLength: 1
+                          maxLength: 253
+                        group:
+                          type: string
+                          description: "A value of the claim groups."
+                          minLength: 1
+                          maxLength: 1024
+                        value:
+                          type: string
+                          description: "The value that the claim must have or contain. The claim scope is split at spaces."
+                          minLength: 1
+                          maxLength: 1024
+                      x-kubernetes-validations:
+                      - rule: "[has(self.group), has(self.email), has(self.emailDomain), has(self.claim), has(self.anyUser)].exists_one(isSet, isSet)"
+                        message: "must have exactly one of group, email, emailDomain, claim and anyUser"
+                      - rule: "has(self.claim) == has(self.value)"
+                        message: "claim and value must be set together"
+                      - rule: "!has(self.anyUser) || self.anyUser"
+                        message: "anyUser must be true"
+                    description: "The users who have access. A user must match at least one entry."
+                    minItems: 1
+                    maxItems: 256
+                  skipSourceRanges:
+                    type: array
+                    items:
+                      type: string
+                      maxLength: 49
+                      x-kubernetes-validations:
+                      - rule: "isCIDR(self)"
+                        message: "must be a CIDR such as 10.0.0.0/8"
+                    description: "The CIDRs of the clients that need not sign in."
+                    minItems: 1
+                    maxItems: 1024
+                required:
+                - allow
+                description: "Requires users to sign in with the nearest identityProvider at the same level or above."
               sourceRanges:
                 type: object
                 properties:

@@ -8,15 +8,15 @@ namespace Clarion.Distribution;
 /// field, which could be an access control. A new version can derive a field from an annotation that already exists, so
 /// the controller omits the fields that are listed here for the proxies that do not know them.
 /// </summary>
-/// <remarks>Never list a field that can restrict access.</remarks>
+/// <remarks>Never list a field that can restrict access on a proxy that does not know it.</remarks>
 public static class SnapshotFormat
 {
     /// <summary>The format that this version of the proxy reports. The first format is 0.</summary>
-    public const int Current = 1;
+    public const int Current = 2;
 
-    /// <summary>The fields of a policy's <c>upstream</c>, with the first format that has each.</summary>
+    /// <summary>The fields of a port or a policy's <c>upstream</c>, with the first format that has each.</summary>
     private static readonly (string Name, int Format)[] OptionalFields =
-        [("failoverAfter", 1), ("failoverAttempts", 1)];
+        [("failoverAfter", 1), ("failoverAttempts", 1), ("hidesClientIP", 2)];
 
     /// <summary>Returns an encoded snapshot message as a proxy with the given format can read it.</summary>
     public static byte[] Convert(byte[] message, int format)
@@ -28,8 +28,9 @@ public static class SnapshotFormat
         var change = JsonNode.Parse(message.AsSpan(SnapshotMessages.HeaderLength))!;
         foreach (var part in change["parts"]!.AsArray())
         {
-            foreach (var name in unknownNames)
-                part!["policy"]?["upstream"]?.AsObject().Remove(name);
+            JsonNode?[] owners = [part!["policy"]?["upstream"], .. part["ports"]?.AsArray() ?? []];
+            foreach (var owner in owners.OfType<JsonObject>())
+                unknownNames.ForEach(name => owner.Remove(name));
         }
 
         return SnapshotMessages.AddHeader(Encoding.UTF8.GetBytes(change.ToJsonString()));

@@ -65,6 +65,7 @@ internal sealed class GatewayInformers
             new NamedObjectCache<ConfigMap>(client, Kinds.ConfigMap, ObjectContent.FromConfigMap, time, logger);
         ReferenceGrants = CreateGatewayApiInformer(Kinds.ReferenceGrant);
         Namespaces = new Informer<Namespace>(client, Kinds.Namespace, InformerScope.All, time, logger);
+        Nodes = new Informer<Node>(client, Kinds.Node, InformerScope.All, time, logger);
         Services = new Informer<Service>(client, Kinds.Service, InformerScope.All, time, logger);
         EndpointSlices = new Informer<EndpointSlice>(client, Kinds.EndpointSlice, InformerScope.All, time, logger);
         EndpointSlices.AddIndex(ServiceIndex, slice =>
@@ -121,6 +122,9 @@ internal sealed class GatewayInformers
 
     public Informer<Namespace> Namespaces { get; }
 
+    /// <summary>The nodes, whose addresses never skip a login.</summary>
+    public Informer<Node> Nodes { get; }
+
     public Informer<Service> Services { get; }
 
     public Informer<EndpointSlice> EndpointSlices { get; }
@@ -146,7 +150,7 @@ internal sealed class GatewayInformers
     [
         .. Ingress.All,
         Classes, Gateways, ListenerSets, HttpRoutes, GrpcRoutes, TlsRoutes, TcpRoutes, UdpRoutes, BackendTlsPolicies,
-        ReferenceGrants, Namespaces, Services, EndpointSlices, TlsSecrets, CaConfigMaps, TrustBundles, Proxies,
+        ReferenceGrants, Namespaces, Nodes, Services, EndpointSlices, TlsSecrets, CaConfigMaps, TrustBundles, Proxies,
         TrafficPolicies, .. UnsupportedPolicies, .. ForeignPolicies.All,
     ];
 

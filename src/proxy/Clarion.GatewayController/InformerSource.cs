@@ -1,4 +1,5 @@
 using Clarion.Api;
+using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
 using Clarion.Api.Policies;
@@ -54,6 +55,7 @@ internal sealed class InformerSource : IObjectSource, IDisposable
         Watch(informers.CaConfigMaps);
         Watch(informers.TrustBundles);
         Watch(informers.EndpointSlices, AddSliceChange);
+        Watch(informers.Nodes, AddNodeChange);
         foreach (var informer in informers.ForeignPolicies.All)
             Watch(informer, AddForeignPolicyChange);
     }
@@ -105,6 +107,12 @@ internal sealed class InformerSource : IObjectSource, IDisposable
     {
         if (!change.IsStatusOnly)
             changes.Add(TranslationChanges.ForeignPolicyKind, change.Key);
+    }
+
+    private static void AddNodeChange(TranslationChanges changes, ObjectChange<Node> change)
+    {
+        if (NodeAddresses.Find(change.Before) != NodeAddresses.Find(change.After))
+            changes.Add(Kinds.Node.Kind, change.Key);
     }
 
     private static void AddSliceChange(TranslationChanges changes, ObjectChange<EndpointSlice> change)

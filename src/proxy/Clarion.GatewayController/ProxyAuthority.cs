@@ -117,8 +117,13 @@ internal sealed class ProxyAuthority
     };
 
     /// <summary>Derives the token, so that all replicas agree on it. It reveals nothing about the key.</summary>
-    public string GetViewerToken() => Convert.ToHexStringLower(
-        HKDF.DeriveKey(HashAlgorithmName.SHA256, SigningKey, SigningKeyBytes, info: "viewer token"u8.ToArray()));
+    public string GetViewerToken() => Convert.ToHexStringLower(Derive("viewer token"u8));
+
+    /// <summary>Derives the secret for the keys of sign-ins in the same way.</summary>
+    public byte[] GetSessionSecret() => Derive("sign-in sessions"u8);
+
+    private byte[] Derive(ReadOnlySpan<byte> purpose) =>
+        HKDF.DeriveKey(HashAlgorithmName.SHA256, SigningKey, SigningKeyBytes, info: purpose.ToArray());
 
     /// <summary>Creates a certificate for the same name as the placeholder certificate of ingress-nginx.</summary>
     private X509Certificate2 CreateSelfSigned()

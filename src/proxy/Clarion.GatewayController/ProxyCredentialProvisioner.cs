@@ -34,11 +34,15 @@ internal sealed class ProxyCredentialProvisioner(
     private byte[]? signingKey;
     private string? lastError;
     private volatile byte[]? viewerTokenHash;
+    private volatile byte[]? sessionSecret;
 
     public ServerCredentials Server { get; } = new(time);
 
     /// <summary>The hash of the CLI's token, or null until the credentials are loaded.</summary>
     public byte[]? ViewerTokenHash => viewerTokenHash;
+
+    /// <summary>The secret from which the keys of sign-ins are derived, or null until it is loaded.</summary>
+    public byte[]? SessionSecret => sessionSecret;
 
     /// <summary>The reason why the credentials have never been loaded, or null once they are.</summary>
     public string? NotReadyReason =>
@@ -89,6 +93,7 @@ internal sealed class ProxyCredentialProvisioner(
             return error;
 
         signingKey ??= authority.SigningKey;
+        sessionSecret ??= authority.GetSessionSecret();
         viewerTokenHash = ProxyTrust.HashToken(authority.GetViewerToken());
         Server.Update(authority.Issuer, authority.TrustedCas);
         var proxyData = authority.GetProxyData(proxySecret, cause => LogUnreadable(ProxySecretName, cause));

@@ -165,6 +165,7 @@ internal sealed class TranslationLoop(
         var objects = Trust.ApplyTo(loader.Load()) with
         {
             Now = time.GetUtcNow(),
+            SessionSecret = credentials.SessionSecret,
             DefaultLoadBalancerClass = DefaultLoadBalancerClass,
             FindServiceWriteError = service => translatedErrors.GetValueOrDefault(service),
             AllocateProxyPorts = requests => AllocatePorts(requests, inputs),

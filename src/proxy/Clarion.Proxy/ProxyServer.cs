@@ -105,8 +105,9 @@ internal sealed class ProxyServer : IAsyncDisposable
 
     public ProxyCapacity Capacity { get; }
 
-    /// <summary>The ports, certificates and key sets of the active snapshot that are not in effect.</summary>
-    public IEnumerable<ProxyError> Errors => currentSnapshot.Errors.Concat(listenErrors).Concat(access.Errors);
+    /// <summary>The ports, certificates, key sets and identity providers that are not in effect.</summary>
+    public IEnumerable<ProxyError> Errors =>
+        currentSnapshot.Errors.Concat(listenErrors).Concat(access.FindErrors(currentSnapshot));
 
     /// <summary>The first error if the active snapshot has ports and none of them is open, or null.</summary>
     public string? NoListenerReason => listeners.IsEmpty ? listenErrors.FirstOrDefault()?.Message : null;
@@ -125,6 +126,7 @@ internal sealed class ProxyServer : IAsyncDisposable
             FindHealth = healthChecker.Find,
         };
         var previous = currentSnapshot.Source;
+        access.Providers.Update(snapshot.Policies);
         Volatile.Write(ref currentSnapshot, served);
         statistics.FailingRoutes.EndOutages(sites => SiteChanges.Find(previous, snapshot, sites));
         healthChecker.Update(snapshot);

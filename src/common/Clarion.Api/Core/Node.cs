@@ -17,6 +17,9 @@ public sealed record NodeSpec
     public bool Unschedulable { get; init; }
 
     public IReadOnlyList<Taint>? Taints { get; init; }
+
+    /// <summary>The ranges of the node's pods. It is null if the network plugin manages them itself.</summary>
+    public IReadOnlyList<string>? PodCIDRs { get; init; }
 }
 
 /// <summary>core/v1 Node <c>spec.taints[]</c>.</summary>

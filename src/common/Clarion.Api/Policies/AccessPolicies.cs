@@ -19,20 +19,25 @@ public sealed record SourceRangesPolicy(
 /// hash affects only its user.
 /// </param>
 /// <param name="Realm">The realm that is sent to clients. Defaults to Restricted.</param>
+/// <param name="SkipSourceRanges">The CIDRs of the clients that need no password.</param>
 public sealed record BasicAuthPolicy(
     [property: Required] PolicySecretReference? SecretRef = null,
-    [property: Length(1, 128)] string? Realm = null);
+    [property: Length(1, 128)] string? Realm = null,
+    [property: Items(1, 1_024, MaxItemLength = 49), Rule(1, PolicyRules.Cidr, PolicyRules.CidrMessage)]
+    IReadOnlyList<string>? SkipSourceRanges = null);
 
 /// <summary>The settings for validating JSON Web Tokens.</summary>
 /// <param name="Issuer">The required value of the iss claim.</param>
 /// <param name="Jwks">The JSON Web Key Set with the issuer's public keys.</param>
 /// <param name="Audiences">The accepted values of the aud claim. By default, every audience is accepted.</param>
 /// <param name="ClaimsToHeaders">The claims that are copied to request headers.</param>
+/// <param name="Allow">The entries of which a token must match at least one. By default, any token has access.</param>
 public sealed record JwtPolicy(
     [property: Required, Length(1, 1_024)] string Issuer = "",
     [property: Required] JwksLocation? Jwks = null,
     [property: Items(1, 16, MaxItemLength = 1_024)] IReadOnlyList<string>? Audiences = null,
-    [property: Items(1, 16)] IReadOnlyList<JwtClaimToHeader>? ClaimsToHeaders = null);
+    [property: Items(1, 16)] IReadOnlyList<JwtClaimToHeader>? ClaimsToHeaders = null,
+    [property: Items(1, AllowedUser.MaxEntries)] IReadOnlyList<AllowedUser>? Allow = null);
 
 /// <summary>The location of a JSON Web Key Set.</summary>
 /// <param name="ConfigMapRef">The ConfigMap entry that contains the key set.</param>
@@ -40,8 +45,7 @@ public sealed record JwtPolicy(
 [Rule(1, "has(self.configMapRef) != has(self.url)", "must have exactly one of configMapRef and url")]
 public sealed record JwksLocation(
     PolicyConfigMapReference? ConfigMapRef = null,
-    [property: Length(1, 2_048), Rule(1, "self.startsWith('https://')", "must start with https://")]
-    string? Url = null);
+    [property: Length(1, 2_048), Rule(1, PolicyRules.HttpsUrl, PolicyRules.HttpsUrlMessage)] string? Url = null);
 
 /// <summary>A claim and the request header that receives its value.</summary>
 /// <param name="Claim">The name of the claim.</param>
@@ -54,7 +58,7 @@ public sealed record JwtClaimToHeader(
 /// <summary>The settings for external authorization.</summary>
 /// <param name="BackendRef">The Service of the authorization server.</param>
 /// <param name="Protocol">HTTP, or GRPC for Envoy's ext_authz protocol. Defaults to HTTP.</param>
-/// <param name="Path">The fixed path of each authorization request. For HTTP only. Defaults to /.</param>
+/// <param name="Path">The fixed path and query of each authorization request. For HTTP only. Defaults to /.</param>
 /// <param name="RequestHeaders">
 /// The request headers that the server receives. For HTTP, the server always receives Authorization and
 /// Proxy-Authorization, and the default is Accept, Cookie, Origin, User-Agent and X-Requested-With. For GRPC, the
@@ -67,6 +71,7 @@ public sealed record JwtClaimToHeader(
 /// The URL or path to which a client is redirected if the server responds with 401. The requested URL is added as the
 /// query parameter rd.
 /// </param>
+/// <param name="SkipSourceRanges">The CIDRs of the clients for which the server is not queried.</param>
 [Rule(1, "!has(self.protocol) || self.protocol == 'HTTP' || (!has(self.path) && !has(self.responseHeaders))",
     "path and responseHeaders require the protocol HTTP")]
 public sealed record ExternalAuthPolicy(
@@ -79,30 +84,32 @@ public sealed record ExternalAuthPolicy(
     IReadOnlyList<string>? ResponseHeaders = null,
     [property: JsonPropertyName("signInURL"), Length(1, 2_048)]
     [property: Rule(1, PolicyRules.UrlOrPath, PolicyRules.UrlOrPathMessage)]
-    string? SignInUrl = null);
+    string? SignInUrl = null,
+    [property: Items(1, 1_024, MaxItemLength = 49), Rule(1, PolicyRules.Cidr, PolicyRules.CidrMessage)]
+    IReadOnlyList<string>? SkipSourceRanges = null);
 
 /// <summary>A token bucket for each client.</summary>
 /// <param name="Requests">The number of requests that a client can send in each period.</param>
 /// <param name="Per">The period, from 1s to 24h. Defaults to 1s.</param>
 /// <param name="Burst">The number of requests that a client can send at once. Defaults to requests.</param>
-/// <param name="Key">The property that identifies a client. Defaults to ClientIP.</param>
+/// <param name="Key">The property that identifies a client. A login verifies User. Defaults to ClientIP.</param>
 /// <param name="Header">The request header that identifies a client if key is Header.</param>
 [Rule(1, PolicyRules.LimitKey, PolicyRules.LimitKeyMessage)]
 public sealed record RateLimitPolicy(
     [property: Required, Between(1, 1_000_000)] int Requests = 0,
     [property: Length(1, 32), Rule(1, PolicyRules.Duration, PolicyRules.DurationMessage)] string? Per = null,
     [property: Between(1, 1_000_000)] int? Burst = null,
-    [property: OneOf("ClientIP", "Header")] string? Key = null,
+    [property: OneOf("ClientIP", "Header", "User")] string? Key = null,
     [property: Length(1, 256), Rule(1, PolicyRules.HeaderName, PolicyRules.HeaderNameMessage)] string? Header = null);
 
 /// <summary>A limit on the concurrency of each client.</summary>
 /// <param name="Max">The maximum number of concurrent requests or connections of a client.</param>
-/// <param name="Key">The property that identifies a client. Defaults to ClientIP.</param>
+/// <param name="Key">The property that identifies a client. A login verifies User. Defaults to ClientIP.</param>
 /// <param name="Header">The request header that identifies a client if key is Header.</param>
 [Rule(1, PolicyRules.LimitKey, PolicyRules.LimitKeyMessage)]
 public sealed record ConnectionLimitPolicy(
     [property: Required, Between(1, 1_000_000)] int Max = 0,
-    [property: OneOf("ClientIP", "Header")] string? Key = null,
+    [property: OneOf("ClientIP", "Header", "User")] string? Key = null,
     [property: Length(1, 256), Rule(1, PolicyRules.HeaderName, PolicyRules.HeaderNameMessage)] string? Header = null);
 
 /// <summary>The access controls of a class that every Ingress can override for its own paths.</summary>
@@ -112,7 +119,8 @@ public sealed record ConnectionLimitPolicy(
 /// </param>
 /// <param name="BodySize">Whether the annotation proxy-body-size replaces limits.bodySize. Defaults to false.</param>
 /// <param name="AcmeChallenges">
-/// Whether a path that sends HTTP-01 challenges to a solver of cert-manager skips externalAuth. Defaults to false.
+/// Whether a path that sends HTTP-01 challenges to a solver of cert-manager skips externalAuth and signIn. Defaults
+/// to false.
 /// </param>
 public sealed record IngressOverridesPolicy(bool? AllowList = null, bool? BodySize = null, bool? AcmeChallenges = null);
 

@@ -26,6 +26,10 @@ internal static class PolicyRules
 
     public const string UrlOrPathMessage = "must start with /, http:// or https://";
 
+    public const string HttpsUrl = "self.startsWith('https://')";
+
+    public const string HttpsUrlMessage = "must start with https://";
+
     public const string Size = "self.matches('^[0-9]{1,9}(k|M|G|Ki|Mi|Gi)?$')";
 
     public const string SizeMessage = "must be a size such as 500k or 10Mi";

@@ -40,6 +40,12 @@ public sealed record TrafficPolicySpec
     [Items(1, 4_096, MaxItemLength = 1_024)]
     public IReadOnlyList<string>? BlockedUserAgents { get; init; }
 
+    /// <summary>Declares the OpenID Connect provider for signIn. By itself, it protects nothing.</summary>
+    public IdentityProviderPolicy? IdentityProvider { get; init; }
+
+    /// <summary>Requires users to sign in with the nearest identityProvider at the same level or above.</summary>
+    public SignInPolicy? SignIn { get; init; }
+
     /// <summary>Requires HTTP Basic authentication.</summary>
     public BasicAuthPolicy? BasicAuth { get; init; }
 

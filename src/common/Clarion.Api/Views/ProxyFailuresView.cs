@@ -45,6 +45,11 @@ public sealed record ProxyFailuresView(IReadOnlyList<ProxyFailureView>? Failures
     /// <summary>The requests that lost a header because of its name. The detail is the latest such name.</summary>
     public IReadOnlyList<ProxyFailureView>? DroppedHeaders { get; init; }
 
+    /// <summary>
+    /// The requests that had to log in although their address is in a skipped range. The detail has the reason.
+    /// </summary>
+    public IReadOnlyList<ProxyFailureView>? UnskippedLogins { get; init; }
+
     /// <summary>Whether <see cref="FailingRoutes"/> is complete.</summary>
     public bool TracksAllRoutes { get; init; }
 

@@ -233,6 +233,17 @@ public static class Annotations
     /// <remarks>Applies to: Ingress, Gateway, ListenerSet, any route.</remarks>
     public const string AcknowledgeUnsupported = ClarionPrefix + "acknowledge-unsupported";
 
+    /// <summary>
+    /// Requires users to sign in with the <c>identityProvider</c> of the Ingress or its class, and lists who has
+    /// access. With an invalid value or a misspelled name, the Ingress rejects all requests.
+    /// </summary>
+    /// <value>
+    /// A comma-separated list of <c>group:NAME</c>, <c>email:ADDRESS</c>, <c>emailDomain:DOMAIN</c>,
+    /// <c>claim:NAME=VALUE</c> and <c>anyUser</c>. A user must match at least one entry.
+    /// </value>
+    /// <remarks>Applies to: Ingress.</remarks>
+    public const string SignIn = ClarionPrefix + "signin";
+
     private static readonly MetalLbAnnotation[] MetalLbAnnotations = [AddressPool, LoadBalancerIPs, AllowSharedIp];
 
     /// <summary>Returns whether Clarion reads or writes the annotation on Services.</summary>

@@ -42,10 +42,25 @@ public static class LocalReplyReason
     /// <summary>The client has reached a policy's limit on concurrent requests.</summary>
     public const string ConnectionLimited = "ConnectionLimited";
 
-    /// <summary>The password or the bearer token that a policy requires is missing or invalid.</summary>
+    /// <summary>The password, bearer token or session that a policy requires is missing or invalid.</summary>
     public const string Unauthenticated = "Unauthenticated";
 
-    /// <summary>The client has sent too many wrong passwords.</summary>
+    /// <summary>The proxy has performed a step of the sign-in, or has signed the user out.</summary>
+    public const string SignIn = "SignIn";
+
+    /// <summary>The sign-in has expired, was started in another browser, or was declined by the provider.</summary>
+    public const string SignInRejected = "SignInRejected";
+
+    /// <summary>The identity provider is unreachable or misconfigured, or returned an invalid response.</summary>
+    public const string SignInFailed = "SignInFailed";
+
+    /// <summary>The signed-in user or the bearer token matches no entry of an allow list.</summary>
+    public const string UserNotAllowed = "UserNotAllowed";
+
+    /// <summary>Another site has opened a WebSocket with the user's session.</summary>
+    public const string OriginNotAllowed = "OriginNotAllowed";
+
+    /// <summary>The client has sent too many wrong passwords or authorization codes.</summary>
     public const string TooManyFailedLogins = "TooManyFailedLogins";
 
     /// <summary>Too many passwords are waiting for verification.</summary>

@@ -1,16 +1,54 @@
 using Clarion.Routing.Matching;
+using Clarion.Routing.Snapshots;
 
 namespace Clarion.Proxy.Exchanges;
 
 /// <summary>The results of the authentication filters for one request.</summary>
 internal sealed class Authentication
 {
+    /// <summary>The user of the first login that has named one, or null.</summary>
+    public VerifiedUser? User { get; private set; }
+
     /// <summary>The user whose password all policies have accepted, or null.</summary>
     public string? BasicAuthUser { get; set; }
 
     /// <summary>The bearer token as each policy has verified it, or null until all policies have accepted it.</summary>
     public List<VerifiedToken>? VerifiedTokens { get; set; }
 
-    /// <summary>The headers that authorization servers and token claims have set.</summary>
+    /// <summary>The sessions that the sign-ins have accepted so far, one for each provider.</summary>
+    public VerifiedSession[] Sessions { get; set; } = [];
+
+    /// <summary>The headers that authorization servers, sign-ins and token claims have set.</summary>
     public HashSet<string> TrustedHeaders => field ??= new HashSet<string>(CanonicalHeaderName.Comparer);
+
+    /// <summary>Why the client had to log in although it is in a skipped range, as a clause, or null.</summary>
+    public string? SkipObstacle { get; set; }
+
+    /// <summary>
+    /// Counts a refused request against the rate limits that follow the logins, and returns whether it has rejected the
+    /// request. It is null if there are no such limits, or if they have counted the request.
+    /// </summary>
+    public Func<Exchange, bool>? RefusalLimit { get; set; }
+
+    /// <param name="policy">The key of the login's policy.</param>
+    /// <param name="name">The name of the user. Null and an empty name identify no user.</param>
+    public void AddUser(string policy, string? name) =>
+        User ??= string.IsNullOrEmpty(name) ? null : new VerifiedUser(policy, name);
+
+    /// <summary>Runs <see cref="RefusalLimit"/>. A login calls this method before it sends a response body.</summary>
+    /// <returns>True if the reply of a rate limit replaces the refusal.</returns>
+    public bool TryLimitRefusal(Exchange exchange)
+    {
+        var limit = RefusalLimit;
+        RefusalLimit = null;
+        return limit?.Invoke(exchange) == true;
+    }
 }
+
+/// <summary>A user whom a login has verified.</summary>
+/// <param name="Policy">The key of the login's policy. Equal names of different logins are different users.</param>
+internal readonly record struct VerifiedUser(string Policy, string Name);
+
+/// <summary>The session of a user with an identity provider.</summary>
+/// <param name="ProviderName">The key of the provider's policy.</param>
+internal sealed record VerifiedSession(string ProviderName, IdentityProviderRule Provider, UserClaims Claims);

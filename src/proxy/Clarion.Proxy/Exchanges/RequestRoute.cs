@@ -25,6 +25,9 @@ internal readonly record struct RequestRoute(
 
     public HttpRule? Rule { get => rule.Value; init => rule = new ByReference<HttpRule?>(value); }
 
+    /// <summary>Whether the proxy serves the request itself, as a step of a sign-in. It has no rule.</summary>
+    public bool IsSignInStep { get; init; }
+
     /// <summary>The NAMESPACE/NAME of the route or Gateway that the work of the filters counts toward.</summary>
     public string Owner => Rule?.Route.Text ?? Port.Gateway;
 

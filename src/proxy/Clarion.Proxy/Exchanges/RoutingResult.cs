@@ -35,6 +35,10 @@ internal readonly record struct RoutingResult(CanonicalRequest Request, string F
     /// <summary>The path and query for the backend, after the rewrites of the listener.</summary>
     public string UpstreamTarget { get => field ?? ForwardedTarget; private init; }
 
+    /// <summary>Returns the result for a step of a sign-in. Logs get no query, which can contain a code.</summary>
+    public RoutingResult AsSignInStep() =>
+        this with { Route = Route with { IsSignInStep = true }, Target = Request.NormalizedPath.ToString() };
+
     /// <summary>Returns the result with a matched rule, and with the targets that are safe for that rule.</summary>
     public RoutingResult WithRule(RouteSelection match)
     {

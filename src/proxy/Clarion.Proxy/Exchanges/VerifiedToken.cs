@@ -4,4 +4,13 @@ namespace Clarion.Proxy.Exchanges;
 /// <param name="KeyDigest">The digest of the key that signed it.</param>
 /// <param name="JwksUrl">The URL of the key set, or null for an inline key set.</param>
 internal sealed record VerifiedToken(
-    string Issuer, IReadOnlyList<string> Audiences, UInt128 KeyDigest, string? JwksUrl);
+    string Issuer, IReadOnlyList<string> Audiences, UInt128 KeyDigest, string? JwksUrl)
+{
+    /// <summary>The <c>sub</c> claim. It is empty if the token has none.</summary>
+    public string Subject { get; init; } = "";
+
+    /// <summary>The token itself, whose claims a later allow list can read.</summary>
+    public string Text { get; init; } = "";
+
+    public override string ToString() => "***";
+}

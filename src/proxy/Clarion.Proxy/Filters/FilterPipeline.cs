@@ -8,6 +8,7 @@ using Clarion.Proxy.Filters.Access.BasicAuth;
 using Clarion.Proxy.Filters.Access.ExternalAuth;
 using Clarion.Proxy.Filters.Access.Jwt;
 using Clarion.Proxy.Filters.Access.RateLimits;
+using Clarion.Proxy.Filters.Access.SignIn;
 using Clarion.Proxy.Filters.Content;
 using Clarion.Proxy.Filters.Rewriting;
 using Clarion.Proxy.Filters.Selection;
@@ -70,13 +71,30 @@ internal sealed class FilterPipeline : IDisposable
     private FilterChain Compile(RequestRoute route)
     {
         var policy = route.GetPolicy();
-        return FilterChain.Create(
+        IFilter?[] first =
         [
             .. CreateResponseFilters(route, policy),
             NginxHeaderFilter.Create(route.Rule),
-            .. CreateAccessFilters(route, policy),
+            .. CreateNetworkFilters(route, policy),
+        ];
+        if (route.IsSignInStep)
+            return FilterChain.Create([.. first, new SignInStepFilter(access.Providers, admission)]);
+
+        // The limits by user follow the last login, which a route's ExternalAuth is.
+        var routeAuth = route.Rule is null ? null : ExternalAuthFilter.Create(route.Rule, admission);
+        var userRateLimit = RateLimitFilter.Create(policy, route.Rule, access, LimitStage.AfterLogin);
+        IFilter?[] userLimits =
+            [userRateLimit, ConnectionLimitFilter.Create(policy, route.Rule, access, LimitStage.AfterLogin)];
+        return FilterChain.Create(
+        [
+            .. first,
+            .. CreateLoginFilters(route, policy, userRateLimit),
+            .. routeAuth is null ? userLimits : [],
+            BodyLimitFilter.Create(policy),
             RegexRedirectFilter.Create(policy, route, matchQueue),
-            .. route.Rule is null ? CreateNoRouteFilters(route, policy) : CreateRuleFilters(route, policy),
+            .. route.Rule is null
+                ? CreateNoRouteFilters(route, policy)
+                : CreateRuleFilters(route, policy, routeAuth is null ? [] : [routeAuth, .. userLimits]),
         ]);
     }
 
@@ -96,38 +114,48 @@ internal sealed class FilterPipeline : IDisposable
         new NoRouteFilter(),
     ];
 
-    private IFilter?[] CreateAccessFilters(RequestRoute route, EffectivePolicy policy) =>
+    /// <summary>The access controls that need no user.</summary>
+    private IFilter?[] CreateNetworkFilters(RequestRoute route, EffectivePolicy policy) =>
     [
         DenyAllFilter.Create(policy),
         route.Port.Protocol == PortProtocol.Tls ? ClientCertificateFilter.Create(route) : null,
         SourceRangeFilter.Create(policy),
         UserAgentFilter.Create(policy, route, matchQueue),
-        RateLimitFilter.Create(policy, access),
-        ConnectionLimitFilter.Create(policy, access),
+        RateLimitFilter.Create(policy, route.Rule, access, LimitStage.BeforeLogin),
+        ConnectionLimitFilter.Create(policy, route.Rule, access, LimitStage.BeforeLogin),
         HttpsRedirectFilter.Create(policy, route.Port),
         // A cleartext client is first sent to HTTPS, where it can present a certificate.
         route.Port.Protocol == PortProtocol.Tls ? null : ClientCertificateFilter.Create(route),
-        route.Rule is null ? null : CorsFilter.Create(route.Rule),
-        BasicAuthFilter.Create(policy, access, admission),
-        JwtFilter.Create(policy, access, admission),
-        ClientTimeoutFilter.Create(policy),
-        ExternalAuthFilter.Create(policy, admission),
-        BodyLimitFilter.Create(policy),
     ];
 
-    private IFilter?[] CreateRuleFilters(RequestRoute route, EffectivePolicy policy)
+    private IFilter?[] CreateLoginFilters(RequestRoute route, EffectivePolicy policy, RateLimitFilter? userRateLimit)
+    {
+        var cors = route.Rule is null ? null : CorsFilter.Create(route.Rule);
+        return
+        [
+            cors,
+            userRateLimit is null ? null : new RefusedRequestFilter(userRateLimit),
+            BasicAuthFilter.Create(policy, access, admission),
+            JwtFilter.Create(policy, access, admission),
+            .. SignInFilter.Create(route, policy, access.Providers, cors, admission),
+            ClientTimeoutFilter.Create(policy),
+            ExternalAuthFilter.Create(policy, admission),
+        ];
+    }
+
+    /// <param name="routeAuth">The route's ExternalAuth and the limits that follow it, or no filters.</param>
+    private IFilter?[] CreateRuleFilters(RequestRoute route, EffectivePolicy policy, IFilter?[] routeAuth)
     {
         var rule = route.Rule!;
         // A route's ExternalAuth depends on the selected backend, and a direct response must not bypass it.
-        var routeAuth = ExternalAuthFilter.Create(rule, admission);
         var directResponse = DirectResponseFilter.Create(policy, route, content);
         return
         [
             RedirectFilter.Create(rule),
-            routeAuth is null ? directResponse : null,
+            routeAuth is [] ? directResponse : null,
             new BackendSelectionFilter(route, admission),
-            routeAuth,
-            routeAuth is null ? null : directResponse,
+            .. routeAuth,
+            routeAuth is [] ? null : directResponse,
             ForwardedHostFilter.Create(route.Port),
             PreservedHeaderFilter.Create(policy, route.Listener, rule),
             RequestHeaderFilter.Create(policy),

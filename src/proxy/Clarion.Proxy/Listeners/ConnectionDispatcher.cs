@@ -161,7 +161,7 @@ internal sealed class ConnectionDispatcher(
             || !AccessReview.TryGrant(connection, grant with { Stream = (serverName, rule.Route) }, getSnapshot))
             return;
         connection.Owner = rule.Route.Text;
-        using var reservation = ConnectionLimits.Create(policy, access)?.Reserve(connection.Client, headers: null);
+        using var reservation = ConnectionLimits.Create(policy, access)?.Reserve(connection.Client, exchange: null);
         if (reservation?.ReachedLimit is not null)
             capacity.CountClosed("connection_limit");
         else if (hello is null || listener.IsPassthrough || await tls.AcceptAsync(connection, match, hello) is not null)

@@ -4,6 +4,7 @@ using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Filters;
 using Clarion.Proxy.Filters.Access;
 using Clarion.Proxy.Filters.Access.ExternalAuth;
+using Clarion.Proxy.Filters.Access.SignIn;
 using Clarion.Proxy.Forwarding;
 using Clarion.Proxy.Matching;
 using Clarion.Proxy.Protocols.Http;
@@ -29,7 +30,7 @@ namespace Clarion.Proxy.Requests;
 /// <item>Ensure that the request's snapshot allows the connection.</item>
 /// <item>Remove hop-by-hop and spoofed headers, and determine the client address.</item>
 /// <item>Compute the <see cref="CanonicalRequest"/>.</item>
-/// <item>Find the listener by host name, and run its external authorization.</item>
+/// <item>Find the listener by host name. Serve a step of a sign-in, or run the listener's authorization.</item>
 /// <item>Find the rule, which completes the <see cref="RoutingResult"/>.</item>
 /// <item>Run the rule's filters, the last of which forwards the request (<see cref="FilterPipeline"/>).</item>
 /// </list>
@@ -44,6 +45,7 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
     private readonly RequestRecorder recorder;
     private readonly RuleSelector ruleSelector;
     private readonly RequestAdmission admission;
+    private readonly IdentityProviders providers;
 
     /// <param name="getSnapshot">Returns the active snapshot.</param>
     public HttpProxy(
@@ -54,6 +56,7 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         var matchQueue = RuleSelector.CreateQueue();
         Filters = new FilterPipeline(getSnapshot, capacity, admission, mirrors, access, matchQueue, time);
         ruleSelector = new RuleSelector(matchQueue);
+        providers = access.Providers;
         this.getSnapshot = getSnapshot;
         this.time = time;
         this.recorder = recorder;
@@ -182,6 +185,8 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         RequestSanitizer.Sanitize(exchange, port);
         var routing = ListenerSelector.Select(exchange, snapshot, port, table);
         exchange.Routing = routing;
+        if (SignInHosts.IsStep(exchange, table, snapshot, providers))
+            exchange.Routing = routing.AsSignInStep();
         if (routing.Failure is { } failure)
             return exchange.FailAsync(failure);
         var listener = routing.Route.Listener;
@@ -189,6 +194,9 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         if (listener.UsesNginxPaths && HttpMethods.IsTrace(exchange.Context.Request.Method))
             return RejectMethodAsync(exchange);
         RequestSanitizer.AddUnderscoreHeaders(exchange, port, listener);
+        if (exchange.Route.IsSignInStep)
+            return Filters.RunAsync(exchange);
+        SignInHosts.RemoveCredentials(exchange, providers);
         if (routing.ClientIdentity?.ClientCertHeader is { } certificate)
             exchange.Headers[ForwardedHeaders.ClientCertificateHeader] = certificate;
         return listener.AuthServers is { } servers ? AuthorizeAndRouteAsync(exchange, servers) : RouteAsync(exchange);

@@ -25,6 +25,8 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
             RecordResult(exchange, FindSite(exchange, exchange.Route.Listener, failure), failure);
         RecordCheck(exchange, failure ?? exchange.Failure);
         RecordDroppedHeader(exchange);
+        if (exchange is { Authentication.SkipObstacle: { } obstacle, Rule: { } rule })
+            statistics.UnskippedLogins.Record(NullLogger.Instance, CreateKey(rule), endpoint: null, obstacle);
         if (accessLog is not null && exchange.Rule is not { IsUnlogged: true })
             AccessLog.Write(accessLog, exchange);
     }
@@ -49,6 +51,9 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
             : new FailureKey("Gateway", exchange.Downstream.Gateway, exchange.Reason ?? "", failure.Cause);
     }
 
+    private static FailureKey CreateKey(HttpRule rule) =>
+        new(FailureKey.GetKind(rule), rule.Route.Text, Reason: "", Cause: "");
+
     /// <summary>Counts a request whose backend would get another header with <c>allowUnderscores</c>.</summary>
     private void RecordDroppedHeader(Exchange exchange)
     {
@@ -59,9 +64,8 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
         {
             if (exchange.Headers[name].Count > 0 || HeaderNamePolicies.Accepts(route.Port, route.Listener, name.Text))
                 continue;
-            var key = new FailureKey(FailureKey.GetKind(rule), rule.Route.Text, Reason: "", Cause: "");
             var shortName = name.Text[..Math.Min(name.Text.Length, MaxHeaderNameLength)];
-            statistics.DroppedHeaders.Record(NullLogger.Instance, key, endpoint: null, shortName);
+            statistics.DroppedHeaders.Record(NullLogger.Instance, CreateKey(rule), endpoint: null, shortName);
             return;
         }
     }

@@ -23,6 +23,7 @@ internal sealed record Failure
 
     public static readonly Failure DirectResponse = new(200, LocalReplyReason.DirectResponse, FaultSide.None);
     public static readonly Failure HttpsRedirect = new(308, LocalReplyReason.HttpsRedirect, FaultSide.None);
+    public static readonly Failure SignIn = new(302, LocalReplyReason.SignIn, FaultSide.None);
     public static readonly Failure AccessRevoked = new(403, LocalReplyReason.AccessRevoked, FaultSide.None);
     public static readonly Failure RouteRemoved = new(NoStatus, LocalReplyReason.RouteRemoved, FaultSide.None);
 
@@ -30,6 +31,9 @@ internal sealed record Failure
     public static readonly Failure AmbiguousRequest = new(400, LocalReplyReason.AmbiguousRequest, FaultSide.Client);
     public static readonly Failure MatchTooExpensive = new(400, LocalReplyReason.MatchTooExpensive, FaultSide.Client);
     public static readonly Failure Unauthenticated = new(401, LocalReplyReason.Unauthenticated, FaultSide.Client);
+    public static readonly Failure SignInRejected = new(400, LocalReplyReason.SignInRejected, FaultSide.Client);
+    public static readonly Failure UserNotAllowed = new(403, LocalReplyReason.UserNotAllowed, FaultSide.Client);
+    public static readonly Failure OriginNotAllowed = new(403, LocalReplyReason.OriginNotAllowed, FaultSide.Client);
     public static readonly Failure SourceNotAllowed = new(403, LocalReplyReason.SourceNotAllowed, FaultSide.Client);
     public static readonly Failure UserAgentBlocked = new(403, LocalReplyReason.UserAgentBlocked, FaultSide.Client);
     public static readonly Failure ClientCertificateRejected =
@@ -58,6 +62,7 @@ internal sealed record Failure
 
     public static readonly Failure Denied = new(403, LocalReplyReason.Denied, FaultSide.Upstream);
     public static readonly Failure AuthFailed = new(503, LocalReplyReason.AuthFailed, FaultSide.Upstream);
+    public static readonly Failure SignInFailed = new(503, LocalReplyReason.SignInFailed, FaultSide.Upstream);
     public static readonly Failure JwksUnavailable = new(503, LocalReplyReason.JwksUnavailable, FaultSide.Upstream);
     public static readonly Failure NoReadyPod = new(503, LocalReplyReason.NoReadyPod, FaultSide.Upstream);
     public static readonly Failure IdleTimeout = new(NoStatus, LocalReplyReason.IdleTimeout, FaultSide.Upstream);

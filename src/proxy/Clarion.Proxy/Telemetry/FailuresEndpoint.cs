@@ -37,6 +37,7 @@ internal sealed class FailuresEndpoint(
         var view = statistics.Failures.GetRecent(objects) with
         {
             DroppedHeaders = statistics.DroppedHeaders.GetRecent(objects).Failures,
+            UnskippedLogins = statistics.UnskippedLogins.GetRecent(objects).Failures,
             FailingRoutes = statistics.FailingRoutes.Find(),
             QuietOutages = statistics.FailingRoutes.FindQuietOutages(),
             SuccessAges = statistics.Sites.GetSuccessAges(statistics.Time),

@@ -35,6 +35,7 @@ internal sealed class RequestStatistics : IDisposable
         Time = time;
         Failures = new FailureLog(time);
         DroppedHeaders = new FailureLog(time);
+        UnskippedLogins = new FailureLog(time);
         FailingRoutes = new FailingRoutes(time);
         Meter = CreateMeter();
         Capacity = new CapacityMetrics(Meter);
@@ -58,6 +59,9 @@ internal sealed class RequestStatistics : IDisposable
     /// header, so they are kept apart from <see cref="Failures"/>.
     /// </summary>
     public FailureLog DroppedHeaders { get; }
+
+    /// <inheritdoc cref="Api.Views.ProxyFailuresView.UnskippedLogins"/>
+    public FailureLog UnskippedLogins { get; }
 
     public FailingRoutes FailingRoutes { get; }
 

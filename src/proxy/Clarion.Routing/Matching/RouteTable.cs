@@ -106,6 +106,40 @@ public sealed class RouteTable
         return default;
     }
 
+    /// <summary>Returns whether a sign-in applies to any path of a host.</summary>
+    /// <param name="policies">The value of <see cref="RoutingSnapshot.Policies"/>.</param>
+    public bool HasSignIn(ReadOnlySpan<char> host, IReadOnlyDictionary<string, ProxyPolicy> policies)
+    {
+        if (FindListenerTable(host) is not { } table)
+            return false;
+        var rules = GetProtections(policies);
+        if (rules.HasSignIn(port.Policies) || rules.HasSignIn(table.Listener.Policies))
+            return true;
+        var tenants = new TenantFilter(port, host);
+        var position = -1;
+        while (table.Hosts.FindNext(host, ref position) is { } paths)
+        {
+            if (Array.Exists(rules.GetSignInRoutes(paths), tenants.Admits))
+                return true;
+        }
+
+        return false;
+    }
+
+    /// <summary>
+    /// Returns a route that sends requests to an application for exactly this host, or null. Wildcards, the solvers of
+    /// ACME challenges, and the routes of tenants to which the host is not assigned do not count.
+    /// </summary>
+    public RouteId? FindApplication(string host)
+    {
+        if (FindListenerTable(host) is not { } table)
+            return null;
+        var rules = table.Listener.Hostname == host ? table.Listener.Rules : table.Hosts.GetEntry(host)?.Rules;
+        var tenancy = port.Tenancy ?? Tenancy.Off;
+        return rules?.Where(rule => rule.Backends.Count > 0 && !rule.ServesOnlyAcmeChallenges())
+            .Select(rule => rule.Route).FirstOrDefault(route => tenancy.Allows(route.Namespace.ToString(), host));
+    }
+
     /// <summary>Finds the rule for a TLS, TCP or UDP connection that is forwarded without HTTP processing.</summary>
     /// <param name="host">The SNI hostname for TLS, or empty for other protocols.</param>
     /// <returns>The matching rule, or null if there is none.</returns>

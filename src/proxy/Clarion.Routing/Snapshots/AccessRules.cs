@@ -1,7 +1,9 @@
 using System.Net;
 using System.Text;
+using System.Text.Json.Serialization;
 using System.Text.Unicode;
 using Clarion.Api.Gateways;
+using Clarion.Api.Policies;
 using Clarion.Routing.Addresses;
 
 namespace Clarion.Routing.Snapshots;
@@ -34,12 +36,20 @@ public sealed record ConnectionLimitRule(int Max, LimitKey Key);
 /// <param name="Header">The request header that identifies a client, or null for the client's IP address.</param>
 /// <param name="StatusCode">The status code for a rejected request.</param>
 /// <param name="ExemptSources">The client ranges that are not limited, or null if there are none.</param>
-public sealed record LimitKey(string? Header = null, int StatusCode = 429, IReadOnlyList<Prefix>? ExemptSources = null);
+public sealed record LimitKey(string? Header = null, int StatusCode = 429, IReadOnlyList<Prefix>? ExemptSources = null)
+{
+    /// <summary>Whether the user that a login has verified identifies a client.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsUser { get; init; }
+}
 
 /// <summary>The settings for HTTP Basic authentication (RFC 7617).</summary>
 /// <param name="Users">The text of each user's <see cref="HtpasswdHash"/>, by <see cref="GetUserKey"/>.</param>
 public sealed record BasicAuthRule(string Realm, IReadOnlyDictionary<string, string> Users)
 {
+    /// <summary>The clients that need no password, or null.</summary>
+    public LoginSkip? Skip { get; init; }
+
     /// <summary>Returns a user name as text. A name that is not UTF-8 gets a colon, which no name has.</summary>
     public static string GetUserKey(ReadOnlySpan<byte> name) =>
         Utf8.IsValid(name) ? Encoding.UTF8.GetString(name) : $":{Convert.ToHexString(name)}";
@@ -62,6 +72,9 @@ public sealed record JwtRule(
 {
     /// <summary>The ranges in which the URL may lead to a private address, or null for none.</summary>
     public IReadOnlyList<Prefix>? PrivateJwksRanges { get; init; }
+
+    /// <summary>The entries of which a token must match at least one, or null to accept every valid token.</summary>
+    public IReadOnlyList<AllowedUser>? Allow { get; init; }
 }
 
 /// <summary>

@@ -21,10 +21,13 @@ public sealed class EffectivePolicy
 
     public Protection Protection => field ??= Protection.Create(Policies.Select(entry => entry.Policy));
 
+    /// <summary>The sign-ins, the least specific first. Each has a usable provider.</summary>
+    public IEnumerable<BoundSignIn> SignIns => BoundSignIn.FindAll(Policies);
+
     /// <summary>Combines the policies of a port, a listener and a rule.</summary>
     /// <param name="policies">The value of <see cref="RoutingSnapshot.Policies"/>.</param>
     /// <param name="rulePolicies">The policies of the HTTP rule or stream rule, or null if there are none.</param>
-    /// <remarks>A policy that is missing from the snapshot fails closed.</remarks>
+    /// <remarks>A missing policy fails closed, and so does one with a sign-in that has no provider.</remarks>
     public static EffectivePolicy Create(
         IReadOnlyDictionary<string, ProxyPolicy> policies,
         GatewayPort port,
@@ -66,21 +69,37 @@ public sealed class EffectivePolicy
     public T? Find<T>(Func<ProxyPolicy, T?> getSetting) =>
         Policies.Select(entry => getSetting(entry.Policy)).LastOrDefault(setting => setting is not null);
 
+    /// <summary>Returns the policies without the logins that a client skips.</summary>
+    public EffectivePolicy WithoutSkippedLogins(Func<LoginSkip?, bool> isSkipped) => new(
+    [
+        .. Policies.Select(entry => (entry.Name, entry.Policy with
+        {
+            BasicAuth = isSkipped(entry.Policy.BasicAuth?.Skip) ? null : entry.Policy.BasicAuth,
+            SignIn = isSkipped(entry.Policy.SignIn?.Skip) ? null : entry.Policy.SignIn,
+            ExternalAuth = isSkipped(entry.Policy.ExternalAuth?.Skip) ? null : entry.Policy.ExternalAuth,
+        })),
+    ]);
+
     /// <remarks>In <see cref="Create"/>, the closure would also be allocated for routes without policies.</remarks>
     private static EffectivePolicy Resolve(IReadOnlyDictionary<string, ProxyPolicy> policies, string[] names)
     {
         var resolved = new List<(string Name, ProxyPolicy Policy)>(names.Length);
         var overrides = OverridableControls.None;
-
-        // A policy with several targets applies once, with the precedence of its most specific target.
-        foreach (var name in Enumerable.Reverse(names).Distinct(StringComparer.Ordinal))
+        var seen = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var name in Enumerable.Reverse(names))
         {
+            // A policy with several targets applies once, with the precedence of its most specific target. A provider
+            // serves the sign-ins of each of its levels.
             var policy = policies.GetValueOrDefault(name) ?? ProxyPolicy.DenyAll;
+            if (!seen.Add(name) && policy.IdentityProvider is null)
+                continue;
             resolved.Add((name, RemoveControls(policy, overrides & policy.Overridable)));
             overrides |= policy.Overrides;
         }
 
         resolved.Reverse();
+        foreach (var signIn in BoundSignIn.FindAll(resolved).Where(entry => !entry.HasUsableProvider).ToList())
+            resolved[resolved.FindIndex(entry => entry.Name == signIn.Name)] = (signIn.Name, ProxyPolicy.DenyAll);
         return new EffectivePolicy([.. resolved]);
     }
 
@@ -95,7 +114,7 @@ public sealed class EffectivePolicy
         if (controls.HasFlag(OverridableControls.BodySize))
             policy = policy with { MaxBodyBytes = null };
         if (controls.HasFlag(OverridableControls.ExternalAuth))
-            policy = policy with { ExternalAuth = null };
+            policy = policy with { ExternalAuth = null, SignIn = null };
         return policy;
     }
 }

@@ -11,6 +11,7 @@ public enum OverridableControls
 
     BodySize = 2,
 
+    /// <summary>The authorization server and the sign-in.</summary>
     ExternalAuth = 4,
 
     All = AllowList | BodySize | ExternalAuth,

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
+using Clarion.Api.Policies;
 using Clarion.Routing.Addresses;
 
 namespace Clarion.Routing.Snapshots;
@@ -33,7 +34,7 @@ public sealed class Protection : IEquatable<Protection>
     /// <summary>Whether no request reaches a backend, as when a rule fails closed or has a direct response.</summary>
     public bool IsClosed { get; }
 
-    /// <summary>Whether a client needs a password, a token, a certificate or the approval of a server.</summary>
+    /// <summary>Whether a client needs a password, a token, a session, a certificate or a server's approval.</summary>
     public bool RequiresIdentity => identities.Count > 0;
 
     public bool IsOpen => Size == 0;
@@ -76,14 +77,16 @@ public sealed class Protection : IEquatable<Protection>
     {
         var result = Open;
         var overrides = OverridableControls.None;
+        var effective = new Stack<(string Name, ProxyPolicy Policy)>();
         foreach (var policy in policies.Reverse())
         {
             var remaining = EffectivePolicy.RemoveControls(policy, overrides & policy.Overridable);
             result = result.And(CreateForPolicy(remaining));
+            effective.Push(("", remaining));
             overrides |= policy.Overrides;
         }
 
-        return result;
+        return result.And(Combine(BoundSignIn.FindAll(effective).Select(CreateForSignIn)));
     }
 
     /// <param name="validation">The settings for client certificates, or null if there are none.</param>
@@ -161,11 +164,31 @@ public sealed class Protection : IEquatable<Protection>
         return new Protection([], allowed.Invert().Union(AddressSet.Create(ranges.Deny ?? [])));
     }
 
-    private static Protection CreateForUsers(BasicAuthRule auth) =>
-        CreateIdentity("Basic authentication", EncodeSet(auth.Users.Select(user => Encode([user.Key, user.Value]))));
+    private static Protection CreateForUsers(BasicAuthRule auth) => CreateIdentity(
+        "Basic authentication", EncodeSet(auth.Users.Select(user => Encode([user.Key, user.Value]))),
+        Encode(auth.Skip));
 
     private static Protection CreateForTokens(JwtRule jwt) =>
-        CreateIdentity("JWT", jwt.Issuer, EncodeSet(jwt.Audiences), jwt.Jwks, jwt.JwksUrl);
+        CreateForAllowList("JWT", Encode([jwt.Issuer, EncodeSet(jwt.Audiences), jwt.Jwks, jwt.JwksUrl]), jwt.Allow);
+
+    /// <summary>The provider is null if only a part of the policies is compared.</summary>
+    private static Protection CreateForSignIn(BoundSignIn signIn)
+    {
+        var (_, rule, _, provider) = signIn;
+        var login = Encode([provider?.Issuer, provider?.ClientId, provider?.CaCertificates, Encode(rule.Skip)]);
+        return CreateForAllowList("sign-in", login, rule.Allow);
+    }
+
+    /// <summary>The list is a second requirement, so that a login for some users covers the one for all.</summary>
+    private static Protection CreateForAllowList(string kind, string login, IReadOnlyList<AllowedUser>? allow)
+    {
+        var anyUser = CreateIdentity(kind, login);
+        if (allow is null || allow.Any(entry => entry.AnyUser == true))
+            return anyUser;
+        var entries = allow.Select(
+            entry => Encode([entry.Group, entry.Email, entry.EmailDomain, entry.Claim, entry.Value]));
+        return anyUser.And(CreateIdentity(kind, login, EncodeSet(entries)));
+    }
 
     /// <summary>A server's decision depends on what it receives, but not on what happens to its response.</summary>
     private static Protection CreateForServer(AuthServer server)
@@ -178,7 +201,8 @@ public sealed class Protection : IEquatable<Protection>
             $"{server.HasFixedPath}", EncodeSet(settings.Http?.AllowedHeaders),
             EncodeSet(settings.Grpc?.AllowedHeaders), $"{settings.ForwardBody?.MaxSize}", server.Subrequest?.Target,
             server.Subrequest?.Host, server.Subrequest?.Method ?? "GET", EncodeSet(server.Subrequest?.Headers?.Remove),
-            EncodeSet(server.Subrequest?.Headers?.Set?.Select(header => Encode([header.Name, header.Value]))));
+            EncodeSet(server.Subrequest?.Headers?.Set?.Select(header => Encode([header.Name, header.Value]))),
+            Encode(server.Skip));
     }
 
     private static Protection CreateForCertificates(ClientValidation validation)
@@ -201,6 +225,8 @@ public sealed class Protection : IEquatable<Protection>
 
     private static string? EncodeSet(IEnumerable<string>? values) =>
         values is null ? null : Encode(values.Distinct().Order(StringComparer.Ordinal));
+
+    private static string? Encode(LoginSkip? skip) => EncodeSet(skip?.Ranges.Select(range => range.ToString()));
 
     /// <summary>Prefixes each value with its length, so that different lists have different results.</summary>
     private static string Encode(IEnumerable<string?> values) =>

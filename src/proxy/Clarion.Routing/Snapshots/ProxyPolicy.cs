@@ -37,6 +37,10 @@ public sealed record ProxyPolicy
 
     public JwtRule? Jwt { get; init; }
 
+    public IdentityProviderRule? IdentityProvider { get; init; }
+
+    public SignInRule? SignIn { get; init; }
+
     public AuthServer? ExternalAuth { get; init; }
 
     /// <summary>The maximum request body size in bytes. It is positive.</summary>

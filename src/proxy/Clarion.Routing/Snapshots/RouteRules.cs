@@ -85,8 +85,12 @@ public sealed record HttpRule(
     /// <summary>The servers that must all allow a request, or null if there are none.</summary>
     public IReadOnlyList<AuthServer>? AuthServers { get; init; }
 
+    /// <summary>Returns whether the rule is dedicated to HTTP-01 challenges (RFC 8555, section 8.3).</summary>
+    public bool ServesOnlyAcmeChallenges() =>
+        Matches.All(match => match.Path?.Value?.Contains("acme-challenge", StringComparison.Ordinal) == true);
+
     /// <summary>Returns whether the rule or one of its backends has an <c>ExternalAuth</c> filter.</summary>
-    internal bool HasAuthFilter() =>
+    public bool HasAuthFilter() =>
         AuthServers is not null || Backends.Any(backend => backend.AuthServers is not null);
 }
 
@@ -153,6 +157,9 @@ public sealed record AuthServer(
     /// the request headers in <see cref="Settings"/>.
     /// </summary>
     public AuthSubrequest? Subrequest { get; init; }
+
+    /// <summary>The clients for which the server is not queried, or null.</summary>
+    public LoginSkip? Skip { get; init; }
 }
 
 /// <summary>A backend that receives a weighted share of a rule's requests.</summary>

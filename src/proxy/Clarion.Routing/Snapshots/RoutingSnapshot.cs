@@ -104,6 +104,20 @@ public sealed record GatewayPort(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool TrustsForwardedHost { get; init; }
 
+    /// <summary>Whether the nodes replace the client's IP, because of <c>externalTrafficPolicy: Cluster</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HidesClientIP { get; init; }
+
+    /// <summary>Why no client of the port can skip a login, as a clause, or null if clients can.</summary>
+    [JsonIgnore]
+    public string? LoginSkipObstacle => this switch
+    {
+        { HidesClientIP: true } => "the Service has externalTrafficPolicy Cluster, which hides the client's IP",
+        { TrustedProxies: { } ranges } when ranges.Any(range => range.Length == 0) =>
+            "clientIP.trustedProxies has a range /0, so any client can choose its IP",
+        _ => null,
+    };
+
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public ProxyProtocolMode ProxyProtocol { get; init; }
 

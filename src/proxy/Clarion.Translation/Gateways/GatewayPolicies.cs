@@ -90,6 +90,7 @@ internal sealed class GatewayPolicies
             AllowedSources = GetAllowedPeers(clientIP?.TrustedProxies ?? []),
             TrustedProxies = clientIP?.TrustedProxies,
             ClientIPHeader = clientIP?.ClientIPHeader,
+            HidesClientIP = HidesClientIP,
             ProxyProtocol = clientIP?.ProxyProtocol ?? ProxyProtocolMode.Optional,
             MaxHeaderBytes = FindPortSettings(port.Port, port.Protocol, PolicyField.HeaderSize)?.MaxHeaderBytes,
             AllowsUnderscores =

@@ -114,6 +114,11 @@ public sealed record GatewayObjects
     /// <summary>The time at which the validity periods of certificates are checked.</summary>
     public DateTimeOffset Now { get; init; }
 
+    public IEnumerable<Node> Nodes { get; init; } = [];
+
+    /// <summary>The secret from which the keys of sign-ins are derived, or null if no proxy gets the result.</summary>
+    public byte[]? SessionSecret { get; init; }
+
     /// <summary>Whether every object can use backends by DNS name, such as ExternalName Services.</summary>
     public bool AllowsExternalNames { get; init; }
 

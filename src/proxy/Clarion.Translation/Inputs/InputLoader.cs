@@ -35,6 +35,7 @@ public sealed class InputLoader(IObjectSource source, CertificateParser parser, 
         BackendTlsPolicies = source.List(Kinds.BackendTlsPolicy),
         TrafficPolicies = source.List(Kinds.TrafficPolicy),
         ReferenceGrants = source.List(Kinds.ReferenceGrant),
+        Nodes = source.List(Kinds.Node),
         ForeignPolicies = ForeignPolicyKind.All.Select(kind => (Kind: kind, Policies: source.List(kind.Resource)))
             .ToList().SelectMany(entry => entry.Policies, (entry, policy) => (entry.Kind, policy)),
         FindSecretContent = source.FindSecretContent,

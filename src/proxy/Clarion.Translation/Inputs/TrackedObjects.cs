@@ -28,6 +28,7 @@ internal sealed class TrackedObjects
     private readonly Step<ObjectKey, CaBundle> caCertificates;
     private readonly Step<DateTimeOffset, bool> hasPassed;
     private readonly Step<CertificateSource, CertificateLookup> certificates;
+    private readonly Step<bool, ValueArray<Prefix>> nodeAddresses;
     private GatewayObjects current;
 
     public TrackedObjects(StepCache cache, GatewayObjects objects)
@@ -57,6 +58,7 @@ internal sealed class TrackedObjects
         SecretContents = cache.OnDemand((ObjectKey key) => current.FindSecretContent(key));
         ConfigMapContents = cache.OnDemand((ObjectKey key) => current.FindConfigMapContent(key));
         ProxyPorts = cache.OnDemand(((ObjectKey Owner, int Port) key) => current.FindProxyPort(key.Owner, key.Port));
+        nodeAddresses = cache.OnDemand((bool _) => NodeAddresses.Find(current.Nodes));
         hasPassed = cache.OnDemand((DateTimeOffset time) => current.Now > time);
         TlsSecrets = cache.OnDemand((CertificateSource source) => source.AcceptsAnyType
             ? (current.Ingress.FindTlsSecret ?? current.FindTlsSecret)(source.Secret)
@@ -105,7 +107,7 @@ internal sealed class TrackedObjects
 
     public string ComponentNamespace => current.Ingress.ComponentNamespace;
 
-    /// <summary>The next time at which a certificate's validity changes, or null. Steps must not use it.</summary>
+    /// <summary>When a certificate's validity or a session key changes next, or null. Not for steps.</summary>
     public DateTimeOffset? ValidUntil { get; private set; }
 
     public bool HasGrant(Grant grant) => grants[grant].Count > 0;
@@ -134,6 +136,22 @@ internal sealed class TrackedObjects
     public ObjectContent FindConfigMapContent(ObjectKey key) => ConfigMapContents.Find(key)!;
 
     public int? FindProxyPort(ObjectKey owner, int port) => ProxyPorts.Find((owner, port));
+
+    /// <summary>Returns the exception for some clients of a login, or null if there are no ranges.</summary>
+    public LoginSkip? CreateLoginSkip(IReadOnlyList<Prefix>? ranges) =>
+        ranges is null ? null : new LoginSkip(ranges, nodeAddresses.Find(true));
+
+    /// <inheritdoc cref="SessionKeys.Derive"/>
+    public IReadOnlyList<SessionKey> GetSessionKeys(params string[] owner)
+    {
+        if (current.SessionSecret is not { } secret)
+            return [];
+        var start = SessionKeys.GetPeriodStart(current.Now);
+
+        // The read makes the step run again in the next period.
+        hasPassed.Find(start + SessionKeys.Period);
+        return SessionKeys.Derive(secret, start, owner);
+    }
 
     public CaBundle ParseCaBundle(string text) => current.Ingress.ParseCaBundle(text);
 
@@ -191,6 +209,9 @@ internal sealed class TrackedObjects
                 break;
             case "Namespace":
                 namespaceLabels.Refresh(key.Name);
+                break;
+            case "Node":
+                nodeAddresses.RefreshAll();
                 break;
             case "Service":
                 services.Refresh(key);

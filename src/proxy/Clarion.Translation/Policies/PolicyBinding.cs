@@ -57,6 +57,14 @@ internal sealed class PolicyBinding
         Part = new PolicyPart("(foreign policy)", ProxyPolicy.DenyAll, []);
     }
 
+    private PolicyBinding(PolicyBinding original, PolicyPart provider)
+    {
+        Policy = original.Policy;
+        Target = original.Target;
+        Scope = original.Scope;
+        Part = provider;
+    }
+
     public TrafficPolicyState Policy { get; }
 
     /// <summary>The object or section that the policy names.</summary>
@@ -87,6 +95,13 @@ internal sealed class PolicyBinding
 
     /// <summary>Creates the binding that blocks the target of another product's access control.</summary>
     public static PolicyBinding CreateForeignDenial(PolicyTarget scope) => new(scope);
+
+    /// <summary>Creates the additional binding for the policy's identity provider, or null if it has none.</summary>
+    public PolicyBinding? CreateProviderBinding()
+    {
+        var isDeclared = (Errors.Count > 0 ? Policy.Fields : Fields).Contains(PolicyField.IdentityProvider);
+        return isDeclared ? new PolicyBinding(this, Policy.CreateProviderPart(isApplicable: Errors.Count == 0)) : null;
+    }
 
     /// <summary>Returns the policy with the highest precedence that applies a field, or null.</summary>
     /// <param name="bindings">The bindings, from the lowest precedence to the highest.</param>

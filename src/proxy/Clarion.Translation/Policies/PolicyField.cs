@@ -12,6 +12,8 @@ internal sealed record PolicyField(string Name, TargetFeatures Needs, Func<Traff
 {
     public static PolicyField ErrorPages { get; } = new("errorPages", Http, spec => spec.ErrorPages);
 
+    public static PolicyField IdentityProvider { get; } = new("identityProvider", Http, spec => spec.IdentityProvider);
+
     public static PolicyField HeaderSize { get; } =
         new("limits.headerSize", Http | Port, spec => spec.Limits?.HeaderSize);
 
@@ -42,10 +44,12 @@ internal sealed record PolicyField(string Name, TargetFeatures Needs, Func<Traff
         CreateAccessControl("sourceRanges", None, spec => spec.SourceRanges),
         CreateAccessControl("basicAuth", Http, spec => spec.BasicAuth) with { IsAuthentication = true },
         CreateAccessControl("jwt", Http, spec => spec.Jwt) with { IsAuthentication = true },
+        IdentityProvider,
+        CreateAccessControl("signIn", Http, spec => spec.SignIn) with { IsAuthentication = true },
         CreateAccessControl("externalAuth", Http, spec => spec.ExternalAuth) with { IsAuthentication = true },
         CreateClientLimit("rateLimit", Http, spec => spec.RateLimit),
-        CreateClientLimit("connectionLimit", Tcp, spec => spec.ConnectionLimit is { Header: null } ? spec : null),
-        CreateClientLimit("connectionLimit", Http, spec => spec.ConnectionLimit?.Header),
+        CreateClientLimit("connectionLimit", Tcp, spec => FindConnectionLimit(spec, isByAddress: true)),
+        CreateClientLimit("connectionLimit", Http, spec => FindConnectionLimit(spec, isByAddress: false)),
         new PolicyField("blockedUserAgents", Http, spec => spec.BlockedUserAgents) { IsCumulative = true },
         new PolicyField("limits.bodySize", Http, spec => spec.Limits?.BodySize) { IsCumulative = true },
         new PolicyField("limits.bodyTimeout", Http, spec => spec.Limits?.BodyTimeout),
@@ -103,6 +107,9 @@ internal sealed record PolicyField(string Name, TargetFeatures Needs, Func<Traff
 
     private static HeadersPolicy? FindHeaderChanges(TrafficPolicySpec spec) =>
         spec.Headers is { Request: null, Response: null, Hsts: null, Preserve: null } ? null : spec.Headers;
+
+    private static ConnectionLimitPolicy? FindConnectionLimit(TrafficPolicySpec spec, bool isByAddress) =>
+        spec.ConnectionLimit is { Header: null, Key: not "User" } == isByAddress ? spec.ConnectionLimit : null;
 
     private static bool HashesClientIP(TrafficPolicySpec spec) => spec.Upstream?.HashBy is [{ Source: "ClientIP" }];
 

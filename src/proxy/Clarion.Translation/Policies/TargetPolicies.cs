@@ -18,6 +18,11 @@ internal sealed class TargetPolicies
         var deniedSections = new HashSet<string?>(StringComparer.Ordinal);
         var effective = bindings.Where(binding => binding.Part is not null).OrderBy(binding => binding.Policy.Age)
             .Where(binding => !binding.DeniesAll || deniedSections.Add(binding.Scope.Section)).ToList();
+
+        // The oldest provider of each level precedes its other policies, so that their sign-ins use it.
+        effective.AddRange(bindings.OrderBy(binding => binding.Policy.Age)
+            .Select(binding => binding.CreateProviderBinding()).OfType<PolicyBinding>()
+            .DistinctBy(binding => binding.Scope.Section));
         effective.Reverse();
         All = effective;
         bySection = effective.ToLookup(binding => binding.Scope.Section, StringComparer.Ordinal);

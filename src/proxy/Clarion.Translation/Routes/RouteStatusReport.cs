@@ -4,6 +4,7 @@ using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
 using Clarion.Routing.Patterns;
 using Clarion.Translation.Gateways;
+using Clarion.Translation.Policies;
 using Clarion.Translation.Reasons;
 using Clarion.Translation.Validation;
 
@@ -18,9 +19,10 @@ internal static class RouteStatusReport
         RouteState state, Dictionary<ListenerState, Diagnostic> shadowWarnings, Diagnostic? healthCheckWarning)
     {
         var route = state.Route;
-        var policyWarnings =
-            new[] { AuthenticationConflicts.Find(state), DroppedHeaderMatches.Find(state), healthCheckWarning }
-                .OfType<Diagnostic>().ToList();
+        var policyWarnings = AttachedRule.FindWithPolicies(state)
+            .Select(rule => SignInProviders.FindError(rule.Policies)).Distinct()
+            .Concat([AuthenticationConflicts.Find(state), DroppedHeaderMatches.Find(state), healthCheckWarning])
+            .OfType<Diagnostic>().ToList();
         var ignoredSettings = IgnoredRouteFields.Find(state.Id.Kind, route).ToList();
         var hostnames = HostnameMatcher.Normalize(route.Hostnames);
         var uncoveredHostname = UncoveredHostnames.Find([.. state.Listeners], hostnames);

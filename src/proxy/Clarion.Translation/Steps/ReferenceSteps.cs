@@ -1,9 +1,11 @@
 using Clarion.Api.Meta;
+using Clarion.Api.Policies;
 using Clarion.Translation.Backends;
 using Clarion.Translation.Caching;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Policies;
 using Clarion.Translation.Policies.Foreign;
+using Clarion.Translation.Policies.Reading;
 
 namespace Clarion.Translation.Steps;
 
@@ -24,14 +26,23 @@ internal sealed class ReferenceSteps
             BackendService.Create(key, BackendTlsPoliciesByService[key], getControlPlane(), objects));
         Backends = new BackendResolver(objects, getControlPlane, services.Find);
 
+        var redirectUsers = cache.CreateIndex<string, (DateTimeOffset? CreatedAt, ObjectKey Key)>()
+            .From(objects.TrafficPolicies, policy => FindRedirectKey(policy) is { } url
+                ? [(url, (policy.Metadata.CreationTimestamp, policy.Metadata.Key))]
+                : []);
         var trafficPolicies = cache.OnDemand((ObjectKey key) => objects.TrafficPolicies.Find(key) is { } policy
-            ? TrafficPolicyState.Read(policy, admitted.FindError("TrafficPolicy", key), objects, Backends)
+            ? TrafficPolicyState.Read(
+                policy, admitted.FindError("TrafficPolicy", key),
+                FindRedirectKey(policy) is { } url ? redirectUsers[url].Min().Key : null, objects, Backends)
             : null);
         var foreignPolicies = cache.OnDemand((string ns) => new ForeignPolicyIndex(objects.GetForeignPolicies(ns)));
         Policies = new PolicyBinder(
             target => selected.PoliciesByTarget[target],
             key => trafficPolicies.Find(key)!,
             new ForeignPolicyBinder(ns => foreignPolicies.Find(ns)!, objects));
+
+        string? FindRedirectKey(TrafficPolicy policy) =>
+            IdentityProviderReader.FindRedirectKey(policy, objects.Tenancy);
     }
 
     public Table<ObjectKey, BackendTlsPolicyState> BackendTlsPolicies { get; }

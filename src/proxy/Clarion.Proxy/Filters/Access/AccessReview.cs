@@ -123,8 +123,10 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
         .SelectMany(backend => backend.AuthServers ?? [])
         .Concat(rule.AuthServers ?? []);
 
-    private static IEnumerable<AuthServer> GetAuthServers(EffectivePolicy policy) =>
-        policy.GetAll(entry => entry.ExternalAuth).Select(entry => entry.Value);
+    /// <summary>The skipped ranges are left out, because they do not affect a client that a server allows.</summary>
+    private static IEnumerable<AuthServer> GetAuthServers(EffectivePolicy policy) => policy
+        .GetAll(entry => entry.ExternalAuth)
+        .Select(entry => entry.Value.Skip is null ? entry.Value : entry.Value with { Skip = null });
 
     /// <summary>
     /// Returns the policies that were attached to the whole route after a request started. All rules have them now, and
@@ -174,10 +176,12 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
         if (current.Policies.IsEmpty)
             return true;
         var original = (exchange.Route with { Rule = route.Rule }).GetPolicy();
+        var required = current.WithoutSkippedLogins(skip => LoginSkips.Applies(exchange, route.Port, skip));
+        var passed = original.WithoutSkippedLogins(skip => LoginSkips.Applies(exchange, exchange.Route.Port, skip));
         return current.AllowsClient(exchange.Client.Value)
-            && policyReview.IsAuthenticated(exchange, original, current)
+            && policyReview.IsAuthenticated(exchange, passed, required)
             && PolicyReview.AllowsUpgrade(exchange.Upgrade, original, current)
-            && IsSubset(GetAuthServers(current), GetAuthServers(original));
+            && IsSubset(GetAuthServers(required), GetAuthServers(passed));
     }
 
     /// <summary>Returns the policies of a removed rule that still exist. They still apply to its requests.</summary>

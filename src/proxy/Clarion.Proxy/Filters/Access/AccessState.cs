@@ -1,9 +1,11 @@
 using System.Collections.Concurrent;
 using Clarion.Proxy.Backends.Dns;
 using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Configuration;
 using Clarion.Proxy.Filters.Access.BasicAuth;
 using Clarion.Proxy.Filters.Access.Jwt;
 using Clarion.Proxy.Filters.Access.RateLimits;
+using Clarion.Proxy.Filters.Access.SignIn;
 using Clarion.Routing.Collections;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
@@ -12,8 +14,8 @@ using Microsoft.Extensions.Logging;
 namespace Clarion.Proxy.Filters.Access;
 
 /// <summary>
-/// Owns the state of the policies' access controls: counters, verified credentials and key sets. State is created on
-/// first use, outlasts snapshots, and is dropped with the setting that it belongs to. It is thread-safe.
+/// Owns the state of the policies' access controls: counters, verified credentials, key sets and providers. Most
+/// state is created on first use, outlasts snapshots, and is dropped with its setting. It is thread-safe.
 /// </summary>
 internal sealed class AccessState : IDisposable
 {
@@ -32,7 +34,6 @@ internal sealed class AccessState : IDisposable
     private static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<(string Policy, Type Type, object? Settings), Entry> entries = new();
-    private readonly JwksClient jwksClient;
     private readonly ITimer timer;
 
     public AccessState(AccessOptions options, DnsBackends dns, TimeProvider time, ILogger logger)
@@ -40,7 +41,9 @@ internal sealed class AccessState : IDisposable
         Options = options;
         Time = time;
         Logger = logger;
-        jwksClient = new JwksClient(options, dns, time);
+        HttpClients = new GuardedHttpClients(options, dns);
+        JwksClient = new JwksClient(HttpClients, time);
+        Providers = new IdentityProviders(this);
         timer = time.CreateTimer(_ => Sweep(), null, SweepInterval, SweepInterval);
     }
 
@@ -50,6 +53,12 @@ internal sealed class AccessState : IDisposable
 
     public ILogger Logger { get; }
 
+    public GuardedHttpClients HttpClients { get; }
+
+    public JwksClient JwksClient { get; }
+
+    public IdentityProviders Providers { get; }
+
     public Quota LimitKeys { get; } = new(MaxLimitKeys);
 
     public Quota CachedCredentials { get; } = new(MaxCachedCredentials);
@@ -57,11 +66,12 @@ internal sealed class AccessState : IDisposable
     public Quota PendingPasswords { get; } = new(MaxPendingPasswords);
 
     /// <summary>
-    /// The errors of the policies whose key sets cannot be loaded. They take at most half of a report, because a report
-    /// that overflows marks Gateways as not programmed.
+    /// Returns the errors of key sets and identity providers. They take at most half of a report, because a report that
+    /// overflows marks Gateways as not programmed.
     /// </summary>
-    public IEnumerable<ProxyError> Errors =>
+    public IEnumerable<ProxyError> FindErrors(ServedSnapshot snapshot) =>
         entries.Select(entry => (entry.Value.State as TokenVerifier)?.Source.Error).OfType<ProxyError>()
+            .Concat(Providers.FindErrors(snapshot))
             .Interleave(error => GetNamespace(error.Subject)).Take(ProxyReport.MaxErrors / 2);
 
     /// <summary>Returns the namespace of a key in <see cref="RoutingSnapshot.Policies"/>.</summary>
@@ -78,8 +88,8 @@ internal sealed class AccessState : IDisposable
             () => new TokenBuckets(
                 rule.Requests, rule.Period, rule.Burst, GetNamespace(policy), LimitKeys, Time));
 
-        static (int, TimeSpan, int, string?) GetSettings(RateLimitRule limit) =>
-            (limit.Requests, limit.Period, limit.Burst, limit.Key.Header);
+        static (int, TimeSpan, int, string?, bool) GetSettings(RateLimitRule limit) =>
+            (limit.Requests, limit.Period, limit.Burst, limit.Key.Header, limit.Key.IsUser);
     }
 
     public ConcurrencyCounters GetConcurrencyCounters(string policy, ConnectionLimitRule rule) => GetOrAdd(
@@ -93,7 +103,7 @@ internal sealed class AccessState : IDisposable
     public TokenVerifier GetTokenVerifier(string policy, JwtRule rule) => GetOrAdd(
         policy, GetKeySource(rule),
         current => current.Jwt is { } other && GetKeySource(other) == GetKeySource(rule),
-        () => new TokenVerifier(policy, new JwksSource(policy, rule, jwksClient, Time, Logger), this));
+        () => new TokenVerifier(policy, new JwksSource(policy, rule, JwksClient, Time, Logger), this));
 
     /// <summary>Drops the state that the policies of a new snapshot do not use.</summary>
     public void RemoveUnused(IReadOnlyDictionary<string, ProxyPolicy> policies)
@@ -106,7 +116,11 @@ internal sealed class AccessState : IDisposable
         }
     }
 
-    public void Dispose() => timer.Dispose();
+    public void Dispose()
+    {
+        timer.Dispose();
+        Providers.Dispose();
+    }
 
     private static (string? Jwks, string? Url, string Ranges) GetKeySource(JwtRule rule) =>
         (rule.Jwks, rule.JwksUrl, string.Join(',', rule.PrivateJwksRanges ?? []));
@@ -121,6 +135,7 @@ internal sealed class AccessState : IDisposable
     {
         foreach (var (_, entry) in entries)
             entry.State.Sweep();
+        Providers.Sweep();
     }
 
     private sealed record Entry(IPolicyState State, Func<ProxyPolicy, bool> IsUsedBy);

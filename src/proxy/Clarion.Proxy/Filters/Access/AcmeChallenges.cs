@@ -9,8 +9,7 @@ namespace Clarion.Proxy.Filters.Access;
 /// </summary>
 internal static class AcmeChallenges
 {
-    private const string DirectoryName = "acme-challenge";
-    private const string Directory = $"/.well-known/{DirectoryName}";
+    private const string Directory = "/.well-known/acme-challenge";
 
     /// <summary>
     /// Returns whether a request has the path of a challenge. The forwarded path must be plain, so that no backend
@@ -27,6 +26,6 @@ internal static class AcmeChallenges
     /// Returns whether a request is a challenge whose rule is dedicated to challenges. A broader rule leads to the
     /// application, which may respond to any path.
     /// </summary>
-    public static bool IsRoutedToSolver(Exchange exchange) => IsChallenge(exchange) && exchange.Rule is { } rule
-        && rule.Matches.All(match => match.Path?.Value?.Contains(DirectoryName, StringComparison.Ordinal) == true);
+    public static bool IsRoutedToSolver(Exchange exchange) =>
+        IsChallenge(exchange) && exchange.Rule?.ServesOnlyAcmeChallenges() == true;
 }

@@ -19,6 +19,10 @@ internal sealed class CorsFilter(HttpCorsFilter filter, bool matchesOneLabel) : 
             ? new CorsFilter(cors, matchesOneLabel: rule.Route.IsIngress)
             : null;
 
+    /// <summary>Returns whether an origin may use the user's cookies. The origin <c>*</c> never may.</summary>
+    public bool AllowsCredentials(string origin) => filter.AllowCredentials == true
+        && filter.AllowOrigins?.Any(allowed => allowed != "*" && MatchesOrigin(allowed, origin)) == true;
+
     /// <summary>Adds the CORS headers to the response, and responds to a preflight request itself.</summary>
     public Task InvokeAsync(Exchange exchange, FilterChain next)
     {

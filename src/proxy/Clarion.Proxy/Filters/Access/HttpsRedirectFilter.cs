@@ -15,11 +15,13 @@ internal sealed class HttpsRedirectFilter : IFilter
             ? new HttpsRedirectFilter()
             : null;
 
-    public Task InvokeAsync(Exchange exchange, FilterChain next)
-    {
-        if (exchange.Context.Request.IsHttps || AcmeChallenges.IsChallenge(exchange))
-            return next.RunAsync(exchange);
+    public Task InvokeAsync(Exchange exchange, FilterChain next) =>
+        exchange.Context.Request.IsHttps || AcmeChallenges.IsChallenge(exchange)
+            ? next.RunAsync(exchange)
+            : RedirectAsync(exchange);
 
+    public static Task RedirectAsync(Exchange exchange)
+    {
         // An HTTP/1.0 request can lack the host.
         var host = exchange.RoutableRequest.Host.ToString();
         if (host.Length == 0)

@@ -2,14 +2,11 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
 using Clarion.Proxy.Capacity;
-using Clarion.Routing.Addresses;
-using Clarion.Routing.Snapshots;
-using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Filters.Access;
 
 /// <summary>Identifies a client in a <see cref="KeyTable"/>.</summary>
-/// <param name="Key">The client's IPv4 address, its IPv6 /64 prefix, or the digest of a header value.</param>
+/// <param name="Key">The client's IPv4 address, its IPv6 /64 prefix, or the digest of a user or header.</param>
 /// <param name="Network">
 /// The client's IPv4 address or its IPv6 /48 prefix. An attacker can invent many keys, but not many networks.
 /// </param>
@@ -32,22 +29,6 @@ internal readonly record struct LimitedClient(UInt128 Key, UInt128 Network)
 
         var prefix = BinaryPrimitives.ReadUInt128BigEndian(bytes);
         return new LimitedClient(prefix, prefix & SiteMask);
-    }
-
-    /// <summary>
-    /// Identifies a client as a limit specifies. If the header is missing, empty or repeated, the client's address
-    /// identifies it instead.
-    /// </summary>
-    /// <param name="headers">The request headers, or null for a TLS or TCP connection.</param>
-    /// <returns>The client, or null if it is exempt from the limit.</returns>
-    public static LimitedClient? Identify(LimitKey key, ClientAddress client, IHeaderDictionary? headers)
-    {
-        if (key.ExemptSources is { } exemptSources && SourceRanges.IsAllowed(exemptSources, client.Value))
-            return null;
-        var byAddress = FromAddress(client);
-        return key.Header is not null && headers?[key.Header] is [{ Length: > 0 } value]
-            ? byAddress with { Key = KeyedDigest.Compute(value) }
-            : byAddress;
     }
 
     /// <summary>Returns an address that stands for <see cref="Network"/> in the queue of a scheduler.</summary>

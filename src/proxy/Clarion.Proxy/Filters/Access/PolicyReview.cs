@@ -20,7 +20,8 @@ internal sealed class PolicyReview
     /// <param name="current">The policies that apply to the request now.</param>
     public bool IsAuthenticated(Exchange exchange, EffectivePolicy original, EffectivePolicy current) =>
         HasValidPassword(exchange.Authentication?.BasicAuthUser, original, current)
-        && HasValidToken(exchange.Authentication?.VerifiedTokens, original, current);
+        && HasValidToken(exchange.Authentication?.VerifiedTokens, original, current)
+        && current.SignIns.All(signIn => HasValidSession(exchange.Authentication?.Sessions ?? [], original, signIn));
 
     /// <summary>Returns false if a change excludes all clients or the protocol of an upgrade.</summary>
     /// <param name="upgrade">The upgrade, or null for an ordinary request, which is allowed to finish.</param>
@@ -46,6 +47,16 @@ internal sealed class PolicyReview
             && passed.Exists(other => other.Value.Users.GetValueOrDefault(user) == hash));
     }
 
+    private static bool HasValidSession(VerifiedSession[] sessions, EffectivePolicy original, BoundSignIn required)
+    {
+        if (Array.Find(sessions, entry => entry.ProviderName == required.ProviderName) is not { } session)
+            return original.SignIns.Any(signIn => signIn.ProviderName == required.ProviderName);
+        var before = session.Provider;
+        var now = required.Provider!;
+        return before.Issuer == now.Issuer && before.ClientId == now.ClientId && before.ClientSecret == now.ClientSecret
+            && session.Claims.Matches(required.Rule.Allow);
+    }
+
     private bool HasValidToken(List<VerifiedToken>? tokens, EffectivePolicy original, EffectivePolicy current)
     {
         var required = current.GetAll(policy => policy.Jwt);
@@ -56,7 +67,8 @@ internal sealed class PolicyReview
 
     private bool IsAccepted(VerifiedToken token, JwtRule rule)
     {
-        if (TokenClaims.FindRecipientError(token.Issuer, token.Audiences, rule) is not null)
+        if (TokenClaims.FindRecipientError(token.Issuer, token.Audiences, rule) is not null
+            || !TokenClaims.IsAllowed(token.Text, rule.Allow))
             return false;
         if (rule.Jwks is null)
             return rule.JwksUrl == token.JwksUrl;

@@ -25,9 +25,12 @@ internal sealed class HeaderName
             HeaderRules.IsFramingHeader(Canonical) || Canonical.Equals("Expect", StringComparison.OrdinalIgnoreCase);
         IsAcceptedFromClients = IsValid && HeaderRules.IsEndToEnd(Canonical, HeaderRules.NoConnectionOptions)
             && !CanonicalHeaderName.IsReserved(Canonical);
+        IsSignInIdentity = Canonical.StartsWith("X-Auth-Request-", StringComparison.OrdinalIgnoreCase);
     }
 
     public static HeaderName Host { get; } = new("Host");
+
+    public static HeaderName Cookie { get; } = new("Cookie");
 
     /// <summary>The spelling that the backend receives.</summary>
     public string Text { get; }
@@ -58,6 +61,9 @@ internal sealed class HeaderName
     /// and sends 100 Continue itself.
     /// </summary>
     public bool IsHandledByProxy { get; }
+
+    /// <summary>Whether the header is one of those in which a sign-in describes its user, as in oauth2-proxy.</summary>
+    public bool IsSignInIdentity { get; }
 
     public static HeaderName Get(string text)
     {

@@ -41,9 +41,12 @@ internal static class ClassDefaults
         if (hasSolver && policy.SourceRanges?.Allow is not null
             && !policy.Overridable.HasFlag(OverridableControls.AllowList))
             yield return CreateWarning("HTTP-01 challenges must pass the allow list", "allowList");
-        if (hasSolver && policy.ExternalAuth is not null
+        if (hasSolver && policy is not { ExternalAuth: null, SignIn: null }
             && !policy.Overridable.HasFlag(OverridableControls.ExternalAuth))
-            yield return CreateWarning("HTTP-01 challenges must pass the externalAuth", "acmeChallenges");
+        {
+            var login = policy.ExternalAuth is null ? "signIn" : "externalAuth";
+            yield return CreateWarning($"HTTP-01 challenges must pass the {login}", "acmeChallenges");
+        }
 
         const string GlobalAuth = $"{NginxAnnotations.Prefix}enable-global-auth";
         var globalAuth = ingress.Ingress.Metadata.Annotations?.GetValueOrDefault(GlobalAuth);
@@ -61,5 +64,5 @@ internal static class ClassDefaults
     }
 
     public static ProxyPolicy? FindPolicy(IngressClassState ingressClass) =>
-        ingressClass.Policies.All is [{ Part: { } part }] ? part.Policy : null;
+        ingressClass.DefaultPolicies.FirstOrDefault(policy => policy.IdentityProvider is null);
 }

@@ -18,7 +18,9 @@ internal class DeclaredIngress
     private Dictionary<string, HostAlias>? aliasesByHost;
 
     /// <param name="requestedClass">The class name that the Ingress requests, which can be <c>nginx</c>.</param>
-    public DeclaredIngress(Ingress ingress, IngressClassState ingressClass, string requestedClass, PolicyBinder binder)
+    public DeclaredIngress(
+        Ingress ingress, IngressClassState ingressClass, string requestedClass, PolicyBinder binder,
+        TrackedObjects objects)
     {
         IsNginxClass = ingressClass.IsNginxCompatible || requestedClass == IngressClassSelector.NginxClassName;
         Parsed = new ParsedIngress(ingress, IsNginxClass);
@@ -35,6 +37,9 @@ internal class DeclaredIngress
         IsCanary = Settings.Canary is not null || FindProblem("canary")?.Kind == AnnotationProblemKind.InvalidValue;
         var features = IsCanary ? TargetFeatures.None : TargetFeatures.HttpRoute;
         TrafficPolicies = binder.Bind(IngressNames.Kind, Key, features, _ => null);
+        LoginSkip = objects.CreateLoginSkip(Settings.SkippedSources);
+        if (Settings.SignIn is { } users)
+            SignIn = new PolicyPart($"{Name}/signin", new ProxyPolicy { SignIn = new(users, LoginSkip) }, []);
         Overrides = IsCanary ? default : ClassDefaults.FindOverrides(Class, Settings);
         DeclaresProtection = !Class.MinimumProtection.Covers(GetProtection(DeclaredControls, null).WithClass);
 
@@ -77,6 +82,16 @@ internal class DeclaredIngress
     public bool OnlyRedirects => IsNginxClass && Settings.RedirectsAll && !RootLocation.IsCatchAll(this);
 
     public TargetPolicies TrafficPolicies { get; }
+
+    /// <summary>The clients that skip the login of the annotations, or null.</summary>
+    public LoginSkip? LoginSkip { get; }
+
+    /// <summary>The annotated sign-in, or null. It follows the TrafficPolicies, which can have its provider.</summary>
+    public PolicyPart? SignIn { get; }
+
+    /// <summary>The TrafficPolicies and <see cref="SignIn"/>, from the lowest precedence to the highest.</summary>
+    protected IEnumerable<PolicyPart> PartsAfterAnnotations =>
+        TrafficPolicies.ForObject.Select(binding => binding.Part).Append(SignIn).OfType<PolicyPart>();
 
     /// <summary>The controls of the class that the annotations replace on all paths of the Ingress.</summary>
     public OverridableControls Overrides { get; }
@@ -145,7 +160,7 @@ internal class DeclaredIngress
     /// <summary>Returns the clients that the Ingress admits, without and with the requirements of its class.</summary>
     protected (Protection Own, Protection WithClass) GetProtection(ProxyPolicy annotations, ClientValidation? clients)
     {
-        List<ProxyPolicy> own = [annotations, .. TrafficPolicies.ForObject.Select(binding => binding.Part!.Policy)];
+        List<ProxyPolicy> own = [annotations, .. PartsAfterAnnotations.Select(part => part.Policy)];
         var certificates = Protection.Create(clients);
         return (
             Protection.Create(own).And(certificates),

@@ -100,6 +100,7 @@ internal sealed class IngressAuthUrl
         {
             SignInUrl = auth.SignInUrl,
             SignInParameter = auth.SignInParameter,
+            Skip = ingress.LoginSkip,
             Subrequest = new AuthSubrequest(target, host ?? urlHost, auth.Method, auth.RequestHeaders),
         };
     }

@@ -26,7 +26,7 @@ internal sealed class IngressPolicies
         var withoutLogin = settings.Policy with { Overrides = ingress.Overrides };
         var withLogin = withoutLogin with
         {
-            BasicAuth = references.Secrets!.BasicAuth,
+            BasicAuth = references.Secrets!.BasicAuth is { } users ? users with { Skip = ingress.LoginSkip } : null,
             ExternalAuth = references.AuthUrl?.FixedServer,
             ErrorPages = CreateErrorPages(references.Fallback),
             RequestHeaders = CreateRequestHeaders(settings),

@@ -26,7 +26,7 @@ internal sealed class IngressState : DeclaredIngress
     public IngressState(
         Ingress ingress, IngressClassState ingressClass, string requestedClass, Rejection? limit, PolicyBinder binder,
         TrackedObjects objects, BackendResolver backends)
-        : base(ingress, ingressClass, requestedClass, binder)
+        : base(ingress, ingressClass, requestedClass, binder, objects)
     {
         rejection = limit ?? FindUnreadableField(ingress);
         if (rejection is null)
@@ -53,7 +53,10 @@ internal sealed class IngressState : DeclaredIngress
 
     /// <summary>The problems that do not depend on other Ingresses.</summary>
     public IEnumerable<Diagnostic> Errors =>
-        [.. HostErrors, .. references?.Errors ?? [rejection!.Error], .. Policies?.Errors ?? []];
+    [
+        .. HostErrors, .. references?.Errors ?? [rejection!.Error], .. Policies?.Errors ?? [],
+        .. RoutingDiagnostics.ToList(SignInProviders.FindError([.. Class.PolicyParts, .. PolicyParts])),
+    ];
 
     /// <inheritdoc cref="IngressReferences.AuthUrl"/>
     public IngressAuthUrl? AuthUrl => references?.AuthUrl;
@@ -96,9 +99,8 @@ internal sealed class IngressState : DeclaredIngress
     public IEnumerable<SnapshotPart> Parts => SnippetPolicies.Values.SelectMany(policies => policies.Parts)
         .Concat(Policies?.Parts ?? []).Append(references?.Secrets?.BackendCertificate).OfType<SnapshotPart>();
 
-    /// <summary>The TrafficPolicies that must be in the snapshot, from the lowest precedence to the highest.</summary>
-    public IEnumerable<PolicyPart> PolicyParts =>
-        Policies is null ? [] : TrafficPolicies.ForObject.Select(binding => binding.Part!);
+    /// <summary>The TrafficPolicies and the sign-in that must be in the snapshot, in their order.</summary>
+    public IEnumerable<PolicyPart> PolicyParts => Policies is null ? [] : PartsAfterAnnotations;
 
     /// <summary>The backends that the snapshot needs. The hosts add those of canaries and DNS logins.</summary>
     public IEnumerable<Backend> Backends => Policies is null

@@ -132,6 +132,9 @@ internal sealed class RuleBuilder(MergedHost host, Dictionary<IngressState, stri
             _ => [.. inherited, annotations.Main, annotations.FindRewriteName(path), hostPolicy],
         };
         var response = kind == LocationKind.NotFound ? IngressNames.NotFoundPolicy : null;
-        return names.Append(response).OfType<string>().Concat(ingress.PolicyParts.Select(part => part.Name));
+
+        // The sign-in is a login of the annotations, from which a solver is exempt.
+        var parts = ingress.PolicyParts.Where(part => !path.LeadsToSolver || part != ingress.SignIn);
+        return names.Append(response).OfType<string>().Concat(parts.Select(part => part.Name));
     }
 }

@@ -1,3 +1,4 @@
+using Clarion.Api.Vocabulary;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Backends;
 using Clarion.Translation.Ingresses.Admission;
@@ -84,6 +85,11 @@ internal sealed class CanaryLinks
             return $"annotation {NginxAnnotations.Prefix}auth-secret";
         if (own.ExternalAuth is { } server && server.Url != main.Settings.ExternalAuth?.Url)
             return IngressAuthUrl.Field;
+        if (own.SignIn is { } allowed && main.Settings.SignIn?.All(allowed.Contains) != true)
+            return $"annotation {Annotations.SignIn}";
+        var hasLogin = own is not { BasicAuth: null, ExternalAuth: null, SignIn: null };
+        if (hasLogin && (main.Settings.SkippedSources ?? []).Except(own.SkippedSources ?? []).Any())
+            return "a login for the clients that skip the login of the main Ingress";
         var authHeaders = own.ExternalAuth?.RequestHeaders?.Set ?? [];
         if (authHeaders.Except(main.Settings.ExternalAuth?.RequestHeaders?.Set ?? []).Any())
             return $"annotation {NginxAnnotations.Prefix}auth-snippet";

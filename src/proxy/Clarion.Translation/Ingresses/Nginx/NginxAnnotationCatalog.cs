@@ -97,6 +97,11 @@ public static class NginxAnnotationCatalog
             requires: "auth-type", restrictsAccess: true),
         Support("auth-realm", "Sets the realm of the login prompt.", requires: "auth-type"),
         Support(
+            "satisfy",
+            "With any, the clients in allowlist-source-range skip the login, and all others must log in. It needs "
+                + "exactly one login, and no other source ranges.",
+            restrictsAccess: true),
+        Support(
             "auth-url",
             "Makes a server authorize each request. The host can be $host, and the rest can contain some variables.",
             restrictsAccess: true),
@@ -225,9 +230,6 @@ public static class NginxAnnotationCatalog
         .. Reject(
             "modsecurity-snippet modsecurity-transaction-id", "Clarion has no web application firewall.",
             "Run a firewall in front of Clarion or the backend.", restrictsAccess: true),
-        .. Reject(
-            "satisfy", "A request must pass all access controls.", "Use a separate hostname for each group of clients.",
-            restrictsAccess: true, harmlessValue: "all"),
         .. Reject(
             "enable-global-auth", "Clarion does not read ingress-nginx's ConfigMap.",
             "Set auth-url, or externalAuth in a TrafficPolicy.", restrictsAccess: true, harmlessValue: "false"),

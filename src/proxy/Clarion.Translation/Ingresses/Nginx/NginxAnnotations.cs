@@ -30,6 +30,7 @@ public static class NginxAnnotations
         settings = LimitAnnotations.Read(reader, settings);
         settings = AuthAnnotations.Read(reader, settings);
         settings = SnippetAnnotations.Read(reader, settings);
+        settings = SignInAnnotations.Read(reader, settings);
         UnreadAnnotations.Report(reader, isNginxClass);
         var problems = reader.Problems
             .OrderByDescending(problem => problem.FailsClosed)

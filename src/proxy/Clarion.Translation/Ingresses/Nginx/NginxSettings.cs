@@ -1,5 +1,6 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
+using Clarion.Api.Policies;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Translation.Ingresses.Nginx;
@@ -50,6 +51,12 @@ public sealed record NginxSettings
     public NginxBasicAuth? BasicAuth { get; init; }
 
     public NginxExternalAuth? ExternalAuth { get; init; }
+
+    /// <summary>The users who may sign in, or null if there is no sign-in.</summary>
+    public IReadOnlyList<AllowedUser>? SignIn { get; init; }
+
+    /// <summary>The clients that skip the only login, because of <c>satisfy: any</c>, or null.</summary>
+    public IReadOnlyList<Prefix>? SkippedSources { get; init; }
 
     public NginxClientValidation? ClientValidation { get; init; }
 

@@ -70,8 +70,17 @@ internal static class UnreadAnnotations
                     $"The value \"{value}\" of annotation {annotation} has no effect on an Ingress.",
                     $"Set it to {IgnoredAnnotations.OpenLogin}, or remove it.");
             }
-            else if (annotation.StartsWith(Annotations.ClarionPrefix, StringComparison.Ordinal)
-                && annotation is not (Annotations.Acknowledge or Annotations.AcknowledgeUnsupported))
+            else if (annotation is Annotations.Acknowledge or Annotations.AcknowledgeUnsupported or Annotations.SignIn)
+            {
+                continue;
+            }
+            else if (SignInAnnotations.IsMisspelling(annotation, value))
+            {
+                problem = new AnnotationProblem(
+                    AnnotationProblemKind.Unsupported, annotation, value, $"Annotation {annotation} is unknown.",
+                    $"Did you mean \"{Annotations.SignIn}\"?") { CouldRestrictAccess = true };
+            }
+            else if (annotation.StartsWith(Annotations.ClarionPrefix, StringComparison.Ordinal))
             {
                 problem = DescribeUnknown(annotation, name, value, suggests: false);
             }

@@ -41,8 +41,15 @@ internal sealed class AccessReader(PolicyContext context)
         if (!ValueReader.IsPrintableAscii(realm) || realm.AsSpan().ContainsAny('"', '\\'))
             context.RejectValue("spec.basicAuth.realm", realm, "Use printable ASCII without quotes or backslashes.");
         var secret = context.GetKey(auth.SecretRef?.Namespace, auth.SecretRef?.Name ?? "");
-        return new BasicAuthRule(realm, HtpasswdReader.Read(context, secret, "spec.basicAuth.secretRef"));
+        return new BasicAuthRule(realm, HtpasswdReader.Read(context, secret, "spec.basicAuth.secretRef"))
+        {
+            Skip = ReadSkip(auth.SkipSourceRanges, "spec.basicAuth"),
+        };
     }
+
+    public SignInRule Read(SignInPolicy signIn) => new(
+        AllowListReader.Read(context, signIn.Allow, "spec.signIn.allow"),
+        ReadSkip(signIn.SkipSourceRanges, "spec.signIn"));
 
     public JwtRule Read(JwtPolicy jwt)
     {
@@ -50,7 +57,7 @@ internal sealed class AccessReader(PolicyContext context)
             context.Reject("spec.jwt.issuer", "is empty", "Set it to the iss claim of the tokens.");
         if ((jwt.Jwks?.Url is null) == (jwt.Jwks?.ConfigMapRef is null))
             context.Reject("spec.jwt.jwks", "does not have exactly one source", "Set either configMapRef or url.");
-        var privateRanges = jwt.Jwks?.Url is { } url ? JwksUrlReader.Read(context, url) : null;
+        var privateRanges = jwt.Jwks?.Url is { } url ? ServerUrlReader.Read(context, url, "spec.jwt.jwks.url") : null;
         var headers = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
         foreach (var entry in jwt.ClaimsToHeaders ?? [])
         {
@@ -65,6 +72,7 @@ internal sealed class AccessReader(PolicyContext context)
             jwt.ClaimsToHeaders?.Select(entry => new JwtClaimHeader(entry.Claim, entry.Header)).ToList())
         {
             PrivateJwksRanges = privateRanges,
+            Allow = jwt.Allow is null ? null : AllowListReader.Read(context, jwt.Allow, "spec.jwt.allow"),
         };
     }
 
@@ -73,7 +81,7 @@ internal sealed class AccessReader(PolicyContext context)
         const string Field = "spec.externalAuth";
         if (auth.Protocol is not (null or "HTTP" or "GRPC"))
             context.RejectValue($"{Field}.protocol", auth.Protocol, "Use HTTP or GRPC.");
-        context.CheckPath(auth.Path, $"{Field}.path");
+        context.CheckPathAndQuery(auth.Path, $"{Field}.path");
         foreach (var name in auth.RequestHeaders ?? [])
             context.CheckWritableHeader(name, $"{Field}.requestHeaders");
         foreach (var name in auth.ResponseHeaders ?? [])
@@ -90,15 +98,19 @@ internal sealed class AccessReader(PolicyContext context)
         return new AuthServer(backend?.Name, settings, backend?.UsesH2c == true, HasFixedPath: true)
         {
             SignInUrl = auth.SignInUrl,
+            Skip = ReadSkip(auth.SkipSourceRanges, Field),
         };
     }
 
+    private LoginSkip? ReadSkip(IReadOnlyList<string>? ranges, string field) =>
+        context.Objects.CreateLoginSkip(context.ReadCidrs(ranges, $"{field}.skipSourceRanges"));
+
     private LimitKey ReadKey(string? key, string? header, string field)
     {
-        if ((key, header) is not ((null or "ClientIP", null) or ("Header", not null)))
-            context.RejectValue($"{field}.key", key ?? "", "Use ClientIP without a header, or Header with a header.");
+        if ((key, header) is not ((null or "ClientIP" or "User", null) or ("Header", not null)))
+            context.RejectValue($"{field}.key", key ?? "", "Use ClientIP or User, or Header with a header.");
         context.CheckHeaderName(header, $"{field}.header");
-        return new LimitKey(header);
+        return new LimitKey(header) { IsUser = key == "User" };
     }
 
     private string? ReadJwks(PolicyConfigMapReference reference)

@@ -39,6 +39,7 @@ internal static class PolicyReader
             ConnectionLimit = spec.ConnectionLimit is { } connectionLimit ? access.Read(connectionLimit) : null,
             BasicAuth = spec.BasicAuth is { } basicAuth ? access.Read(basicAuth) : null,
             Jwt = spec.Jwt is { } jwt ? access.Read(jwt) : null,
+            SignIn = spec.SignIn is { } signIn ? access.Read(signIn) : null,
             ExternalAuth = spec.ExternalAuth is { } externalAuth ? access.Read(externalAuth) : null,
             MaxBodyBytes = context.ReadSize(spec.Limits?.BodySize, "spec.limits.bodySize", 1, MaxBodyBytes),
             BodyTimeout = context.ReadDuration(spec.Limits?.BodyTimeout, "spec.limits.bodyTimeout", "1s", "720h"),
@@ -62,7 +63,7 @@ internal static class PolicyReader
             controls |= OverridableControls.AllowList;
         if (spec is { IngressOverrides.BodySize: true, Limits.BodySize: not null })
             controls |= OverridableControls.BodySize;
-        if (spec is { IngressOverrides.AcmeChallenges: true, ExternalAuth: not null })
+        if (spec is { IngressOverrides.AcmeChallenges: true } and not { ExternalAuth: null, SignIn: null })
             controls |= OverridableControls.ExternalAuth;
         return controls;
     }

@@ -91,7 +91,7 @@ public sealed class JwksDownloadTests : AccessFilterTest
 
     [Theory]
     [InlineData("302 Found\r\nLocation: /other", 0, "status 302")]
-    [InlineData("200 OK", JwksClient.MaxBytes, "131072")]
+    [InlineData("200 OK", GuardedHttpClients.MaxResponseBytes, "131072")]
     public async Task Redirect_and_oversized_response_fail_closed(string statusLine, int padding, string cause)
     {
         status = statusLine;
@@ -126,14 +126,14 @@ public sealed class JwksDownloadTests : AccessFilterTest
     public async Task Service_name_resolves_only_with_its_svc_suffix(string host, string? error)
     {
         var options = new AccessOptions { JwksCaCertificates = Authority.CertificatePem };
-        var client = new JwksClient(options, Proxy.DnsBackends, Time);
+        var client = CreateClient(options);
         Assert.Equal(error, (await client.DownloadAsync($"https://{host}:{new Uri(Url).Port}/keys")).Error);
     }
 
     [Fact]
     public async Task Exhausted_download_budget_is_logged_once_per_interval()
     {
-        var client = new JwksClient(new AccessOptions(), Proxy.DnsBackends, Time);
+        var client = CreateClient(new AccessOptions());
         while (client.Downloads.TryAcquireSlot("a"))
             continue;
         var source = new JwksSource("a/policy", new JwtRule(TestIssuer.Name, JwksUrl: Url), client, Time, Logs);
@@ -152,7 +152,7 @@ public sealed class JwksDownloadTests : AccessFilterTest
         await ServeUrlAsync();
         var response = GetStatusAsync(First, rsaBearer);
         await WaitUntilAsync(() => Connections == 1, "the download");
-        Time.Advance(JwksClient.Timeout);
+        Time.Advance(GuardedHttpClients.Timeout);
         Assert.Equal(503, await response);
     }
 
@@ -164,7 +164,7 @@ public sealed class JwksDownloadTests : AccessFilterTest
     [InlineData("http://id.test", "HTTPS")]
     public async Task Forbidden_URL_is_never_contacted(string origin, string cause)
     {
-        var client = new JwksClient(new AccessOptions(), Proxy.DnsBackends, Time);
+        var client = CreateClient(new AccessOptions());
         ClassifyAddresses(Destinations.Classify);
         var keySet = await client.DownloadAsync(
             $"{origin}:{new Uri(Url).Port}/keys", [Prefix.Create(IpAddress.ParseOrThrow("0.0.0.0"), 0)]);
@@ -203,7 +203,7 @@ public sealed class JwksDownloadTests : AccessFilterTest
     public async Task Name_of_the_API_server_is_never_contacted()
     {
         await ServeAsync(CreatePort(CreateRule()) with { ApiServerEndpoints = [$"127.0.0.1:{new Uri(Url).Port}"] });
-        var client = new JwksClient(new AccessOptions(), Proxy.DnsBackends, Time);
+        var client = CreateClient(new AccessOptions());
 
         Assert.Contains("API server", (await client.DownloadAsync(Url)).Error, StringComparison.Ordinal);
         Assert.Equal(0, Connections);
@@ -212,13 +212,16 @@ public sealed class JwksDownloadTests : AccessFilterTest
     [Fact]
     public async Task Server_with_an_untrusted_certificate_is_rejected()
     {
-        var client = new JwksClient(new AccessOptions(), Proxy.DnsBackends, Time);
+        var client = CreateClient(new AccessOptions());
         Assert.Contains("certificate", (await client.DownloadAsync(Url)).Error, StringComparison.Ordinal);
     }
 
     private void ClassifyAddresses(Func<IPAddress, DestinationKind> classify) => Proxy.DnsBackends.Resolver =
         new AddressResolver(
             dns.Settings with { ClusterDomain = "cluster.local", Classify = classify }, TimeProvider.System);
+
+    private JwksClient CreateClient(AccessOptions options) =>
+        new(new GuardedHttpClients(options, Proxy.DnsBackends), Time);
 
     private Task ServeUrlAsync() => ServeAsync(new ProxyPolicy { Jwt = new JwtRule(TestIssuer.Name, JwksUrl: Url) });
 

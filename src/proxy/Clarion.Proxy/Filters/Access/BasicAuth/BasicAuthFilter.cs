@@ -6,23 +6,36 @@ using Clarion.Routing.Snapshots;
 namespace Clarion.Proxy.Filters.Access.BasicAuth;
 
 /// <summary>Implements HTTP Basic authentication (RFC 7617). All policies must accept the credentials.</summary>
-internal sealed class BasicAuthFilter(
-    List<(BasicAuthRule Rule, PasswordVerifier Verifier)> policies, RequestAdmission admission) : IFilter
+internal sealed class BasicAuthFilter(List<BasicAuthFilter.Login> logins, RequestAdmission admission) : IFilter
 {
     private const string Scheme = "Basic";
 
+    private readonly bool hasSkips = logins.Exists(login => login.Rule.Skip is not null);
+
     public static BasicAuthFilter? Create(EffectivePolicy policy, AccessState state, RequestAdmission admission)
     {
-        var policies = policy.GetAll(entry => entry.BasicAuth)
-            .ConvertAll(entry => (entry.Value, state.GetPasswordVerifier(entry.Name)));
-        return policies.Count > 0 ? new BasicAuthFilter(policies, admission) : null;
+        var logins = policy.GetAll(entry => entry.BasicAuth)
+            .ConvertAll(entry => new Login(entry.Name, entry.Value, state.GetPasswordVerifier(entry.Name)));
+        return logins.Count > 0 ? new BasicAuthFilter(logins, admission) : null;
     }
 
-    public Task InvokeAsync(Exchange exchange, FilterChain next) =>
-        AuthHeaders.FindCredentials(exchange.Context.Request.Headers, Scheme) is { } encoded
+    public Task InvokeAsync(Exchange exchange, FilterChain next)
+    {
+        var headers = exchange.Context.Request.Headers;
+        var required = hasSkips ? RemoveSkipped(exchange) : logins;
+        if (required.Count == 0)
+        {
+            // A backend can take the user's name from the header, which no policy has verified.
+            if (headers.Authorization.Any(value => value!.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase)))
+                headers.Authorization = default;
+            return next.RunAsync(exchange);
+        }
+
+        return AuthHeaders.FindCredentials(headers, Scheme) is { } encoded
             && BasicCredentials.Parse(encoded) is { } credentials
-            ? AuthenticateAsync(exchange, credentials, next)
-            : ChallengeAsync(exchange, policies[0].Rule);
+            ? AuthenticateAsync(exchange, required, credentials, next)
+            : ChallengeAsync(exchange, required[0].Rule);
+    }
 
     private static Task ChallengeAsync(Exchange exchange, BasicAuthRule rule)
     {
@@ -40,10 +53,14 @@ internal sealed class BasicAuthFilter(
             _ => ChallengeAsync(exchange, rule),
         };
 
-    private async Task AuthenticateAsync(Exchange exchange, BasicCredentials credentials, FilterChain next)
+    private List<Login> RemoveSkipped(Exchange exchange) =>
+        logins.FindAll(login => !LoginSkips.Applies(exchange, login.Rule.Skip));
+
+    private async Task AuthenticateAsync(
+        Exchange exchange, List<Login> required, BasicCredentials credentials, FilterChain next)
     {
         var client = LimitedClient.FromAddress(exchange.Client);
-        foreach (var (rule, verifier) in policies)
+        foreach (var (_, rule, verifier) in required)
         {
             var verification = verifier.VerifyAsync(rule, credentials, client);
             // A request that waits occupies memory.
@@ -61,9 +78,14 @@ internal sealed class BasicAuthFilter(
             }
         }
 
-        exchange.BeginAuthentication().BasicAuthUser = credentials.User;
+        var authentication = exchange.BeginAuthentication();
+        authentication.BasicAuthUser = credentials.User;
+        authentication.AddUser(required[0].Policy, credentials.User);
         // Either the review of a new snapshot sees the user, or ForwardFilter sees that snapshot.
         Interlocked.MemoryBarrier();
         await next.RunAsync(exchange);
     }
+
+    /// <param name="Policy">The key in <see cref="RoutingSnapshot.Policies"/>.</param>
+    internal sealed record Login(string Policy, BasicAuthRule Rule, PasswordVerifier Verifier);
 }

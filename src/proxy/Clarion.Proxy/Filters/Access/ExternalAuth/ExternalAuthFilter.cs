@@ -28,10 +28,18 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
 
     private static readonly GrpcAuth GrpcProtocol = new();
 
+    /// <summary>The key of each server's policy, or null if the servers belong to a listener or a rule.</summary>
+    private List<string>? Policies { get; init; }
+
     public static ExternalAuthFilter? Create(EffectivePolicy policy, RequestAdmission admission)
     {
-        var servers = policy.GetAll(entry => entry.ExternalAuth).ConvertAll(entry => entry.Value);
-        return servers.Count > 0 ? new ExternalAuthFilter(servers, admission) : null;
+        var entries = policy.GetAll(entry => entry.ExternalAuth);
+        if (entries.Count == 0)
+            return null;
+        return new ExternalAuthFilter(entries.ConvertAll(entry => entry.Value), admission)
+        {
+            Policies = entries.ConvertAll(entry => entry.Name),
+        };
     }
 
     public static ExternalAuthFilter? Create(HttpRule rule, RequestAdmission admission) =>
@@ -49,21 +57,29 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
     /// <returns>True if all of them allow the request. Otherwise the response has been set.</returns>
     public async Task<bool> AuthorizeAsync(Exchange exchange)
     {
+        var headers = exchange.Context.Request.Headers;
+        var trustedHeaders = exchange.BeginAuthentication().TrustedHeaders;
+        AuthServer[] servers = [.. ownServers, .. exchange.Backend?.Reference.AuthServers ?? []];
+        var isSkipped = Array.ConvertAll(servers, server => LoginSkips.Applies(exchange, server.Skip));
+        for (var i = 0; i < servers.Length; i++)
+        {
+            if (isSkipped[i] || servers[i].Settings.Protocol == "HTTP")
+                HttpAuth.RemoveSpoofedHeaders(headers, servers[i].Settings.Http, trustedHeaders, isSkipped[i]);
+        }
+
+        if (!isSkipped.Contains(false))
+            return true;
+
         // The admission to a backend includes the capacity for the servers that follow its selection.
         if (exchange.Backend is null && !admission.TryAdmit(exchange, ownServers))
             return false;
-        AuthServer[] servers = [.. ownServers, .. exchange.Backend?.Reference.AuthServers ?? []];
         // The request keeps the headers that the servers return, so they stay charged until it ends.
-        var meter = admission.CreateMeter(exchange, servers.FirstOrDefault()?.Name);
+        var meter = admission.CreateMeter(exchange, servers[0].Name);
         exchange.AddAuthMeter(meter);
-        var headers = exchange.Context.Request.Headers;
-        var trustedHeaders = exchange.BeginAuthentication().TrustedHeaders;
-        foreach (var server in servers.Where(server => server.Settings.Protocol == "HTTP"))
-            HttpAuth.RemoveSpoofedHeaders(headers, server.Settings.Http, trustedHeaders);
         var originalHeaders = headers.ToDictionary(CanonicalHeaderName.Comparer);
-        foreach (var server in servers)
+        for (var i = 0; i < servers.Length; i++)
         {
-            if (!await QueryAsync(exchange, server, meter))
+            if (!isSkipped[i] && !await QueryAsync(exchange, servers[i], Policies?[i] ?? exchange.Owner, meter))
                 return false;
         }
 
@@ -75,8 +91,9 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
         return true;
     }
 
+    /// <param name="login">The policy, route or Gateway to which the server's users belong.</param>
     /// <returns>True if the request is allowed. Otherwise the response has been set.</returns>
-    private static async Task<bool> QueryAsync(Exchange exchange, AuthServer server, ResponseMeter meter)
+    private static async Task<bool> QueryAsync(Exchange exchange, AuthServer server, string login, ResponseMeter meter)
     {
         var context = exchange.Context;
         // The server looks for a listed header under the listed name, whichever spelling the client has used.
@@ -95,9 +112,9 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
                 exchange, server.Name, meter,
                 (upstream, endpoint) => protocol.CreateRequest(exchange, server, upstream, endpoint, body),
                 timeoutSource.Token);
-            if (await protocol.ApplyDecisionAsync(exchange, server, response, meter, timeoutSource.Token))
+            if (await protocol.ApplyDecisionAsync(exchange, server, login, response, meter, timeoutSource.Token))
                 return true;
-            exchange.LocalReply = Failure.Denied;
+            exchange.LocalReply ??= Failure.Denied;
             return false;
         }
         catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException or IOException

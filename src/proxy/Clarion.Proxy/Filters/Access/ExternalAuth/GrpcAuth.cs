@@ -36,7 +36,7 @@ internal sealed class GrpcAuth : IAuthProtocol
     }
 
     public async Task<bool> ApplyDecisionAsync(
-        Exchange exchange, AuthServer server, HttpResponseMessage response, ResponseMeter meter,
+        Exchange exchange, AuthServer server, string login, HttpResponseMessage response, ResponseMeter meter,
         CancellationToken cancellationToken)
     {
         var context = exchange.Context;
@@ -55,7 +55,8 @@ internal sealed class GrpcAuth : IAuthProtocol
             var cookies = verdict.Headers
                 .Where(header => header.Name.Equals("Set-Cookie", StringComparison.OrdinalIgnoreCase))
                 .Select(header => header.Value);
-            if (SignInRedirect.TrySend(exchange, server, verdict.Status, cookies))
+            if (exchange.Authentication!.TryLimitRefusal(exchange)
+                || SignInRedirect.TrySend(exchange, server, verdict.Status, cookies))
                 return false;
             context.Response.StatusCode = verdict.Status;
             foreach (var header in verdict.Headers.Where(header => HeaderRules.IsAccessibleToAuthServer(header.Name)))
@@ -76,6 +77,12 @@ internal sealed class GrpcAuth : IAuthProtocol
         foreach (var (name, value, _) in verdict.ResponseHeaders.Where(
             option => HeaderRules.IsAccessibleToAuthServer(option.Name)))
             HeaderRules.AddToResponse(context, name, [value]);
+        var users =
+            from name in HttpAuth.UserHeaders
+            from header in verdict.Headers
+            where header.Name.Equals(name, StringComparison.OrdinalIgnoreCase) && header.Value.Length > 0
+            select header.Value;
+        exchange.Authentication!.AddUser(login, users.FirstOrDefault());
         return true;
     }
 }

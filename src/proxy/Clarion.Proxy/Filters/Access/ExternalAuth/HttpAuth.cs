@@ -25,13 +25,27 @@ internal sealed class HttpAuth : IAuthProtocol
     /// </summary>
     private static readonly string[] IdentityHeaderPrefixes = ["X-Auth-Request-", "X-Authentik-", "Remote-"];
 
+    /// <summary>The headers in which an authorization server names the user, the preferred one first.</summary>
+    public static string[] UserHeaders { get; } =
+    [
+        "X-Auth-Request-User", "Remote-User", "X-Authentik-Username", "X-Forwarded-User", "X-User",
+        "X-Auth-Request-Email",
+    ];
+
+    /// <summary>Returns whether a server can set a request header.</summary>
+    public static bool CanSet(AuthServer server, string name) =>
+        server.Settings.Http?.AllowedResponseHeaders is { Count: > 0 } listed
+            ? listed.Contains(name, CanonicalHeaderName.Comparer)
+            : server.Subrequest is null;
+
     /// <summary>
     /// Removes the identity headers that only the authorization server may set. Otherwise a client could spoof a header
     /// that the server omits.
     /// </summary>
     /// <param name="trustedHeaders">The headers that an earlier authorization server has set. They are kept.</param>
+    /// <param name="isSkipped">Whether the server is not queried, and therefore needs none of the headers.</param>
     public static void RemoveSpoofedHeaders(
-        IHeaderDictionary headers, ExternalAuthSettings? settings, HashSet<string> trustedHeaders)
+        IHeaderDictionary headers, ExternalAuthSettings? settings, HashSet<string> trustedHeaders, bool isSkipped)
     {
         var allowedResponseHeaders = (settings?.AllowedResponseHeaders ?? []).ToHashSet(CanonicalHeaderName.Comparer);
         foreach (var name in headers.Keys.ToList())
@@ -40,8 +54,10 @@ internal sealed class HttpAuth : IAuthProtocol
             var isIdentityHeader = allowedResponseHeaders.Contains(name)
                 || IdentityHeaderPrefixes.Any(
                     prefix => canonicalName.StartsWith(prefix, StringComparison.OrdinalIgnoreCase));
-            if (isIdentityHeader && HeaderRules.IsAccessibleToAuthServer(name) && !IsSentToServer(name, settings)
-                && !trustedHeaders.Contains(name))
+            if (isSkipped)
+                isIdentityHeader |= UserHeaders.Contains(name, CanonicalHeaderName.Comparer);
+            if (isIdentityHeader && HeaderRules.IsAccessibleToAuthServer(name)
+                && (isSkipped || !IsSentToServer(name, settings)) && !trustedHeaders.Contains(name))
                 headers.Remove(name);
         }
     }
@@ -86,7 +102,7 @@ internal sealed class HttpAuth : IAuthProtocol
     }
 
     public async Task<bool> ApplyDecisionAsync(
-        Exchange exchange, AuthServer server, HttpResponseMessage response, ResponseMeter meter,
+        Exchange exchange, AuthServer server, string login, HttpResponseMessage response, ResponseMeter meter,
         CancellationToken cancellationToken)
     {
         var context = exchange.Context;
@@ -96,10 +112,17 @@ internal sealed class HttpAuth : IAuthProtocol
         if (IsGatewayFilter(server) ? status == StatusCodes.Status200OK : response.IsSuccessStatusCode)
         {
             CopyHeaders(context, server, response);
+            foreach (var name in UserHeaders)
+            {
+                if (response.Headers.NonValidated.TryGetValues(name, out var user))
+                    exchange.Authentication!.AddUser(login, user.ToString());
+            }
+
             return true;
         }
 
-        if (SignInRedirect.TrySend(exchange, server, status, GetValues(response, "Set-Cookie")))
+        if (exchange.Authentication!.TryLimitRefusal(exchange)
+            || SignInRedirect.TrySend(exchange, server, status, GetValues(response, "Set-Cookie")))
             return false;
         if (server.Subrequest is null)
         {

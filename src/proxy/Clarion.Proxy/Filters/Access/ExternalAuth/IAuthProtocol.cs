@@ -21,11 +21,13 @@ internal interface IAuthProtocol
     /// Applies the server's decision: updates the headers of an allowed request, or sends the response for a denied
     /// request.
     /// </summary>
+    /// <param name="login">The policy, route or Gateway to which the user that the server names belongs.</param>
     /// <returns>True if the request is allowed.</returns>
     /// <exception cref="IOException">The server's response is invalid.</exception>
     Task<bool> ApplyDecisionAsync(
         Exchange exchange,
         AuthServer server,
+        string login,
         HttpResponseMessage response,
         ResponseMeter meter,
         CancellationToken cancellationToken);

@@ -28,6 +28,9 @@ internal sealed partial class JwksSource(
     private Task? loading;
     private volatile string? lastError;
 
+    /// <summary>The CAs of the key set's server in PEM format, or null for the system trust store.</summary>
+    public string? CaCertificates { get; init; }
+
     /// <summary>The keys that are trusted now, or null if there are none.</summary>
     public IReadOnlyList<SigningKey>? Keys
     {
@@ -111,7 +114,7 @@ internal sealed partial class JwksSource(
 
     private async Task DownloadAsync()
     {
-        var keySet = await client.DownloadAsync(rule.JwksUrl, rule.PrivateJwksRanges);
+        var keySet = await client.DownloadAsync(rule.JwksUrl, rule.PrivateJwksRanges, CaCertificates);
         client.Downloads.ReleaseSlots(ns);
         Complete(keySet);
     }

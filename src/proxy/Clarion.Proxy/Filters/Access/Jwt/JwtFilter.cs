@@ -68,6 +68,14 @@ internal sealed class JwtFilter(List<(JwtRule Rule, TokenVerifier Verifier)> pol
                 return;
             }
 
+            if (!TokenClaims.IsAllowed(text, rule.Allow))
+            {
+                exchange.Context.Response.Headers.WWWAuthenticate =
+                    $"{AuthHeaders.CreateChallenge(Scheme, rule.Issuer)}, error=\"insufficient_scope\"";
+                exchange.Fail(Failure.UserNotAllowed);
+                return;
+            }
+
             tokens.Add(token);
         }
 
@@ -77,7 +85,9 @@ internal sealed class JwtFilter(List<(JwtRule Rule, TokenVerifier Verifier)> pol
             return;
         }
 
-        exchange.BeginAuthentication().VerifiedTokens = tokens;
+        var authentication = exchange.BeginAuthentication();
+        authentication.VerifiedTokens = tokens;
+        authentication.AddUser(policies[0].Verifier.Policy, tokens[0].Subject);
         // Either the review of a new snapshot sees the tokens, or ForwardFilter sees that snapshot.
         Interlocked.MemoryBarrier();
         await next.RunAsync(exchange);

@@ -1,5 +1,7 @@
 using System.Buffers.Text;
 using System.Text.Json;
+using Clarion.Api.Policies;
+using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Routing.Snapshots;
 using Microsoft.IdentityModel.JsonWebTokens;
@@ -48,7 +50,7 @@ internal static class TokenClaims
         var headers = new List<(string Name, string Value)>(claims.Count);
         try
         {
-            using var payload = JsonDocument.Parse(Base64Url.DecodeFromChars(token.Split('.')[1]));
+            using var payload = ParsePayload(token);
             foreach (var (claim, header) in claims)
             {
                 if (FindClaim(payload.RootElement, claim) is not { ValueKind: not JsonValueKind.Null } element)
@@ -59,14 +61,66 @@ internal static class TokenClaims
                 headers.Add((header, AuthHeaders.EncodeUtf8(value)));
             }
         }
-        catch (Exception exception) when (exception is FormatException or JsonException or InvalidOperationException)
+        catch (Exception exception) when (IsEncodingError(exception))
         {
-            // The payload has an encoding error that the token parser tolerates, such as an unpaired surrogate.
             return null;
         }
 
         return headers;
     }
+
+    /// <summary>Returns whether a verified token matches an allow list. Null admits every token.</summary>
+    public static bool IsAllowed(string token, IReadOnlyList<AllowedUser>? allow)
+    {
+        try
+        {
+            if (allow is null)
+                return true;
+            using var payload = ParsePayload(token);
+            return Read(UserClaims.GetNames(allow), payload.RootElement).Matches(allow);
+        }
+        catch (Exception exception) when (IsEncodingError(exception))
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Reads claims. Each comes from the first source in which it has a value.</summary>
+    /// <exception cref="InvalidOperationException">A value has an encoding error.</exception>
+    public static UserClaims Read(IEnumerable<string> names, params JsonElement[] sources) =>
+        new([.. names.Select(name => (name, ReadValues(name, sources)))]);
+
+    /// <exception cref="Exception">See <see cref="IsEncodingError"/>.</exception>
+    public static JsonDocument ParsePayload(string token) =>
+        JsonDocument.Parse(Base64Url.DecodeFromChars(token.Split('.')[1]));
+
+    /// <summary>Recognizes the errors that the token parser tolerates, such as an unpaired surrogate.</summary>
+    public static bool IsEncodingError(Exception exception) =>
+        exception is FormatException or JsonException or InvalidOperationException;
+
+    private static string[] ReadValues(string name, JsonElement[] sources)
+    {
+        foreach (var source in sources)
+        {
+            // Many providers let a user enter any address. Some send the Boolean as a string.
+            if (name == UserClaims.Email && GetValues(FindClaim(source, "email_verified")) is not ["true"])
+                continue;
+            var values = GetValues(FindClaim(source, name));
+            if (name is "scope" or "scp")
+                values = [.. values.SelectMany(value => value.Split(' ', StringSplitOptions.RemoveEmptyEntries))];
+            if (values.Length > 0)
+                return values;
+        }
+
+        return [];
+    }
+
+    private static string[] GetValues(JsonElement? claim) => claim?.ValueKind switch
+    {
+        null or JsonValueKind.Null or JsonValueKind.Object => [],
+        JsonValueKind.Array => [.. claim.Value.EnumerateArray().SelectMany(item => GetValues(item))],
+        _ => [Format(claim.Value)],
+    };
 
     /// <summary>Finds a claim by its exact name, or otherwise by a path such as <c>realm_access.roles</c>.</summary>
     private static JsonElement? FindClaim(JsonElement payload, string name)

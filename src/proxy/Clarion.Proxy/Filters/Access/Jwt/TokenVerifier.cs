@@ -28,6 +28,8 @@ internal sealed class TokenVerifier(string policy, JwksSource source, AccessStat
     private readonly DigestCache signatures =
         new(CacheIdleTimeout, AccessState.GetNamespace(policy), state.CachedCredentials, state.Time);
 
+    public string Policy => policy;
+
     public JwksSource Source => source;
 
     /// <summary>Checks a token as far as the loop can.</summary>
@@ -112,7 +114,11 @@ internal sealed class TokenVerifier(string policy, JwksSource source, AccessStat
     }
 
     private static TokenResult Accept(JwtRule rule, JsonWebToken token, SigningKey key) =>
-        new(new VerifiedToken(token.Issuer, [.. token.Audiences], key.Digest, rule.JwksUrl));
+        new(new VerifiedToken(token.Issuer, [.. token.Audiences], key.Digest, rule.JwksUrl)
+        {
+            Subject = token.Subject,
+            Text = token.EncodedToken,
+        });
 
     /// <returns>The keys that can have signed a token, or null if the key set is unavailable.</returns>
     private List<SigningKey>? FindCandidates(JsonWebToken token) => source.Keys?

@@ -1,46 +1,66 @@
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
+using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Proxy.Filters.Access.RateLimits;
 
 /// <summary>
-/// Implements the rate limits of all policies. A request takes a token from each limit, or from none if it is rejected.
+/// Implements the rate limits of all policies at one stage. A request takes a token from each limit, or from none if it
+/// is rejected.
 /// </summary>
-internal sealed class RateLimitFilter(List<(LimitKey Key, TokenBuckets Buckets)> limits) : IFilter
+internal sealed class RateLimitFilter(List<(LimitSubject Subject, TokenBuckets Buckets)> limits) : IFilter
 {
-    public static RateLimitFilter? Create(EffectivePolicy policy, AccessState state)
+    public static RateLimitFilter? Create(EffectivePolicy policy, HttpRule? rule, AccessState state, LimitStage stage)
     {
-        var limits = policy.GetAll(entry => entry.RateLimits)
-            .SelectMany(entry => entry.Value.Select(
-                (rule, index) => (rule.Key, state.GetTokenBuckets(entry.Name, index, rule))))
-            .ToList();
+        List<(LimitSubject, TokenBuckets)> limits =
+        [
+            .. from entry in policy.GetAll(entry => entry.RateLimits)
+               from limit in entry.Value.Index()
+               let subject = LimitSubject.Create(limit.Item.Key, policy, rule)
+               where subject.Stage == stage
+               select (subject, state.GetTokenBuckets(entry.Name, limit.Index, limit.Item)),
+        ];
         return limits.Count > 0 ? new RateLimitFilter(limits) : null;
     }
 
     public Task InvokeAsync(Exchange exchange, FilterChain next)
     {
-        for (var i = 0; i < limits.Count; i++)
-        {
-            var (key, buckets) = limits[i];
-            if (Identify(key, exchange) is not { } client || buckets.TryTake(client, out var retryAfter))
-                continue;
-            Refund(exchange, i);
-            return RetryAfter.RejectAsync(exchange, Failure.RateLimited, retryAfter, key.StatusCode);
-        }
-
-        return next.RunAsync(exchange);
+        exchange.Authentication?.RefusalLimit = null;
+        return FindExceeded(exchange, isRefused: false) is var (key, retryAfter)
+            ? RetryAfter.RejectAsync(exchange, Failure.RateLimited, retryAfter, key.StatusCode)
+            : next.RunAsync(exchange);
     }
 
-    private static LimitedClient? Identify(LimitKey key, Exchange exchange) =>
-        LimitedClient.Identify(key, exchange.Client, exchange.Context.Request.Headers);
-
-    private void Refund(Exchange exchange, int limitCount)
+    /// <inheritdoc cref="Authentication.RefusalLimit"/>
+    public bool TryRejectRefused(Exchange exchange)
     {
-        foreach (var (key, buckets) in limits.Take(limitCount))
+        if (FindExceeded(exchange, isRefused: true) is not var (key, retryAfter))
+            return false;
+        exchange.Context.Response.Clear();
+        _ = RetryAfter.RejectAsync(exchange, Failure.RateLimited, retryAfter, key.StatusCode);
+        return true;
+    }
+
+    /// <summary>Takes the tokens for a request, or returns the first limit that has none.</summary>
+    private (LimitKey Key, TimeSpan RetryAfter)? FindExceeded(Exchange exchange, bool isRefused)
+    {
+        for (var i = 0; i < limits.Count; i++)
         {
-            if (Identify(key, exchange) is { } client)
-                buckets.Refund(client);
+            var (subject, buckets) = limits[i];
+            if (Identify(subject) is not { } client || buckets.TryTake(client, out var retryAfter))
+                continue;
+            foreach (var (earlier, earlierBuckets) in limits.Take(i))
+            {
+                if (Identify(earlier) is { } counted)
+                    earlierBuckets.Refund(counted);
+            }
+
+            return (subject.Key, retryAfter);
         }
+
+        return null;
+
+        LimitedClient? Identify(LimitSubject subject) => subject.Identify(exchange.Client, isRefused ? null : exchange);
     }
 }

@@ -1,28 +1,26 @@
 using System.Net;
 using Clarion.Api.Meta;
 using Clarion.Routing.Addresses;
-using Clarion.Routing.Snapshots;
 using Clarion.Translation.Backends;
 
 namespace Clarion.Translation.Policies.Reading;
 
 /// <summary>
-/// Decides which private addresses the URL of a key set may lead to. The proxies enforce that after resolving the name.
-/// A host that is private without any DNS query is also rejected here, so that the policy's status shows the reason.
+/// Decides which private addresses the URL of a key set or an identity provider may lead to. The proxies enforce that
+/// after resolving the name. A host that is private without any DNS query is also rejected here, so that the policy's
+/// status shows the reason.
 /// </summary>
-internal static class JwksUrlReader
+internal static class ServerUrlReader
 {
-    private const string Field = "spec.jwt.jwks.url";
-
     private static readonly IReadOnlyList<Prefix> AllAddresses =
         [Prefix.Create(new IpAddress(IpFamily.IPv4, 0), 0), Prefix.Create(new IpAddress(IpFamily.IPv6, 0), 0)];
 
-    /// <summary>Validates a URL, and returns the value of <see cref="JwtRule.PrivateJwksRanges"/>.</summary>
-    public static IReadOnlyList<Prefix>? Read(PolicyContext context, string text)
+    /// <summary>Validates a URL, and returns the ranges of the permitted private addresses, or null for none.</summary>
+    public static IReadOnlyList<Prefix>? Read(PolicyContext context, string text, string field)
     {
         if (!ValueReader.IsUrl(text, "https"))
         {
-            context.RejectUrl(Field, text, "Use an https:// URL without credentials or a fragment.");
+            context.RejectUrl(field, text, "Use an https:// URL without credentials or a fragment.");
             return null;
         }
 
@@ -32,14 +30,14 @@ internal static class JwksUrlReader
         if (kind == DestinationKind.Forbidden)
         {
             context.Reject(
-                Field, $"has the host {UserText.Quote(host)}, a loopback, link-local, multicast or metadata address",
+                field, $"has the host {UserText.Quote(host)}, a loopback, link-local, multicast or metadata address",
                 "Use the name or address of another server.");
         }
 
         if (context.ControlPlane.Blocks(host, url.Port))
         {
             context.Reject(
-                Field, $"has the host {UserText.Quote(url.Authority)}, which is {ControlPlane.Description}",
+                field, $"has the host {UserText.Quote(url.Authority)}, which is {ControlPlane.Description}",
                 Destinations.ControlPlaneRemedy);
         }
 
@@ -52,9 +50,9 @@ internal static class JwksUrlReader
         if (kind == DestinationKind.Private || labels is [.., "svc"] or [.., "cluster", "local"])
         {
             context.Reject(
-                Field, $"has the private host {UserText.Quote(url.Authority)}",
-                $"{Destinations.ConsentRemedy}, or use configMapRef or a port of a Service that is in the policy's "
-                    + "namespace and has a cluster IP.");
+                field, $"has the private host {UserText.Quote(url.Authority)}",
+                $"{Destinations.ConsentRemedy}, or use a port of a Service that is in the policy's namespace and has "
+                    + "a cluster IP. A key set can also be in a ConfigMap.");
         }
 
         return null;

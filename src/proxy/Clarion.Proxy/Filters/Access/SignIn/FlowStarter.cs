@@ -1,0 +1,117 @@
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Protocols.Http;
+using Clarion.Proxy.Telemetry;
+using Clarion.Routing.Snapshots;
+using Microsoft.AspNetCore.Http;
+
+namespace Clarion.Proxy.Filters.Access.SignIn;
+
+/// <summary>Responds to a request without a session. A browser goes to the provider, unless that loops.</summary>
+internal static class FlowStarter
+{
+    /// <summary>The limit on the target to which a user returns. Providers limit the length of a URL.</summary>
+    internal const int MaxTargetLength = 2_048;
+
+    /// <summary>The number of rounds at which a browser is in a loop. Browsers give up after 20 redirects.</summary>
+    internal const int MaxRounds = 3;
+
+    /// <summary>The limit on the claims that a session keeps from the previous one, for other rules.</summary>
+    private const int MaxKeptClaims = 32;
+
+    private const int HttpsPort = 443;
+
+    /// <summary>Returns the origin of an HTTPS request, as a browser would write it.</summary>
+    public static string GetOrigin(Exchange exchange) => GetPort(exchange) is var port and not HttpsPort
+        ? $"https://{exchange.RoutableRequest.Host}:{port}"
+        : $"https://{exchange.RoutableRequest.Host}";
+
+    /// <param name="claims">The claims that the rule needs in addition to the standard ones.</param>
+    /// <param name="previous">The session that lacks some of those claims, or null.</param>
+    public static async Task StartAsync(
+        Exchange exchange, IdentityProvider provider, string[] claims, Session? previous, RequestAdmission admission)
+    {
+        if (!SignInPages.IsNavigation(exchange))
+        {
+            await SignInPages.SendSignInRequiredAsync(exchange);
+            return;
+        }
+
+        var site = SiteNames.Find(exchange.Route.Listener, exchange.Rule, exchange.RoutableRequest.Host);
+        var verifier = SignInFlow.CreateVerifier();
+        var flow = CreateFlow(exchange, verifier, claims, previous);
+        var redirectUri = provider.GetRedirectUri(flow.Origin);
+        var discovery = provider.Client.Discovery;
+        var preparation = discovery.PrepareAsync(IsConfigured(exchange, provider, site) ? redirectUri : null);
+        // A request that waits occupies memory.
+        if (!preparation.IsCompleted && !admission.TryAdmit(exchange, []))
+            return;
+        if (await preparation is { } problem)
+        {
+            await SignInPages.SendFailureAsync(exchange, provider.Client.CreateFailure(problem), flow.ReturnUrl);
+        }
+        else if (FindObstacle(exchange, provider, site) is var (failure, text))
+        {
+            await SignInPages.SendFailureAsync(exchange, failure, flow.ReturnUrl, text);
+        }
+        else
+        {
+            var cookies = new SignInCookies(exchange);
+            cookies.BeginFlow(flow, verifier);
+            var state = provider.SealState(flow, exchange.Time.GetUtcNow());
+            var prompt = cookies.IsSignedOut ? "login" : null;
+            var url = discovery.CreateAuthorizationUrl(redirectUri, state, verifier, prompt);
+            await SignInPages.RedirectAsync(exchange, url);
+        }
+    }
+
+    private static int GetPort(Exchange exchange) => new HostString(exchange.Host).Port ?? HttpsPort;
+
+    private static SignInFlow CreateFlow(Exchange exchange, string verifier, string[] claims, Session? previous)
+    {
+        var target = RequestTarget.ToOriginForm(exchange.RawTarget);
+        if (target.Length > MaxTargetLength)
+            target = RequestTarget.GetPath(target) is { Length: <= MaxTargetLength } path ? path.ToString() : "/";
+        var kept = (previous?.Claims.Claims ?? []).Select(claim => claim.Name).Except(Session.StandardClaims);
+        return new SignInFlow(
+            exchange.RoutableRequest.Host.ToString(), GetOrigin(exchange), target, SignInFlow.GetChallenge(verifier),
+            [.. claims.Union(kept.Take(MaxKeptClaims))], exchange.Time.GetUtcNow() + SignInFlow.Lifetime);
+    }
+
+    /// <summary>Returns whether the configuration determines the redirect URI, and the client cannot vary it.</summary>
+    private static bool IsConfigured(Exchange exchange, IdentityProvider provider, string site)
+    {
+        var port = GetPort(exchange);
+        var isKnownPort = port == HttpsPort || port == exchange.Route.Port.Port;
+        return provider.RedirectUrl is not null || (isKnownPort && exchange.RoutableRequest.Host.SequenceEqual(site));
+    }
+
+    /// <returns>The failure and a specific text for its page, or null if the flow can start.</returns>
+    private static (Failure Failure, string? Text)? FindObstacle(
+        Exchange exchange, IdentityProvider provider, string site)
+    {
+        var host = exchange.RoutableRequest.Host.ToString();
+        var cookies = new SignInCookies(exchange);
+        if (IdentityProviders.FindRedirectProblem(provider, exchange.Route.Snapshot) is { } problem)
+            return (Failure.SignInFailed.WithDetail(problem), null);
+
+        // The provider does not check the site, so a host of the client's choice would receive a visitor's session.
+        if (provider.RedirectUrl is not null && (site == SiteNames.AnyHost || !DnsName.IsResolvable(host)))
+        {
+            var detail = "A sign-in with a redirectURL needs a rule with a hostname. Set one, or remove redirectURL.";
+            var failure = exchange.Rule is null ? Failure.NoRoute : Failure.SignInRejected.WithDetail(detail);
+            return (failure, "No site with a sign-in has this hostname.");
+        }
+
+        var providerHost = new Uri(provider.Client.Discovery.Metadata!.AuthorizationEndpoint).Host;
+        if (host == providerHost && cookies.Flows.Count >= MaxRounds)
+        {
+            var detail = $"The login pages of the identity provider on {host} are behind its own sign-in. Serve them "
+                + "with a rule that has no sign-in.";
+            return (Failure.SignInRejected.WithDetail(detail), "The identity provider is behind its own sign-in.");
+        }
+
+        return cookies.RecentSignIns >= MaxRounds
+            ? (Failure.SignInRejected, "You have signed in, but the browser does not send the session's cookie.")
+            : null;
+    }
+}

@@ -1,0 +1,88 @@
+using System.Security.Cryptography;
+using System.Text;
+using Clarion.Proxy.Exchanges;
+using Clarion.Routing.Snapshots;
+
+namespace Clarion.Proxy.Filters.Access.SignIn;
+
+/// <summary>One version of a provider's settings, with the keys for its sessions, states and codes.</summary>
+internal sealed class IdentityProvider
+{
+    /// <summary>The bytes of <see cref="Id"/>. A tenant cannot find a policy name with the ID of another.</summary>
+    private const int IdBytes = 8;
+
+    private readonly Sealer sessions;
+    private readonly Sealer states;
+    private readonly Sealer codes;
+
+    /// <param name="name">The key in <see cref="RoutingSnapshot.Policies"/>.</param>
+    /// <param name="rule">Settings that have at least one key.</param>
+    public IdentityProvider(string name, IdentityProviderRule rule, ProviderClient client)
+    {
+        Name = name;
+        Rule = rule;
+        Client = client;
+        Id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)), 0, IdBytes);
+        CookieNames =
+            [.. Enumerable.Range(0, SignInCookies.MaxSessionCookies).Select(i => $"{SignInCookies.Prefix}{Id}-{i}")];
+        RedirectUrl = rule.RedirectUrl is null ? null : new Uri(rule.RedirectUrl);
+        sessions = new Sealer(rule.Keys, "session");
+        states = new Sealer(rule.Keys, "state");
+        codes = new Sealer(rule.Keys, "code");
+    }
+
+    /// <summary>The key in <see cref="RoutingSnapshot.Policies"/>.</summary>
+    public string Name { get; }
+
+    public IdentityProviderRule Rule { get; }
+
+    public ProviderClient Client { get; }
+
+    /// <summary>Identifies the provider in cookie names and states, without revealing its policy.</summary>
+    public string Id { get; }
+
+    public string[] CookieNames { get; }
+
+    /// <inheritdoc cref="IdentityProviderRule.RedirectUrl"/>
+    public Uri? RedirectUrl { get; }
+
+    /// <summary>Returns the <see cref="Id"/> of the provider that a state claims to belong to.</summary>
+    public static string GetId(string state) => state.Split('.', 2)[0];
+
+    /// <summary>Returns the parameter <c>redirect_uri</c> for a site.</summary>
+    public string GetRedirectUri(string origin) => Rule.RedirectUrl ?? origin + SignInPaths.Callback;
+
+    /// <summary>Returns the request's session, or null if it has none that is valid now and on its host.</summary>
+    public Session? FindSession(Exchange exchange)
+    {
+        using var reader = sessions.Open(exchange.RoutableRequest.Host, new SignInCookies(exchange).FindSession(this));
+        var session = reader is null ? null : Session.Read(reader);
+        return exchange.Time.GetUtcNow() - session?.CreatedAt < Rule.SessionDuration ? session : null;
+    }
+
+    public string SealSession(Session session, string host) => sessions.Seal(host, session.CreatedAt, session.Write);
+
+    public string SealState(SignInFlow flow, DateTimeOffset now) => $"{Id}.{states.Seal("", now, flow.Write)}";
+
+    /// <summary>Returns the flow, which can have expired, or null if this provider did not create the state.</summary>
+    public SignInFlow? OpenState(string state)
+    {
+        using var reader = state.Split('.', 2) is [var id, var text] && id == Id ? states.Open("", text) : null;
+        return reader is null ? null : SignInFlow.Read(reader);
+    }
+
+    /// <summary>
+    /// Seals an authorization code for one flow of one site. A site can read the URL of its callback, and could
+    /// otherwise redeem a visitor's code at another site that shares the redirect URI.
+    /// </summary>
+    public string SealCode(string code, SignInFlow flow, DateTimeOffset now) =>
+        codes.Seal(GetContext(flow), now, writer => writer.Write(code));
+
+    public string? OpenCode(string text, SignInFlow flow)
+    {
+        using var reader = codes.Open(GetContext(flow), text);
+        return reader?.ReadString();
+    }
+
+    private static string GetContext(SignInFlow flow) => $"{flow.Origin} {flow.Challenge}";
+}

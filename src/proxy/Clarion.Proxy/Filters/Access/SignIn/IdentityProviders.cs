@@ -1,0 +1,98 @@
+using Clarion.Proxy.Configuration;
+using Clarion.Routing.Collections;
+using Clarion.Routing.Distribution;
+using Clarion.Routing.Matching;
+using Clarion.Routing.Snapshots;
+
+namespace Clarion.Proxy.Filters.Access.SignIn;
+
+/// <summary>
+/// The usable identity providers of the latest snapshot. The loop that applies snapshots calls <see cref="Update"/>,
+/// and any thread can read.
+/// </summary>
+internal sealed class IdentityProviders(AccessState state) : IDisposable
+{
+    private TrieDictionary<ProxyPolicy> policies = new();
+    private volatile Index index = new([]);
+
+    public bool IsEmpty => index.ByName.Count == 0;
+
+    /// <param name="name">The key in <see cref="RoutingSnapshot.Policies"/>.</param>
+    public IdentityProvider? Find(string name) => index.ByName.GetValueOrDefault(name);
+
+    /// <summary>Returns the provider that a state names. It does not verify the state.</summary>
+    public IdentityProvider? FindByState(string state) => index.ById.GetValueOrDefault(IdentityProvider.GetId(state));
+
+    /// <summary>Returns the providers whose <c>redirectURL</c> has a host, or null if there are none.</summary>
+    public IdentityProvider[]? FindByRedirectHost(ReadOnlySpan<char> host) =>
+        index.ByRedirectHost.TryGetValue(host, out var providers) ? providers : null;
+
+    /// <summary>Applies the changed providers. One that has only new keys keeps its connections and metadata.</summary>
+    public void Update(IReadOnlyDictionary<string, ProxyPolicy> current)
+    {
+        var next = TrieDictionary<ProxyPolicy>.From(current);
+        var previous = index.ByName;
+        var changed = next.FindChangedKeys(policies)
+            .Where(name => previous.ContainsKey(name) || next.Find(name)?.IdentityProvider is not null).ToList();
+        policies = next;
+        if (changed.Count == 0)
+            return;
+        var providers = new Dictionary<string, IdentityProvider>(previous);
+        var unused = new List<ProviderClient>();
+        foreach (var name in changed)
+        {
+            providers.Remove(name, out var old);
+            var rule = next.Find(name)?.IdentityProvider;
+            var client = rule is not null && old?.Client.HasSettings(rule) == true ? old.Client : null;
+            if (rule is { Keys.Count: > 0 })
+                providers[name] = new IdentityProvider(name, rule, client ?? new ProviderClient(name, rule, state));
+            if (old is not null && old.Client != providers.GetValueOrDefault(name)?.Client)
+                unused.Add(old.Client);
+        }
+
+        index = new Index(providers);
+        unused.ForEach(client => client.Dispose());
+        Sweep();
+    }
+
+    /// <summary>Returns the problems of the providers for the proxy's report.</summary>
+    public IEnumerable<ProxyError> FindErrors(ServedSnapshot snapshot) =>
+        from provider in index.ByName.Values
+        let problem = FindRedirectProblem(provider, snapshot) ?? provider.Client.Problem
+        where problem is not null
+        select new ProxyError(ProxyError.GetSubject(new PartKey(PartKind.Policy, provider.Client.Policy)), problem);
+
+    /// <summary>Refreshes the metadata and the signing keys that are due, and removes expired entries.</summary>
+    public void Sweep()
+    {
+        foreach (var provider in index.ByName.Values)
+            provider.Client.Sweep();
+    }
+
+    public void Dispose()
+    {
+        foreach (var provider in index.ByName.Values)
+            provider.Client.Dispose();
+    }
+
+    /// <summary>Returns why the proxy cannot serve a provider's <c>redirectURL</c>, with the fix, or null.</summary>
+    public static string? FindRedirectProblem(IdentityProvider provider, ServedSnapshot snapshot)
+    {
+        var ports = snapshot.ProxyPorts.Select(port => snapshot.FindPort(port.Port, port.IsUdp)!.Value);
+        return RedirectHosts.FindProblem(provider.Rule, provider.Client.Policy, ports.Select(port => port.Table));
+    }
+
+    private sealed class Index(Dictionary<string, IdentityProvider> byName)
+    {
+        public Dictionary<string, IdentityProvider> ByName => byName;
+
+        public Dictionary<string, IdentityProvider> ById { get; } =
+            byName.Values.DistinctBy(provider => provider.Id).ToDictionary(provider => provider.Id);
+
+        public Dictionary<string, IdentityProvider[]>.AlternateLookup<ReadOnlySpan<char>> ByRedirectHost { get; } =
+            byName.Values.Where(provider => provider.RedirectUrl is not null)
+                .GroupBy(provider => provider.RedirectUrl!.Host)
+                .ToDictionary(group => group.Key, group => group.ToArray())
+                .GetAlternateLookup<ReadOnlySpan<char>>();
+    }
+}

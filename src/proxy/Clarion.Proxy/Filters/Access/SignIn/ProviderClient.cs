@@ -1,0 +1,229 @@
+using System.Net.Http.Headers;
+using System.Text;
+using System.Text.Json;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Filters.Access.Jwt;
+using Clarion.Proxy.Filters.Access.RateLimits;
+using Clarion.Proxy.Telemetry;
+using Clarion.Routing.Snapshots;
+
+namespace Clarion.Proxy.Filters.Access.SignIn;
+
+/// <summary>
+/// Redeems the authorization codes of one provider, and knows whether the provider works. It outlasts snapshots, and is
+/// thread-safe.
+/// </summary>
+internal sealed class ProviderClient : IDisposable
+{
+    /// <summary>The limit on the codes from one address that give no session. Each costs a request.</summary>
+    internal const int MaxFailuresPerMinute = 60;
+
+    /// <summary>How long the failure of a sign-in is reported. The next sign-in can reach another proxy.</summary>
+    internal static readonly TimeSpan FailureLifetime = TimeSpan.FromMinutes(10);
+
+    private readonly IdentityProviderRule rule;
+    private readonly AccessState state;
+    private readonly ProviderHttp http;
+    private readonly TokenBuckets failures;
+    private readonly Lock gate = new();
+    private (JwtRule Rule, TokenVerifier Verifier)? idTokens;
+    private (string Problem, long Timestamp)? lastFailure;
+
+    /// <param name="name">The key in <see cref="RoutingSnapshot.Policies"/>.</param>
+    public ProviderClient(string name, IdentityProviderRule rule, AccessState state)
+    {
+        this.rule = rule;
+        this.state = state;
+        Policy = new QualifiedName(name).WithoutKind.ToString();
+        http = new ProviderHttp(state.HttpClients.Create(rule.PrivateRanges, rule.CaCertificates), state.Time);
+        Discovery = new ProviderDiscovery(rule, http, state.Time);
+        failures = new TokenBuckets(
+            MaxFailuresPerMinute, TimeSpan.FromMinutes(1), MaxFailuresPerMinute, AccessState.GetNamespace(name),
+            state.LimitKeys, state.Time);
+    }
+
+    /// <summary>The NAMESPACE/NAME of the provider's TrafficPolicy.</summary>
+    public string Policy { get; }
+
+    public ProviderDiscovery Discovery { get; }
+
+    /// <summary>Why users cannot sign in, with the fix, or null.</summary>
+    public string? Problem
+    {
+        get
+        {
+            var problem = Discovery.Problem;
+            lock (gate)
+            {
+                if (lastFailure is var (text, timestamp) && state.Time.GetElapsedTime(timestamp) < FailureLifetime)
+                    problem ??= text;
+            }
+
+            return problem is null ? null : Describe(problem);
+        }
+    }
+
+    /// <summary>Returns whether this client can also serve other settings.</summary>
+    public bool HasSettings(IdentityProviderRule other) =>
+        rule == other with { Keys = rule.Keys, PrivateRanges = rule.PrivateRanges }
+        && (rule.PrivateRanges ?? []).SequenceEqual(other.PrivateRanges ?? []);
+
+    /// <summary>Creates the failure for a problem of the provider.</summary>
+    public Failure CreateFailure(string problem) => Failure.SignInFailed.WithDetail(Describe(problem));
+
+    /// <summary>
+    /// Exchanges a code for the user's claims (OpenID Connect Core, section 3.1.3), and discards all tokens.
+    /// </summary>
+    /// <returns>Either the claims or a failure.</returns>
+    public async Task<(UserClaims? Claims, Failure? Failure)> RedeemAsync(
+        ProviderMetadata metadata, CodeGrant grant, LimitedClient client)
+    {
+        if (!failures.TryTake(client, out _))
+            return (null, Failure.TooManyFailedLogins);
+        try
+        {
+            if (await RequestTokensAsync(metadata, grant) is not { } tokens
+                || await ReadIdTokenAsync(metadata, tokens, grant, client) is not { } idToken)
+                return (null, Failure.SignInRejected);
+            var claims = TokenClaims.Read(grant.Claims, idToken);
+            if (claims.Claims.Any(claim => claim.Values.Length == 0) && metadata.UserInfoEndpoint is { } endpoint)
+                claims = TokenClaims.Read(grant.Claims, idToken, await RequestUserInfoAsync(endpoint, tokens, idToken));
+            failures.Refund(client);
+            SetFailure(null);
+            return (claims, null);
+        }
+        catch (Exception exception) when (exception is ProviderException || TokenClaims.IsEncodingError(exception))
+        {
+            SetFailure(exception.Message);
+            return (null, CreateFailure(exception.Message));
+        }
+    }
+
+    public void Sweep()
+    {
+        Discovery.RefreshIfDue();
+        failures.Sweep();
+        lock (gate)
+            idTokens?.Verifier.Sweep();
+    }
+
+    public void Dispose()
+    {
+        http.Dispose();
+        failures.Dispose();
+        lock (gate)
+            idTokens?.Verifier.Dispose();
+    }
+
+    private string Describe(string problem) =>
+        FailureLog.ToPrintable($"The identity provider of TrafficPolicy {Policy} does not work. {problem}");
+
+    private void SetFailure(string? problem)
+    {
+        lock (gate)
+            lastFailure = problem is null ? null : (problem, state.Time.GetTimestamp());
+    }
+
+    /// <returns>The token response, or null if the provider rejects the code, which any client can cause.</returns>
+    private async Task<JsonElement?> RequestTokensAsync(ProviderMetadata metadata, CodeGrant grant)
+    {
+        var form = new Dictionary<string, string>
+        {
+            ["grant_type"] = "authorization_code",
+            ["code"] = grant.Code,
+            ["redirect_uri"] = grant.RedirectUri,
+            ["code_verifier"] = grant.Verifier,
+        };
+        var request = new HttpRequestMessage(HttpMethod.Post, metadata.TokenEndpoint);
+        if (metadata.AcceptsBasicAuth)
+        {
+            // RFC 6749, section 2.3.1.
+            var pair = $"{Uri.EscapeDataString(rule.ClientId)}:{Uri.EscapeDataString(rule.ClientSecret)}";
+            request.Headers.Authorization =
+                new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.ASCII.GetBytes(pair)));
+        }
+        else
+        {
+            form["client_id"] = rule.ClientId;
+            form["client_secret"] = rule.ClientSecret;
+        }
+
+        request.Content = new FormUrlEncodedContent(form);
+        var response = await http.SendAsync("token endpoint", request);
+        var error = response.FindObject()?.FindString("error");
+        if (error is "invalid_client" or "unauthorized_client" || (response.Status == 401 && error != "invalid_grant"))
+        {
+            throw new ProviderException(
+                "It rejects the client. Correct client-id and client-secret in the Secret of clientRef, and allow the "
+                + "authorization code flow with client_secret_basic.");
+        }
+
+        return response.Status is 400 or 401 or 403 && error is not null
+            ? null
+            : response.ReadObject("See the provider's log.");
+    }
+
+    /// <summary>Validates the ID token (OpenID Connect Core, section 3.1.3.7).</summary>
+    /// <returns>The payload, or null if the code belongs to another flow.</returns>
+    private async Task<JsonElement?> ReadIdTokenAsync(
+        ProviderMetadata metadata, JsonElement tokens, CodeGrant grant, LimitedClient client)
+    {
+        if (tokens.FindString("id_token") is not { } text || text.AsSpan().Count('.') != 2)
+            throw new ProviderException("It sent no signed ID token. Allow the scope openid, and disable encryption.");
+        var (tokenRule, verifier) = GetVerifier(metadata.JwksUri);
+        var result = await verifier.VerifyAsync(tokenRule, text, client);
+        if (result.Token is not { } token)
+        {
+            throw new ProviderException(result.Failure?.Detail
+                ?? $"Its ID token is invalid: {result.Error}. Use an RSA or EC signing key, and check the clocks.");
+        }
+
+        using var document = TokenClaims.ParsePayload(text);
+        var payload = document.RootElement.Clone();
+        var party = payload.FindString("azp") ?? (token.Audiences.Count == 1 ? rule.ClientId : null);
+        if (party != rule.ClientId || payload.FindString(UserClaims.Subject) is null)
+            throw new ProviderException("Its ID token has no subject, or was issued to another client.");
+        if (payload.FindString("nonce") is not { } nonce)
+            throw new ProviderException("Its ID token has no nonce. Let the provider include it.");
+        return nonce == SignInFlow.GetNonce(grant.Verifier) ? payload : null;
+    }
+
+    private async Task<JsonElement> RequestUserInfoAsync(string endpoint, JsonElement tokens, JsonElement idToken)
+    {
+        var request = new HttpRequestMessage(HttpMethod.Get, endpoint);
+        request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", tokens.FindString("access_token"));
+        var response = await http.SendAsync("UserInfo endpoint", request);
+        var user = response.ReadObject("Let the client read that endpoint, without a signature.");
+
+        // OpenID Connect Core, section 5.3.2.
+        return user.FindString(UserClaims.Subject) == idToken.FindString(UserClaims.Subject)
+            ? user
+            : throw new ProviderException("Its UserInfo endpoint describes another subject than the ID token.");
+    }
+
+    private (JwtRule Rule, TokenVerifier Verifier) GetVerifier(string jwksUri)
+    {
+        lock (gate)
+        {
+            if (idTokens is { } current && current.Rule.JwksUrl == jwksUri)
+                return current;
+            idTokens?.Verifier.Dispose();
+            var tokenRule =
+                new JwtRule(rule.Issuer, [rule.ClientId], JwksUrl: jwksUri) { PrivateJwksRanges = rule.PrivateRanges };
+            var source = new JwksSource(Policy, tokenRule, state.JwksClient, state.Time, state.Logger)
+            {
+                CaCertificates = rule.CaCertificates,
+            };
+            idTokens = (tokenRule, new TokenVerifier(Policy, source, state));
+            return idTokens.Value;
+        }
+    }
+}
+
+/// <summary>An authorization code with what its redemption needs.</summary>
+/// <param name="Verifier">The PKCE verifier of the flow.</param>
+/// <param name="Claims">The names of the claims to return.</param>
+internal sealed record CodeGrant(string Code, string RedirectUri, string Verifier, string[] Claims)
+{
+    public override string ToString() => "***";
+}

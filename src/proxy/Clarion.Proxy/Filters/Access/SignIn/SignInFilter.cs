@@ -1,0 +1,131 @@
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Protocols.Http;
+using Clarion.Proxy.Telemetry;
+using Clarion.Routing.Snapshots;
+
+namespace Clarion.Proxy.Filters.Access.SignIn;
+
+/// <summary>Requires a session of one provider whose user matches all sign-ins that use that provider.</summary>
+/// <remarks>
+/// <code>
+/// browser           site (SignInFilter)          provider          redirectURL, if set     site (SignInStepFilter)
+///    |-- GET /page ------->|                         |                      |                         |
+///    |-- authorize, with the sealed state ---------->|                      |                         |
+///    |-- code, state ------------------------------------------------------>|                         |
+///    |-- code sealed for the site, state, flow cookie ----------------------------------------------->|
+///    |                                               |&lt;-- code, verifier -----------------------------|
+///    |-- GET /page, session cookie -->| backend
+/// </code>
+/// <see cref="FlowStarter"/> sends the browser to the provider. A request with a session causes no network call.
+/// </remarks>
+/// <param name="cors">The rule's CORS filter, or null.</param>
+internal sealed class SignInFilter(
+    IdentityProvider provider, SignInRule[] rules, CorsFilter? cors, RequestAdmission admission) : IFilter
+{
+    private static readonly (HeaderName Header, string Claim)[] IdentityHeaders =
+    [
+        (HeaderName.Get("X-Auth-Request-User"), UserClaims.Subject),
+        (HeaderName.Get("X-Auth-Request-Email"), UserClaims.Email),
+        (HeaderName.Get("X-Auth-Request-Groups"), UserClaims.Groups),
+        (HeaderName.Get("X-Auth-Request-Preferred-Username"), UserClaims.PreferredUsername),
+    ];
+
+    /// <summary>The claims that the rules name and that not every session has.</summary>
+    private readonly string[] claims =
+        [.. UserClaims.GetNames(rules.SelectMany(rule => rule.Allow)).Except(Session.StandardClaims)];
+
+    private readonly bool hasSkips = Array.Exists(rules, rule => rule.Skip is not null);
+
+    /// <summary>Whether an authorization server follows, whose filter removes untrusted identity headers.</summary>
+    private bool PrecedesAuthServer { get; init; }
+
+    /// <summary>Returns one filter for each provider, the least specific first.</summary>
+    public static IEnumerable<IFilter> Create(
+        RequestRoute route, EffectivePolicy policy, IdentityProviders providers, CorsFilter? cors,
+        RequestAdmission admission)
+    {
+        var hasAuthServer = policy.Find(entry => entry.ExternalAuth) is not null || route.Rule?.HasAuthFilter() == true;
+        foreach (var rules in policy.SignIns.GroupBy(signIn => signIn.ProviderName!, signIn => signIn.Rule))
+        {
+            yield return providers.Find(rules.Key) is { } provider
+                ? new SignInFilter(provider, [.. rules], cors, admission) { PrecedesAuthServer = hasAuthServer }
+                : new DenyAllFilter();
+        }
+    }
+
+    public Task InvokeAsync(Exchange exchange, FilterChain next)
+    {
+        var required = hasSkips ? RemoveSkipped(exchange) : rules;
+        if (required.Length == 0)
+            return next.RunAsync(exchange);
+        if (!exchange.Context.Request.IsHttps)
+        {
+            return SignInPages.IsNavigation(exchange)
+                ? HttpsRedirectFilter.RedirectAsync(exchange)
+                : exchange.FailAsync(Failure.Unauthenticated);
+        }
+
+        var session = provider.FindSession(exchange);
+        if (session is null || !session.Claims.Covers(claims))
+            return FlowStarter.StartAsync(exchange, provider, claims, session, admission);
+        if (exchange.Upgrade is not null && !HasAllowedOrigin(exchange))
+            return exchange.FailAsync(Failure.OriginNotAllowed);
+        foreach (var rule in required)
+        {
+            if (!session.Claims.Matches(rule.Allow))
+                return RefuseAsync(exchange, session, rule);
+        }
+
+        Accept(exchange, session.Claims);
+        return next.RunAsync(exchange);
+    }
+
+    private static Task RefuseAsync(Exchange exchange, Session session, SignInRule rule)
+    {
+        var admitsGroup = rule.Allow.Any(entry => entry.Group is not null);
+        var hasNoGroups = session.Claims.Find(UserClaims.Groups) is [];
+        return SignInPages.SendNotAllowedAsync(exchange, session, lacksGroups: admitsGroup && hasNoGroups);
+    }
+
+    /// <summary>Commas separate the groups, so a group such as <c>a,admins</c> must not look like two.</summary>
+    /// <returns>The header value, or null if there is no value that a header can carry.</returns>
+    private static string? Format(string claim, string[] values)
+    {
+        if (claim != UserClaims.Groups)
+            return values is [var value, ..] && IsPrintable(value) ? AuthHeaders.EncodeUtf8(value) : null;
+        var groups = values.Where(IsPrintable).Select(group => group.Replace(",", "%2C", StringComparison.Ordinal));
+        return string.Join(',', groups) is { Length: > 0 } list ? AuthHeaders.EncodeUtf8(list) : null;
+
+        // A backend would remove the spaces around a value, and then read the name of another user or group.
+        static bool IsPrintable(string value) => value is not ([] or [' ', ..] or [.., ' '])
+            && !value.AsSpan().ContainsAnyInRange('\0', '\x1f') && !value.Contains('\x7f', StringComparison.Ordinal);
+    }
+
+    private SignInRule[] RemoveSkipped(Exchange exchange) =>
+        Array.FindAll(rules, rule => !LoginSkips.Applies(exchange, rule.Skip));
+
+    /// <summary>Browsers send the cookie with a sibling site's WebSocket, and apply no CORS to it.</summary>
+    private bool HasAllowedOrigin(Exchange exchange) => exchange.ReceivedHeaders.Origin switch
+    {
+        [] => true,
+        [{ } origin] => origin == FlowStarter.GetOrigin(exchange) || cors?.AllowsCredentials(origin) == true,
+        _ => false,
+    };
+
+    private void Accept(Exchange exchange, UserClaims user)
+    {
+        var authentication = exchange.BeginAuthentication();
+        foreach (var (header, claim) in IdentityHeaders)
+        {
+            var value = Format(claim, user.Find(claim)!);
+            exchange.Headers[header] = value;
+            if (PrecedesAuthServer && value is not null)
+                authentication.TrustedHeaders.Add(header.Text);
+        }
+
+        authentication.AddUser(provider.Name, user.FindFirst(UserClaims.Subject));
+        authentication.Sessions = [.. authentication.Sessions, new VerifiedSession(provider.Name, provider.Rule, user)];
+        // Either the review of a new snapshot sees the session, or ForwardFilter sees that snapshot.
+        Interlocked.MemoryBarrier();
+    }
+}

@@ -1,0 +1,54 @@
+using Clarion.Proxy.Configuration;
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Protocols.Http;
+using Clarion.Routing.Matching;
+using Clarion.Routing.Snapshots;
+
+namespace Clarion.Proxy.Filters.Access.SignIn;
+
+/// <summary>Applies the parts of a sign-in that concern a whole host, before a rule is selected.</summary>
+internal static class SignInHosts
+{
+    /// <summary>Returns whether the proxy must serve a request itself, with <see cref="SignInStepFilter"/>.</summary>
+    public static bool IsStep(Exchange exchange, RouteTable table, ServedSnapshot snapshot, IdentityProviders providers)
+    {
+        var request = exchange.RoutableRequest;
+        var isReservedPath = request.Path is SignInPaths.Callback or SignInPaths.SignOut;
+        if (isReservedPath && table.HasSignIn(request.Host, snapshot.Policies))
+            return true;
+        if (providers.IsEmpty || providers.FindByRedirectHost(request.Host) is not { } owners)
+            return false;
+
+        // No wildcard may serve the host. An application that names the host keeps it, but never receives a code.
+        if (table.FindApplication(owners[0].RedirectUrl!.Host) is null)
+            return !AcmeChallenges.IsChallenge(exchange);
+        return owners.Contains(providers.FindByState(request.GetQueryParameter("state") ?? ""));
+    }
+
+    /// <summary>
+    /// Removes Clarion's cookies, and the client's identity headers on every rule of a host that has a sign-in. No
+    /// backend, mirror or authorization server receives them.
+    /// </summary>
+    public static void RemoveCredentials(Exchange exchange, IdentityProviders providers)
+    {
+        var headers = exchange.Headers;
+        if (!providers.IsEmpty && headers[HeaderName.Cookie] is { Count: > 0 } cookies)
+            headers[HeaderName.Cookie] = SignInCookies.RemoveAll(cookies);
+        if (!HasIdentityHeader(headers)
+            || !exchange.Route.Table.HasSignIn(exchange.RoutableRequest.Host, exchange.Route.Snapshot.Policies))
+            return;
+        foreach (var header in headers.Entries.ToArray().Where(header => header.Name.IsSignInIdentity))
+            headers[header.Name] = default;
+    }
+
+    private static bool HasIdentityHeader(RequestHeaders headers)
+    {
+        foreach (var header in headers.Entries)
+        {
+            if (header.Name.IsSignInIdentity)
+                return true;
+        }
+
+        return false;
+    }
+}

@@ -1,0 +1,192 @@
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Telemetry;
+using Clarion.Routing.Snapshots;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.WebUtilities;
+using Microsoft.Extensions.Primitives;
+using Query = System.Collections.Generic.Dictionary<string, Microsoft.Extensions.Primitives.StringValues>;
+
+namespace Clarion.Proxy.Filters.Access.SignIn;
+
+/// <summary>
+/// Serves the URLs of a sign-in: a provider's <c>redirectURL</c>, and the callback and sign-out paths of a site.
+/// <see cref="SignInFilter"/> shows their order.
+/// </summary>
+internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmission admission) : IFilter
+{
+    /// <summary>The parameter in which a <c>redirectURL</c> passes the sealed code to a site.</summary>
+    private const string SealedCodeParameter = "sealed_code";
+
+    /// <summary>The limit on a code. Those of Entra ID have about 2,000 characters.</summary>
+    private const int MaxCodeLength = 4_096;
+
+    private const int MaxErrorLength = 40;
+
+    public Task InvokeAsync(Exchange exchange, FilterChain next)
+    {
+        var request = exchange.RoutableRequest;
+        if (!exchange.Context.Request.IsHttps)
+            return HttpsRedirectFilter.RedirectAsync(exchange);
+        if (request.Path is SignInPaths.SignOut)
+            return SignOutAsync(exchange);
+        var path = request.Path.ToString();
+        var owner = providers.FindByRedirectHost(request.Host)
+            ?.FirstOrDefault(provider => provider.RedirectUrl!.AbsolutePath == path);
+        if (owner is null && path != SignInPaths.Callback)
+            return exchange.FailAsync(Failure.NoRoute);
+
+        // A redirectURL accepts only the states of its own provider, which prevents a mix-up (RFC 9700, section 4.4).
+        var query = QueryHelpers.ParseQuery(exchange.RawTarget.Split('?', 2).ElementAtOrDefault(1));
+        var state = Find(query, "state") ?? "";
+        var provider = owner ?? providers.FindByState(state);
+        if (provider?.OpenState(state) is not { } flow || !HttpMethods.IsGet(request.Method))
+            return SignInPages.SendFailureAsync(exchange, Failure.SignInRejected, owner is null ? "/" : null);
+        return owner is null
+            ? CompleteAsync(exchange, provider, flow, query)
+            : RelayAsync(exchange, provider, flow, query);
+    }
+
+    /// <summary>Returns a parameter, or null if it is missing, empty or repeated (RFC 6749, section 3.1).</summary>
+    private static string? Find(Query query, string name) =>
+        query.GetValueOrDefault(name, StringValues.Empty) is [{ Length: > 0 } value] ? value : null;
+
+    /// <summary>Another site or a prefetch only gets a page that offers the sign-out.</summary>
+    private static Task SignOutAsync(Exchange exchange)
+    {
+        var headers = exchange.ReceivedHeaders;
+        if (headers["Sec-Fetch-Site"] is ["cross-site" or "same-site"] || headers.ContainsKey("Sec-Purpose"))
+            return SignInPages.SendSignOutPromptAsync(exchange);
+        new SignInCookies(exchange).SignOut();
+        return SignInPages.SendSignedOutAsync(exchange);
+    }
+
+    /// <summary>Any client can forge an error, so it is not a fault of the site, and only its code is shown.</summary>
+    private static Task SendDeclinedAsync(Exchange exchange, IdentityProvider provider, SignInFlow flow, string error)
+    {
+        var isCode = error.Length <= MaxErrorLength && error.All(character => character is '_' or (>= 'a' and <= 'z'));
+        var code = isCode ? error : "unknown";
+        var fix = code == "invalid_scope" ? "Correct identityProvider.scopes." : "See the provider's log.";
+        var failure = code == "access_denied"
+            ? Failure.SignInRejected
+            : Failure.SignInRejected.WithDetail(
+                $"The identity provider of TrafficPolicy {provider.Client.Policy} returned the error {code}. {fix}");
+        var text = $"The identity provider has declined the sign-in with the error {code}.";
+        return SignInPages.SendFailureAsync(exchange, failure, flow.ReturnUrl, text);
+    }
+
+    /// <summary>Passes the code from a provider's <c>redirectURL</c> on to the site that the state names.</summary>
+    private async Task RelayAsync(Exchange exchange, IdentityProvider provider, SignInFlow flow, Query query)
+    {
+        if (IdentityProviders.FindRedirectProblem(provider, exchange.Route.Snapshot) is { } problem)
+        {
+            await SignInPages.SendFailureAsync(exchange, Failure.SignInFailed.WithDetail(problem), flow.ReturnUrl);
+        }
+        else if (await ReadResponseAsync(exchange, provider, flow, query) is { } code)
+        {
+            var url = QueryHelpers.AddQueryString(flow.Origin + SignInPaths.Callback, new Dictionary<string, string?>
+            {
+                ["state"] = Find(query, "state"),
+                [SealedCodeParameter] = provider.SealCode(code, flow, exchange.Time.GetUtcNow()),
+            });
+            await SignInPages.RedirectAsync(exchange, url);
+        }
+    }
+
+    /// <summary>Turns the code into a session, on the site and in the browser that started the flow.</summary>
+    private async Task CompleteAsync(Exchange exchange, IdentityProvider provider, SignInFlow flow, Query query)
+    {
+        if (!exchange.RoutableRequest.Host.SequenceEqual(flow.Host))
+        {
+            await SignInPages.SendFailureAsync(exchange, Failure.SignInRejected, "/");
+            return;
+        }
+
+        var verifier = new SignInCookies(exchange).EndFlow(flow);
+        if (verifier is null || exchange.Time.GetUtcNow() >= flow.ExpiresAt)
+        {
+            // The back button repeats a callback, and another tab can have signed the user in.
+            await (provider.FindSession(exchange)?.Claims.Covers(flow.Claims) == true
+                ? SignInPages.RedirectAsync(exchange, flow.ReturnUrl)
+                : SignInPages.SendFailureAsync(exchange, Failure.SignInRejected, flow.ReturnUrl));
+        }
+        else if (provider.RedirectUrl is null)
+        {
+            if (await ReadResponseAsync(exchange, provider, flow, query) is { } code)
+                await RedeemAsync(exchange, provider, flow, code, verifier);
+        }
+        else if (provider.OpenCode(Find(query, SealedCodeParameter) ?? "", flow) is { } code)
+        {
+            await RedeemAsync(exchange, provider, flow, code, verifier);
+        }
+        else
+        {
+            await SignInPages.SendFailureAsync(exchange, Failure.SignInRejected, flow.ReturnUrl);
+        }
+    }
+
+    /// <summary>Validates the provider's authorization response (RFC 6749, section 4.1.2; RFC 9207).</summary>
+    /// <returns>The code, or null if the response has been set.</returns>
+    private async Task<string?> ReadResponseAsync(
+        Exchange exchange, IdentityProvider provider, SignInFlow flow, Query query)
+    {
+        if (await GetMetadataAsync(exchange, provider, flow) is not { } metadata)
+            return null;
+        var hasIssuer = metadata.SendsIssuer || query.ContainsKey("iss");
+        var isFromProvider = !hasIssuer || Find(query, "iss") == provider.Rule.Issuer;
+        if (isFromProvider && Find(query, "error") is { } error)
+            await SendDeclinedAsync(exchange, provider, flow, error);
+        else if (isFromProvider && Find(query, "code") is { Length: <= MaxCodeLength } code)
+            return code;
+        else
+            await SignInPages.SendFailureAsync(exchange, Failure.SignInRejected, flow.ReturnUrl);
+        return null;
+    }
+
+    /// <returns>The metadata, or null if the response has been set.</returns>
+    private async Task<ProviderMetadata?> GetMetadataAsync(
+        Exchange exchange, IdentityProvider provider, SignInFlow flow)
+    {
+        // A request that waits for the provider occupies memory.
+        if (!admission.TryAdmit(exchange, []))
+            return null;
+        var discovery = provider.Client.Discovery;
+        if (discovery.Metadata is null && await discovery.PrepareAsync(redirectUri: null) is { } problem)
+        {
+            await SignInPages.SendFailureAsync(exchange, provider.Client.CreateFailure(problem), flow.ReturnUrl);
+            return null;
+        }
+
+        return discovery.Metadata;
+    }
+
+    private async Task RedeemAsync(
+        Exchange exchange, IdentityProvider provider, SignInFlow flow, string code, string verifier)
+    {
+        if (await GetMetadataAsync(exchange, provider, flow) is not { } metadata)
+            return;
+        var grant = new CodeGrant(
+            code, provider.GetRedirectUri(flow.Origin), verifier, [.. Session.StandardClaims, .. flow.Claims]);
+        var (claims, failure) =
+            await provider.Client.RedeemAsync(metadata, grant, LimitedClient.FromAddress(exchange.Client));
+        if (failure is not null)
+        {
+            await SignInPages.SendFailureAsync(exchange, failure, flow.ReturnUrl);
+            return;
+        }
+
+        // The cookies can take half of the room for headers. Beyond that, every request of the user would get 431.
+        var session = provider.SealSession(new Session(exchange.Time.GetUtcNow(), claims!), flow.Host);
+        var room = exchange.Route.Port.MaxHeaderBytes / 2 ?? int.MaxValue;
+        if (new SignInCookies(exchange).TrySetSession(provider, session, room))
+        {
+            await SignInPages.RedirectAsync(exchange, flow.ReturnUrl);
+            return;
+        }
+
+        var detail = $"A session with {claims!.Find(UserClaims.Groups)!.Length} groups needs {session.Length} bytes of "
+            + "cookies, which exceeds the limit. Let the identity provider send only the groups that the sites use.";
+        await SignInPages.SendFailureAsync(
+            exchange, Failure.SignInRejected.WithDetail(detail), retryUrl: null,
+            "Your account has too many groups for the session's cookies. Give the request ID to the administrator.");
+    }
+}

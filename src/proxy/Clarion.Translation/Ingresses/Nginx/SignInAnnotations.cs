@@ -1,0 +1,92 @@
+using Clarion.Api.Networking;
+using Clarion.Api.Policies;
+using Clarion.Api.Vocabulary;
+using Clarion.Translation.Policies.Reading;
+
+namespace Clarion.Translation.Ingresses.Nginx;
+
+/// <summary>Reads <see cref="Annotations.SignIn"/>, and <c>satisfy</c>, with which clients skip a login.</summary>
+internal static class SignInAnnotations
+{
+    private const string Satisfy = "satisfy";
+
+    /// <param name="settings">The settings of all other annotations.</param>
+    public static NginxSettings Read(AnnotationReader reader, NginxSettings settings) =>
+        ReadSatisfy(reader, settings with { SignIn = ReadSignIn(reader, settings) });
+
+    /// <summary>Returns whether another annotation's name or value shows that it was meant to be a sign-in.</summary>
+    public static bool IsMisspelling(string annotation, string value)
+    {
+        var parts = annotation.Split('/', 2);
+        if (parts is [var prefix, _] && !prefix.StartsWith("clarion", StringComparison.OrdinalIgnoreCase))
+        {
+            return annotation.Length >= Annotations.SignIn.Length - 2
+                && SpellingSuggestions.FindClosestMatch(annotation, [Annotations.SignIn]) is not null;
+        }
+
+        var letters = string.Concat(parts[^1].Where(char.IsAsciiLetter));
+        if (parts.Length == 1)
+            return letters.Contains("signin", StringComparison.OrdinalIgnoreCase) && HasEntry(value);
+        return letters.Contains("signin", StringComparison.OrdinalIgnoreCase) || HasEntry(value)
+            || SpellingSuggestions.FindClosestMatch(letters, ["signin"]) is not null;
+    }
+
+    private static bool HasEntry(string value) =>
+        AnnotationSyntax.Split(value).Take(1).Any(entry => AllowListReader.Parse(entry) is not null);
+
+    private static List<AllowedUser>? ReadSignIn(AnnotationReader reader, NginxSettings settings)
+    {
+        if (!reader.All.TryGetValue(Annotations.SignIn, out var value))
+            return null;
+        var texts = AnnotationSyntax.Split((value ?? "").ReplaceLineEndings(","));
+        var invalid = texts.Length == 0 ? "" : Array.Find(texts, text => AllowListReader.Parse(text) is null);
+        if (invalid is not null)
+        {
+            return Reject(
+                $"has the invalid entry {UserText.Quote(invalid)}",
+                "Use a comma-separated list of group:NAME, email:ADDRESS, emailDomain:DOMAIN, claim:NAME=VALUE and "
+                    + "anyUser.");
+        }
+
+        List<AllowedUser> entries = [.. texts.Select(text => AllowListReader.Parse(text)!).Distinct()];
+        if (entries.Count > AllowedUser.MaxEntries || AllowListReader.HasTooManyClaims(entries))
+        {
+            return Reject(
+                $"has {entries.Count} entries",
+                $"Use at most {AllowedUser.MaxEntries} entries and {AllowListReader.MaxClaims} different claims.");
+        }
+
+        return settings.IsPassthrough
+            ? Reject(
+                "cannot apply, because the proxy does not decrypt connections with ssl-passthrough",
+                "Remove ssl-passthrough, or authenticate clients in the backend.")
+            : entries;
+
+        List<AllowedUser>? Reject(string predicate, string fix)
+        {
+            var detail = $"Annotation {Annotations.SignIn} {predicate}.";
+            var problem =
+                new AnnotationProblem(AnnotationProblemKind.InvalidValue, Annotations.SignIn, value ?? "", detail, fix);
+            reader.Add(problem with { CouldRestrictAccess = true });
+            return null;
+        }
+    }
+
+    /// <summary>With <c>satisfy: any</c>, the allow list rejects no client. Its clients skip the login.</summary>
+    private static NginxSettings ReadSatisfy(AnnotationReader reader, NginxSettings settings)
+    {
+        if (reader.Take(Satisfy) is null or "" or "all")
+            return settings;
+        object?[] logins = [settings.BasicAuth, settings.ExternalAuth, settings.SignIn];
+        var loginCount = logins.Count(login => login is not null);
+        var isConvertible = loginCount == 1 && !settings.IsPassthrough
+            && settings.Snippets.All(snippet => snippet.Ranges is null);
+        if (reader.Take(Satisfy) == "any" && isConvertible
+            && settings.AnnotatedRanges is { Allow: { } ranges, Deny: null })
+            return settings with { SkippedSources = ranges, Policy = settings.Policy with { SourceRanges = null } };
+        reader.ReportUnsupported(
+            Satisfy, "Clarion supports only \"any\" with one login and allowlist-source-range",
+            "Remove the other logins and source ranges, or remove satisfy so that all of them apply.");
+        return settings;
+    }
+}
