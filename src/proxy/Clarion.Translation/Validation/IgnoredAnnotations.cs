@@ -23,7 +23,8 @@ internal static class IgnoredAnnotations
     {
         Annotations.AddressRecord => kind == "Gateway",
         Annotations.Acknowledge => kind is "HTTPRoute" or "GRPCRoute" && value == OpenLogin,
-        Annotations.AcknowledgeUnsupported => kind is not ("GatewayClass" or "BackendTLSPolicy" or "TrafficPolicy"),
+        Annotations.AcknowledgeUnsupported or Annotations.SignIn =>
+            kind is not ("GatewayClass" or "BackendTLSPolicy" or "TrafficPolicy"),
         _ => false,
     };
 

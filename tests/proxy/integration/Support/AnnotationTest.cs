@@ -11,7 +11,7 @@ public abstract class AnnotationTest : IngressProxyTest
 
 #pragma warning disable CA5350 // The format is one of htpasswd's.
     /// <summary>The hash of the password that <see cref="LogIn"/> sends.</summary>
-    protected static string PasswordHash { get; } = "{SHA}" + Convert.ToBase64String(SHA1.HashData("secret"u8));
+    internal static string PasswordHash { get; } = "{SHA}" + Convert.ToBase64String(SHA1.HashData("secret"u8));
 #pragma warning restore CA5350
 
     public override async ValueTask InitializeAsync()

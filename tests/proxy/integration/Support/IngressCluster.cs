@@ -34,6 +34,7 @@ internal sealed class IngressCluster : IAsyncDisposable
     private readonly InformerSource source;
     private readonly InputLoader loader;
     private readonly Dictionary<ObjectKey, ObjectContent> namedSecrets = [];
+    private readonly Dictionary<ObjectKey, ObjectContent> namedConfigMaps = [];
     private int lastVersion;
     private (NamespaceLimits, Tenancy, bool, Delegate)? lastOptions;
 
@@ -56,6 +57,8 @@ internal sealed class IngressCluster : IAsyncDisposable
     public Func<ObjectKey, int, int?> FindProxyPort { get; set; } = (_, port) => port;
 
     public bool AllowsExternalNames { get; set; }
+
+    public DateTimeOffset Now { get; set; } = DateTimeOffset.UnixEpoch.AddYears(50);
 
     public Tenancy Tenancy { get; private set; } = Tenancy.Off;
 
@@ -104,6 +107,13 @@ internal sealed class IngressCluster : IAsyncDisposable
 
     public void PutClass(string name, string annotations = "", string spec = "controller: clarion-lb.dev/ingress") =>
         Put(Informers.Ingress.Classes, $"metadata: {{name: {name}, annotations: {{{annotations}}}}}\nspec: {{{spec}}}");
+
+    /// <summary>Gives the default class the default policy edge/defaults, which need not exist.</summary>
+    /// <param name="annotations">Further annotations in YAML flow style.</param>
+    public void PutClassWithPolicy(string annotations = "") => PutClass(
+        "clarion", $"ingressclass.kubernetes.io/is-default-class: 'true', {annotations}",
+        "controller: clarion-lb.dev/ingress, parameters: "
+            + "{apiGroup: clarion-lb.dev, kind: TrafficPolicy, scope: Namespace, namespace: edge, name: defaults}");
 
     /// <summary>Replaces the settings of the default class.</summary>
     /// <param name="settings">Each annotation as NAME=VALUE, without the prefix.</param>
@@ -171,6 +181,14 @@ internal sealed class IngressCluster : IAsyncDisposable
         namedSecrets[metadata.Key] = ObjectContent.FromSecret(new Secret { Metadata = metadata, Data = data });
     }
 
+    /// <summary>Creates or replaces a ConfigMap that policies can name.</summary>
+    public void PutNamedConfigMap(string name, string key, string value)
+    {
+        var metadata = CreateMetadata(name);
+        namedConfigMaps[metadata.Key] = ObjectContent.FromConfigMap(
+            new ConfigMap { Metadata = metadata, Data = new Dictionary<string, string> { [key] = value } });
+    }
+
     /// <summary>Keeps a Secret in the state that it has until the controller has loaded it.</summary>
     public void PutPendingSecret(string name) => namedSecrets[CreateMetadata(name).Key] = ObjectContent.Pending;
 
@@ -202,7 +220,7 @@ internal sealed class IngressCluster : IAsyncDisposable
             SentParts.UnionWith(result.Parts.Delta.Parts.Select(part => part.Key));
             source.RemoveUnused(translator);
             loader.RemoveUnused(translator.UsesIngressCertificate);
-            SupplyNamedSecrets();
+            SupplyNamedObjects();
             changes = source.TakeChanges();
             if (changes.Objects.Count == 0)
                 return result;
@@ -230,13 +248,16 @@ internal sealed class IngressCluster : IAsyncDisposable
     private static ObjectMeta CreateMetadata(string name) =>
         new() { Namespace = name.Split('/')[0], Name = name.Split('/')[1] };
 
-    private void SupplyNamedSecrets()
+    private void SupplyNamedObjects()
     {
         foreach (var cache in new[] { Informers.NamedSecrets, Informers.OpaqueTlsSecrets })
         {
             foreach (var key in cache.Keys)
                 cache.SetContent(key, namedSecrets.GetValueOrDefault(key, ObjectContent.NotFound));
         }
+
+        foreach (var key in Informers.NamedConfigMaps.Keys)
+            Informers.NamedConfigMaps.SetContent(key, namedConfigMaps.GetValueOrDefault(key, ObjectContent.NotFound));
     }
 
     private GatewayObjects Load(InputLoader input) => input.Load() with
@@ -244,7 +265,8 @@ internal sealed class IngressCluster : IAsyncDisposable
         Limits = Limits,
         Tenancy = Tenancy,
         FindProxyPort = FindProxyPort,
-        Now = DateTimeOffset.UnixEpoch.AddYears(50),
+        Now = Now,
+        SessionSecret = [.. "The secret of the controllers"u8],
         AllowsExternalNames = AllowsExternalNames,
     };
 

@@ -26,14 +26,14 @@ public abstract class IngressProxyTest : IAsyncLifetime
     private readonly int httpPort = FreePorts.Take(1)[0];
     private readonly int httpsPort = FreePorts.Take(1)[0];
     private readonly List<TestBackend> backends = [];
-    private readonly SnapshotAssembler assembler = new();
-    private readonly ProxyServer proxy;
+    private readonly TimeProvider time;
+    private SnapshotAssembler assembler = new();
 
     /// <param name="time">The proxy's clock, or null for <see cref="PatientTime.ForProxy"/>.</param>
     protected IngressProxyTest(TimeProvider? time = null)
     {
-        time ??= PatientTime.ForProxy;
-        proxy = new ProxyServer(Logs, Statistics, time, TestAccessLog.Create(Logs), ProxyLimits.CreateForProcess());
+        this.time = time ?? PatientTime.ForProxy;
+        Proxy = CreateProxy();
         Cluster.FindProxyPort = (_, port) => port == 80 ? httpPort : httpsPort;
     }
 
@@ -41,6 +41,14 @@ public abstract class IngressProxyTest : IAsyncLifetime
 
     /// <summary>The subject of the certificate that the proxy presented last, or null.</summary>
     protected string? LastCertificate { get; private set; }
+
+    /// <summary>The address from which <see cref="SendAsync"/> connects.</summary>
+    protected string ClientAddress { get; set; } = "127.0.0.1";
+
+    /// <summary>Whether the proxy may report errors, such as that of an identity provider.</summary>
+    protected bool AllowsProxyErrors { get; set; }
+
+    private protected ProxyServer Proxy { get; private set; }
 
     private protected IngressCluster Cluster { get; } = new();
 
@@ -55,7 +63,7 @@ public abstract class IngressProxyTest : IAsyncLifetime
 
     public virtual async ValueTask DisposeAsync()
     {
-        await proxy.DisposeAsync();
+        await Proxy.DisposeAsync();
         foreach (var backend in backends)
             await backend.DisposeAsync();
         await Cluster.DisposeAsync();
@@ -107,16 +115,24 @@ public abstract class IngressProxyTest : IAsyncLifetime
         Action<HttpRequestMessage>? configure = null,
         Action<SslClientAuthenticationOptions>? configureTls = null)
     {
+        using var client = await CreateClientAsync(configureTls);
+        using var request = new HttpRequestMessage(HttpMethod.Get, url);
+        configure?.Invoke(request);
+        return await client.SendAsync(request, Cancellation);
+    }
+
+    /// <summary>Creates a client for the proxy, after the proxy has received all changes.</summary>
+    protected async Task<HttpClient> CreateClientAsync(Action<SslClientAuthenticationOptions>? configureTls = null)
+    {
         await UpdateProxyAsync();
-        using var root = X509Certificate2.CreateFromPem(Authority.CertificatePem);
-        using var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false, UseCookies = false };
+        var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false, UseCookies = false };
         handler.ConnectCallback = async (context, _) => new NetworkStream(
-            await LoopbackClient.ConnectAsync("127.0.0.1", context.DnsEndPoint.Port == 443 ? httpsPort : httpPort),
+            await LoopbackClient.ConnectAsync(ClientAddress, context.DnsEndPoint.Port == 443 ? httpsPort : httpPort),
             ownsSocket: true);
         handler.SslOptions.CertificateChainPolicy = new X509ChainPolicy
         {
             TrustMode = X509ChainTrustMode.CustomRootTrust,
-            CustomTrustStore = { root },
+            CustomTrustStore = { X509Certificate2.CreateFromPem(Authority.CertificatePem) },
             RevocationMode = X509RevocationMode.NoCheck,
         };
         LastCertificate = null;
@@ -126,10 +142,7 @@ public abstract class IngressProxyTest : IAsyncLifetime
             return errors == SslPolicyErrors.None;
         };
         configureTls?.Invoke(handler.SslOptions);
-        using var client = new HttpClient(handler);
-        using var request = new HttpRequestMessage(HttpMethod.Get, url);
-        configure?.Invoke(request);
-        return await client.SendAsync(request, Cancellation);
+        return new HttpClient(handler);
     }
 
     /// <summary>
@@ -200,18 +213,32 @@ public abstract class IngressProxyTest : IAsyncLifetime
         var json = JsonSerializer.Serialize(change, SnapshotJson.Default.SnapshotChange);
         Assert.True(assembler.TryApply(JsonSerializer.Deserialize(json, SnapshotJson.Default.SnapshotChange)!));
         Assert.Empty(assembler.Errors);
-        await proxy.ApplySnapshotAsync(assembler.Assemble());
-        Assert.Empty(proxy.Errors);
+        await Proxy.ApplySnapshotAsync(assembler.Assemble());
+        if (!AllowsProxyErrors)
+            Assert.Empty(Proxy.Errors);
+    }
+
+    /// <summary>Replaces the proxy with one that has no state.</summary>
+    protected async Task RestartProxyAsync()
+    {
+        await Proxy.DisposeAsync();
+        Proxy = CreateProxy();
+        assembler = new SnapshotAssembler();
     }
 
     private static Task EchoAsync(HttpContext context)
     {
+        if (context.WebSockets.IsWebSocketRequest)
+            return TestBackend.EchoWebSocketAsync(context);
         var request = context.Request;
         var target = context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
         var body = $"{request.Method} {target} {request.Protocol}\n"
             + string.Concat(request.Headers.Select(header => $"{header.Key}: {header.Value}\n"));
         context.Response.ContentType = "text/plain";
-        context.Response.ContentLength = body.Length;
+        context.Response.ContentLength = Encoding.UTF8.GetByteCount(body);
         return context.Response.WriteAsync(body, context.RequestAborted);
     }
+
+    private ProxyServer CreateProxy() =>
+        new(Logs, Statistics, time, TestAccessLog.Create(Logs), ProxyLimits.CreateForProcess());
 }

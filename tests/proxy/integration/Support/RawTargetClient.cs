@@ -9,6 +9,10 @@ internal static class RawTargetClient
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
+    /// <summary>A token of <see cref="TestIssuer.Ecdsa"/> for the group staff. Every request has it.</summary>
+    public static string Authorization { get; } =
+        $"Bearer {TestIssuer.Ecdsa.Sign("""{"groups": ["staff"], "exp": 4000000000}""")}";
+
     /// <summary>Returns the target that a <see cref="TestBackend"/> has echoed, or null for a refusal.</summary>
     public static async Task<string?> ForwardAsync(int port, string target, bool usesHttp2)
     {
@@ -19,7 +23,8 @@ internal static class RawTargetClient
 
     private static async Task<string> GetOverHttp1Async(Stream stream, string target)
     {
-        await stream.WriteAsync(Encoding.Latin1.GetBytes($"GET {target} HTTP/1.0\r\nHost: a\r\n\r\n"), Cancellation);
+        var request = $"GET {target} HTTP/1.0\r\nHost: a\r\nAuthorization: {Authorization}\r\n\r\n";
+        await stream.WriteAsync(Encoding.Latin1.GetBytes(request), Cancellation);
         using var reader = new StreamReader(stream, Encoding.Latin1);
         return (await reader.ReadToEndAsync(Cancellation)).Split("\r\n\r\n")[1];
     }
@@ -29,7 +34,7 @@ internal static class RawTargetClient
         byte[] headers =
         [
             .. EncodeHeader(":method", "GET"), .. EncodeHeader(":scheme", "http"), .. EncodeHeader(":authority", "a"),
-            .. EncodeHeader(":path", target),
+            .. EncodeHeader(":path", target), .. EncodeHeader("authorization", Authorization),
         ];
         byte[] request = [.. Preface, .. Encode(HeadersFrame, EndStreamFlag | EndHeadersFlag, 1, headers)];
         await stream.WriteAsync(request, Cancellation);

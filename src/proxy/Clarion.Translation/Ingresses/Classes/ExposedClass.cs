@@ -38,7 +38,8 @@ internal sealed class ExposedClass
         var addresses = GetPublishedAddresses(service.IsCutOver ? service.Existing[0].Service : own);
         var problems = RoutingDiagnostics.ForObject(Kinds.IngressClass.Kind, service.Class.Metadata.Key, errors);
         Result = new IngressClassResult(service, addresses, proxyPorts, problems);
-        var hidesClientIP = inUse.Prepend(own).Any(entry => entry?.Spec.ExternalTrafficPolicy == "Cluster");
+        var hidesClientIP = inUse.Prepend(own ?? service.BuildService())
+            .Any(entry => entry?.Spec.ExternalTrafficPolicy == "Cluster");
         var ports = proxyPorts.Select(port => state.CreatePort(port.Key, port.Value))
             .Select(port => port with { Addresses = serviceAddresses, HidesClientIP = hidesClientIP })
             .Select(port => controlPlane.AddTrust(port, objects.Tenancy));

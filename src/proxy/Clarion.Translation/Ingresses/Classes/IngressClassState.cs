@@ -3,6 +3,7 @@ using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Ingresses.Nginx;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Policies;
 using Clarion.Translation.Reasons;
@@ -43,6 +44,12 @@ internal sealed class IngressClassState
             // Fail closed: the parameters could contain an access control.
             deniesAll = true;
             errors.Add(error.AsFailingClosed().AtField("spec.parameters"));
+        }
+
+        if (SignInAnnotations.FindMisplaced("IngressClass", service.Class.Metadata) is { } misplaced)
+        {
+            deniesAll = true;
+            errors.Add(misplaced);
         }
     }
 

@@ -1,7 +1,9 @@
+using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Api.Policies;
 using Clarion.Api.Vocabulary;
 using Clarion.Translation.Policies.Reading;
+using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Ingresses.Nginx;
 
@@ -14,11 +16,11 @@ internal static class SignInAnnotations
     public static NginxSettings Read(AnnotationReader reader, NginxSettings settings) =>
         ReadSatisfy(reader, settings with { SignIn = ReadSignIn(reader, settings) });
 
-    /// <summary>Returns whether another annotation's name or value shows that it was meant to be a sign-in.</summary>
-    public static bool IsMisspelling(string annotation, string value)
+    /// <summary>Returns whether an annotation's name or value shows that it was meant to be a sign-in.</summary>
+    public static bool ResemblesSignIn(string annotation, string value)
     {
         var parts = annotation.Split('/', 2);
-        if (parts is [var prefix, _] && !prefix.StartsWith("clarion", StringComparison.OrdinalIgnoreCase))
+        if (parts is [var prefix, _] && !prefix.Contains("clarion", StringComparison.OrdinalIgnoreCase))
         {
             return annotation.Length >= Annotations.SignIn.Length - 2
                 && SpellingSuggestions.FindClosestMatch(annotation, [Annotations.SignIn]) is not null;
@@ -29,6 +31,18 @@ internal static class SignInAnnotations
             return letters.Contains("signin", StringComparison.OrdinalIgnoreCase) && HasEntry(value);
         return letters.Contains("signin", StringComparison.OrdinalIgnoreCase) || HasEntry(value)
             || SpellingSuggestions.FindClosestMatch(letters, ["signin"]) is not null;
+    }
+
+    /// <summary>Returns the error for an object other than an Ingress that has a sign-in annotation, or null.</summary>
+    public static Diagnostic? FindMisplaced(string kind, ObjectMeta metadata)
+    {
+        var name = metadata.Annotations?.Where(entry => ResemblesSignIn(entry.Key, entry.Value ?? ""))
+            .Select(entry => entry.Key).Min(StringComparer.Ordinal);
+        return name is null
+            ? null
+            : RoutingReason.PolicyNotEnforceable.ToDiagnostic(
+                $"All traffic of the {kind} is rejected because annotation {name} protects only an Ingress.",
+                $"Replace the annotation with a TrafficPolicy for the {kind} that has signIn.").AtAnnotation(name);
     }
 
     private static bool HasEntry(string value) =>

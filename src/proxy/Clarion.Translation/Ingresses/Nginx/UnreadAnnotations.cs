@@ -74,7 +74,7 @@ internal static class UnreadAnnotations
             {
                 continue;
             }
-            else if (SignInAnnotations.IsMisspelling(annotation, value))
+            else if (SignInAnnotations.ResemblesSignIn(annotation, value))
             {
                 problem = new AnnotationProblem(
                     AnnotationProblemKind.Unsupported, annotation, value, $"Annotation {annotation} is unknown.",

@@ -1,6 +1,7 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
+using Clarion.Translation.Ingresses.Nginx;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Reasons;
 
@@ -9,7 +10,8 @@ namespace Clarion.Translation.Policies.Foreign;
 /// <summary>
 /// Reports the policies of other products on the objects that Clarion serves. A target with an access control rejects
 /// all traffic until its annotation <see cref="Annotations.AcknowledgeUnsupported"/> lists the policy. So does a
-/// route that an access control protects on another controller's Gateway.
+/// route that an access control protects on another controller's Gateway. An Ingress's annotation for a sign-in also
+/// blocks the object.
 /// </summary>
 /// <param name="getIndex">Returns the policies of a namespace.</param>
 internal sealed class ForeignPolicyBinder(Func<string, ForeignPolicyIndex> getIndex, TrackedObjects objects)
@@ -82,7 +84,8 @@ internal sealed class ForeignPolicyBinder(Func<string, ForeignPolicyIndex> getIn
         var target = new PolicyTarget(kind, metadata.Key);
         var overLimit =
             index.HasTooManySelectors(kind, metadata.Key.Namespace) ? target : otherParents?.UncheckedParent;
-        if (attachments.Count + inherited.Count == 0 && overLimit is null)
+        var misplaced = SignInAnnotations.FindMisplaced(kind, metadata);
+        if (attachments.Count + inherited.Count == 0 && overLimit is null && misplaced is null)
             return own;
 
         var sectionNames = sections.ToList();
@@ -96,9 +99,9 @@ internal sealed class ForeignPolicyBinder(Func<string, ForeignPolicyIndex> getIn
             .Concat(open.Where(entry => !entry.ControlsAccess)
                 .Select(entry => ReportIgnored(entry, GetScope(entry)).AtField(GetField(entry))));
         var deniedScopes = blockingParents.Count > 0 ? [target] : blocking.Select(GetScope);
-        if (overLimit is { } selected)
+        if ((overLimit is { } selected ? ReportTooManySelectors(target, selected) : misplaced) is { } error)
         {
-            warnings = warnings.Prepend(ReportTooManySelectors(target, selected));
+            warnings = warnings.Prepend(error);
             deniedScopes = [target];
         }
 

@@ -28,7 +28,7 @@ public abstract class AccessFilterTest : ManualTimeProxyTest
     protected static Prefix[] ParseRanges(string text) =>
         Prefix.TryParse(text, out var range) ? [range] : throw new FormatException(text);
 
-    protected static string Basic(string user, string password) =>
+    internal static string Basic(string user, string password) =>
         $"Authorization: Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes($"{user}:{password}"))}";
 
 #pragma warning disable CA5350 // The format is one of htpasswd's.

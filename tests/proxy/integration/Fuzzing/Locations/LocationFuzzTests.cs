@@ -154,23 +154,17 @@ public sealed class LocationFuzzTests : AnnotationTest
     private static RunningCommand StartNginx(string folder, IEnumerable<string> servers)
     {
         File.Delete($"{folder}/backend.sock");
-        File.WriteAllText($"{folder}/nginx.conf", $$"""
-            daemon off; master_process off; pid nginx.pid; error_log stderr emerg;
-            events {}
-            http {
-                access_log off; client_body_temp_path temp; fastcgi_temp_path temp; proxy_temp_path temp;
-                scgi_temp_path temp; uwsgi_temp_path temp; port_in_redirect off;
-                upstream backend { server unix:{{folder}}/backend.sock; }
-                server {
-                    listen unix:{{folder}}/backend.sock;
-                    add_header X-Service $http_service;
-                    if ($http_service = none) { return 404; }
-                    return 200 $request;
-                }
-                {{string.Join('\n', servers)}}
+        return TestNginx.Start(folder, $$"""
+            port_in_redirect off;
+            upstream backend { server unix:{{folder}}/backend.sock; }
+            server {
+                listen unix:{{folder}}/backend.sock;
+                add_header X-Service $http_service;
+                if ($http_service = none) { return 404; }
+                return 200 $request;
             }
+            {{string.Join('\n', servers)}}
             """);
-        return new Command("nginx", "-p", folder, "-c", $"{folder}/nginx.conf").Start();
     }
 
     private async Task RunAsync(int seed, string folder, bool hasSnippets)

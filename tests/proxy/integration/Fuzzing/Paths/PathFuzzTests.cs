@@ -1,4 +1,5 @@
 using Clarion.Api.Gateways;
+using Clarion.Api.Policies;
 using Clarion.Primitives;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Fuzzing;
@@ -65,11 +66,12 @@ public sealed class PathFuzzTests : ProxyTest
         var resources = await oracles.InterpretAsync(ordinary);
         Assert.Equal((await oracles.InterpretAsync("/")).Keys, resources.Keys);
 
+        var (admitting, refusing) = CreateControls(seed);
         await ServeRulesAsync(
             seed,
-            CreateRule(new HttpPathMatch("PathPrefix", $"{areaPath}/")),
-            CreateRule(match) with { Policies = AllowOnly() },
-            CreateRule() with { Policies = AllowOnly() });
+            CreateRule(new HttpPathMatch("PathPrefix", $"{areaPath}/")) with { Policies = admitting },
+            CreateRule(match) with { Policies = refusing },
+            CreateRule() with { Policies = refusing });
         var forwardedCount = 0;
         for (var i = 0; i < RequestsPerSeed; i++)
         {
@@ -93,6 +95,30 @@ public sealed class PathFuzzTests : ProxyTest
         }
 
         return forwardedCount;
+    }
+
+    /// <summary>Returns controls that differ only in source ranges, an allow list or skipped ranges.</summary>
+    private (string[]? Admitting, string[] Refusing) CreateControls(int seed)
+    {
+        return Math.Abs(seed / 2 % 3) switch
+        {
+            0 => (null, AllowOnly()),
+            1 => (AddJwt("staff"), AddJwt("admins")),
+            _ => (AddBasicAuth("127.0.0.0"), AddBasicAuth("10.0.0.0")),
+        };
+
+        string[] AddJwt(string group)
+        {
+            var jwt = new JwtRule(TestIssuer.Name, Jwks: TestIssuer.CreateJwks(TestIssuer.Ecdsa));
+            return AddPolicy(new ProxyPolicy { Jwt = jwt with { Allow = [new AllowedUser(group)] } }, $"a/{group}");
+        }
+
+        string[] AddBasicAuth(string network)
+        {
+            var skip = new LoginSkip([Prefix.Create(IpAddress.ParseOrThrow(network), 8)], []);
+            var login = new BasicAuthRule("Site", new Dictionary<string, string>()) { Skip = skip };
+            return AddPolicy(new ProxyPolicy { BasicAuth = login }, $"a/{network}");
+        }
     }
 
     /// <summary>Gives two rules the same protection through separate policies, next to an unrelated rule.</summary>

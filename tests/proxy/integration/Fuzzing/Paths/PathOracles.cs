@@ -39,7 +39,9 @@ internal sealed partial class PathOracles : IAsyncDisposable
         """;
 
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("clarion-paths-");
-    private readonly HttpClient client = new();
+    private readonly HttpClient client =
+        new() { DefaultRequestHeaders = { { "Authorization", RawTargetClient.Authorization } } };
+
     private readonly Dictionary<string, string> endpoints = [];
     private readonly List<IAsyncDisposable> servers = [];
 

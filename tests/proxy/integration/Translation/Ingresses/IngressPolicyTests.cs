@@ -91,7 +91,7 @@ public sealed class IngressPolicyTests : AnnotationTest
     public async Task Class_fails_closed_until_its_default_policy_exists_which_then_applies_to_all_hosts()
     {
         PutTlsSite();
-        PutClassWithPolicy();
+        Cluster.PutClassWithPolicy();
         await AssertOutcomesAsync("https://shop.example/ -> 500");
         Cluster.PutSecret("edge/default", Authority.Issue("unknown"));
 
@@ -122,7 +122,7 @@ public sealed class IngressPolicyTests : AnnotationTest
     public async Task Unresolved_optional_reference_disables_only_its_field(string field, string outcome)
     {
         PutSite();
-        PutClassWithPolicy();
+        Cluster.PutClassWithPolicy();
         Cluster.PutPolicy(
             "edge/defaults", null,
             $"clientIP: {{trustedProxies: [127.0.0.0/8]}}, sourceRanges: {{deny: [192.0.2.0/24]}}, {field}");
@@ -142,7 +142,7 @@ public sealed class IngressPolicyTests : AnnotationTest
     public async Task Next_error_page_applies_until_the_Service_exists(string otherPage, string body)
     {
         PutSite();
-        PutClassWithPolicy();
+        Cluster.PutClassWithPolicy();
         Cluster.PutPolicy("edge/defaults", null, "errorPages: [{statusCodes: [401], body: {inline: Class}}]");
         Cluster.PutPolicy("a/login", "site", $"{Login}, errorPages: [{MissingPage}{otherPage}]");
         Assert.Equal([body], await GetLinesAsync(Shop));
@@ -174,7 +174,7 @@ public sealed class IngressPolicyTests : AnnotationTest
         Cluster.PutPolicy("edge/defaults", null, Check);
         Assert.Equal(["a/api:80 True"], Update());
 
-        PutClassWithPolicy();
+        Cluster.PutClassWithPolicy();
         Assert.Contains("a/web:80 True", Update());
 
         Delete(Cluster.Informers.Ingress.Ingresses, "a/site");
@@ -186,11 +186,6 @@ public sealed class IngressPolicyTests : AnnotationTest
             return [.. index.Update(assembler.Assemble()).Select(entry => $"{entry.Target.Backend} {entry.IsUsed}")];
         }
     }
-
-    private void PutClassWithPolicy() => Cluster.PutClass(
-        "clarion", "ingressclass.kubernetes.io/is-default-class: 'true'",
-        "controller: clarion-lb.dev/ingress, parameters: "
-            + "{apiGroup: clarion-lb.dev, kind: TrafficPolicy, scope: Namespace, namespace: edge, name: defaults}");
 
     private string GetStatus(string ns, string name)
     {

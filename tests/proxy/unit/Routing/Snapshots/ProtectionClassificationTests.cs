@@ -54,18 +54,18 @@ public sealed class ProtectionClassificationTests
 
     [Fact]
     public void Every_TrafficPolicy_field_is_classified() => AssertClassified(
-        "SourceRanges BasicAuth Jwt ExternalAuth DirectResponse ClientIP",
+        "SourceRanges BasicAuth Jwt SignIn ExternalAuth DirectResponse ClientIP",
         "RateLimit ConnectionLimit Limits Compression RegexRewrite RegexRedirect ErrorPages Headers Tls Upstream "
-            + "Service IngressOverrides BlockedUserAgents",
+            + "Service IngressOverrides BlockedUserAgents IdentityProvider",
         typeof(TrafficPolicySpec).GetProperties().Where(entry => entry.Name != nameof(TrafficPolicySpec.TargetRefs))
             .ToLookup(FailsClosed, entry => entry.Name));
 
     [Fact]
     public void Every_ProxyPolicy_property_is_classified() => AssertClassified(
-        "DeniesAll SourceRanges BasicAuth Jwt ExternalAuth DirectResponse",
+        "DeniesAll SourceRanges BasicAuth Jwt SignIn ExternalAuth DirectResponse",
         "RateLimits ConnectionLimit MaxBodyBytes BodyTimeout BlockedUserAgents SuccessHeaders HasHeaderVariables "
         + "SendTimeout RedirectsToHttps RegexRedirect RegexRewrite RequestHeaders "
-            + "ResponseHeaders Upstream ErrorPages Compression Overridable Overrides PreservedHeaders",
+            + "ResponseHeaders Upstream ErrorPages Compression Overridable Overrides PreservedHeaders IdentityProvider",
         typeof(ProxyPolicy).GetProperties(BindingFlags.Public | BindingFlags.Instance)
             .ToLookup(Protects, entry => entry.Name));
 
@@ -87,6 +87,8 @@ public sealed class ProtectionClassificationTests
             "BasicAuth" => "{'secretRef': {'name': 'a'}}",
             "Jwt" => "{'issuer': 'a', 'jwks': {}}",
             "ExternalAuth" => "{'backendRef': {'name': 'a', 'port': 80}}",
+            "SignIn" => "{'allow': [{'anyUser': true}]}",
+            "IdentityProvider" => "{'issuer': 'https://id.example', 'clientRef': {'name': 'a'}}",
             "DirectResponse" => "{'statusCode': 403}",
             "ClientIP" => "{'trustedProxies': []}",
             "RateLimit" => "{'requests': 1}",
@@ -111,6 +113,7 @@ public sealed class ProtectionClassificationTests
             "SourceRanges" => ProtectionTests.CreateRanges("10.0.0.0/8").SourceRanges,
             "BasicAuth" => ProtectionTests.CreateLogin("A", "ann").BasicAuth,
             "ExternalAuth" => new AuthServer("a/login", new HttpExternalAuth("HTTP", new BackendReference(""))),
+            "SignIn" => new SignInRule([new AllowedUser(AnyUser: true)]),
             _ when type == typeof(bool) => true,
             _ when type.IsInterface => Array.CreateInstance(type.GenericTypeArguments[0], 1),
             _ => RuntimeHelpers.GetUninitializedObject(type),

@@ -1,4 +1,5 @@
 using Clarion.Api.Gateways;
+using Clarion.Api.Policies;
 using Clarion.Primitives;
 using Clarion.Routing.Snapshots;
 
@@ -91,6 +92,28 @@ public sealed class ProtectionTests
 
         Assert.All(values, value => Assert.Single(values, value.Covers));
         Assert.All(values, value => Assert.True(value.RequiresIdentity));
+    }
+
+    [Fact]
+    public void Provider_allow_list_and_skipped_ranges_distinguish_sign_ins()
+    {
+        var provider = new IdentityProviderRule("https://a", "client", "secret", "openid", TimeSpan.FromHours(1));
+        var admins = new SignInRule([new AllowedUser(Group: "admins")]);
+        var lan = new LoginSkip([Prefix.Create(IpAddress.ParseOrThrow("10.0.0.0"), 8)], []);
+        Protection[] values =
+        [
+            SignIn(provider, admins), SignIn(provider, admins with { Skip = lan }),
+            SignIn(provider with { Issuer = "https://b" }, admins), SignIn(provider with { ClientId = "b" }, admins),
+            SignIn(provider, new SignInRule([new AllowedUser(Group: "staff")])),
+            SignIn(provider, new SignInRule([new AllowedUser(Email: "admins")])),
+        ];
+        var anyUser = SignIn(provider, new SignInRule([new AllowedUser(AnyUser: true)]));
+
+        Assert.All(values, value => Assert.Single(values, value.Covers));
+        Assert.Equal((true, false), (values[0].Covers(anyUser), anyUser.Covers(values[0])));
+
+        static Protection SignIn(IdentityProviderRule provider, SignInRule rule) =>
+            Create(new ProxyPolicy { IdentityProvider = provider }, new ProxyPolicy { SignIn = rule });
     }
 
     [Fact]

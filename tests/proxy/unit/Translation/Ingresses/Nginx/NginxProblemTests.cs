@@ -148,7 +148,7 @@ public sealed class NginxProblemTests
             var problem = Assert.Single(Read($"{info.Name}=\u0001").Problems);
             Assert.Equal(Expand(info.Name), problem.Annotation);
             var isUnsupported = info.Support == AnnotationSupport.Unsupported
-                || info.Name is "configuration-snippet" or "server-snippet";
+                || info.Name is "configuration-snippet" or "server-snippet" or "satisfy";
             Assert.Equal(isUnsupported, problem.Kind == AnnotationProblemKind.Unsupported);
             Assert.True(problem.Kind != AnnotationProblemKind.NoEffect || info.Requires is not null, info.Name);
         }

@@ -1,0 +1,317 @@
+using Clarion.Proxy.Filters.Access;
+using Clarion.Proxy.Filters.Access.Jwt;
+using Clarion.Proxy.Filters.Access.SignIn;
+using Clarion.Routing.Addresses;
+using Clarion.Testing.Waiting;
+using Microsoft.AspNetCore.Http;
+
+namespace Clarion.Tests.Integration.Proxy.Filters.Access.SignIn;
+
+/// <summary>Tests the proxy against a provider that is misconfigured, hostile, slow or down.</summary>
+public sealed class ProviderClientTests : SignInTest
+{
+    private const string DiscoveryPath = "/.well-known/openid-configuration";
+
+    public ProviderClientTests() => AllowsProxyErrors = true;
+
+    [Theory]
+    [InlineData("""{"iss": "https://evil.example"}""", "{}")]
+    [InlineData("""{"aud": "other"}""", "{}")]
+    [InlineData("""{"aud": null}""", "{}")]
+    [InlineData("""{"aud": ["clarion", "other"]}""", "{}")]
+    [InlineData("""{"aud": ["clarion", "other"], "azp": "other"}""", "{}")]
+    [InlineData("""{"exp": 1700000000}""", "{}")]
+    [InlineData("""{"exp": null}""", "{}")]
+    [InlineData("""{"nbf": 4000000000}""", "{}")]
+    [InlineData("""{"sub": null}""", "{}")]
+    [InlineData("""{"sub": ""}""", "{}")]
+    [InlineData("""{"nonce": null}""", "{}")]
+    [InlineData("{}", """{"alg": "none"}""")]
+    [InlineData("{}", """{"alg": "HS256"}""")]
+    [InlineData("{}", """{"kid": "other"}""")]
+    public async Task Invalid_ID_token_gives_no_session(string claims, string header)
+    {
+        (Provider.TokenChanges, Provider.TokenHeaderChanges) = (claims, header);
+
+        await AssertFailsAsync("ID token");
+    }
+
+    [Fact]
+    public async Task ID_token_with_the_signature_of_another_key_gives_no_session()
+    {
+        (Provider.PublishedKey, Provider.SigningKey) = (TestIssuer.Ecdsa, TestIssuer.CreateEcdsa("ec"));
+
+        await AssertFailsAsync("ID token is invalid");
+    }
+
+    [Fact]
+    public async Task ID_token_of_another_flow_gives_no_session()
+    {
+        Provider.TokenChanges = """{"nonce": "other"}""";
+
+        Assert.Equal(400, (await VisitAsync(Wiki)).Status);
+        Assert.False(await IsSignedInAsync(Wiki));
+    }
+
+    [Fact]
+    public async Task ID_token_can_have_further_audiences_if_it_was_issued_to_the_client()
+    {
+        Provider.TokenChanges = """{"aud": ["clarion", "other"], "azp": "clarion"}""";
+
+        Assert.Equal(200, await GetStatusAsync(Wiki));
+    }
+
+    [Fact]
+    public async Task New_signing_key_of_the_provider_is_loaded()
+    {
+        await VisitAsync(Wiki);
+        Provider.PublishedKey = TestIssuer.Ecdsa;
+        Time.Advance(JwksSource.MinDownloadInterval);
+
+        Assert.Equal(200, await GetStatusAsync(Wiki));
+        Assert.True(await IsSignedInAsync(Wiki));
+    }
+
+    [Fact]
+    public async Task UserInfo_supplies_only_the_claims_that_the_ID_token_lacks()
+    {
+        Assert.Equal(200, await GetStatusAsync(Shop));
+        Assert.DoesNotContain("/userinfo", Provider.Requests);
+        Provider.TokenChanges = """{"groups": null, "email": null, "email_verified": null}""";
+        Provider.UserInfoChanges = """{"preferred_username": "other"}""";
+
+        var page = await VisitAsync(Shop);
+
+        Assert.Contains("X-Auth-Request-Email: ann@corp.example", page.Lines);
+        Assert.Contains("X-Auth-Request-Preferred-Username: ann", page.Lines);
+    }
+
+    [Fact]
+    public async Task Verification_in_one_response_does_not_vouch_for_the_address_in_another()
+    {
+        Provider.TokenChanges = """{"email": null}""";
+        Provider.UserInfoChanges = """{"email_verified": null}""";
+
+        Assert.DoesNotContain("ann@", (await VisitAsync(Wiki)).Body, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task UserInfo_of_another_subject_gives_no_session()
+    {
+        (Provider.TokenChanges, Provider.UserInfoChanges) = ("""{"groups": null}""", """{"sub": "u2"}""");
+
+        await AssertFailsAsync("another subject");
+    }
+
+    [Fact]
+    public async Task Secret_is_sent_in_the_body_if_the_provider_supports_nothing_else()
+    {
+        Provider.MetadataChanges = """{"token_endpoint_auth_methods_supported": ["client_secret_post"]}""";
+
+        Assert.Equal(200, await GetStatusAsync(Wiki));
+    }
+
+    [Fact]
+    public async Task Wrong_secret_is_reported_until_it_is_corrected_even_in_a_file_from_an_editor()
+    {
+        PutClient("edge", "wrong");
+        await AssertFailsAsync("Correct client-id and client-secret");
+
+        PutClient("edge", $"\uFEFF{ScriptedProvider.ClientSecret}\r\n");
+
+        Assert.Equal(200, await GetStatusAsync(Wiki));
+        Assert.Equal("", ProxyErrors);
+    }
+
+    [Theory]
+    [InlineData($"redirectURL: '{RedirectUrl}'", RedirectUrl)]
+    [InlineData("", $"{Wiki}.clarion/callback")]
+    public async Task Unregistered_redirect_URI_is_reported_until_it_is_registered(string fields, string uri)
+    {
+        Provider.RedirectUris = [];
+        PutDefaults(fields);
+        await AssertFailsAsync($"It rejects the redirect URI {uri}.");
+
+        Provider.RedirectUris = [uri];
+        Time.Advance(ProviderDiscovery.RetryInterval);
+
+        Assert.Equal(200, await GetStatusAsync(Wiki));
+        Assert.Equal("", ProxyErrors);
+    }
+
+    [Theory]
+    [InlineData("""{"issuer": "https://other.example"}""", "has the issuer \"https://other.example\"")]
+    [InlineData("""{"token_endpoint": "http://id.test/token"}""", "not an HTTPS URL")]
+    [InlineData("""{"authorization_endpoint": "javascript:alert(1)"}""", "not an HTTPS URL")]
+    [InlineData("""{"jwks_uri": null}""", "jwks_uri")]
+    [InlineData("""{"jwks_uri": 7}""", "jwks_uri")]
+    public async Task Invalid_discovery_document_is_reported(string changes, string problem)
+    {
+        Provider.MetadataChanges = changes;
+
+        await AssertFailsAsync(problem);
+    }
+
+    [Theory]
+    [InlineData(DiscoveryPath, 404, "", "discovery document responded with status 404")]
+    [InlineData(DiscoveryPath, 302, "", "discovery document responded with status 302")]
+    [InlineData(DiscoveryPath, 200, "<html>", "did not return a JSON object")]
+    [InlineData(DiscoveryPath, 200, """{"issuer": "\ud800"}""", "does not work")]
+    [InlineData("/token", 500, "", "token endpoint responded with status 500")]
+    [InlineData("/token", 200, "[]", "did not return a JSON object")]
+    [InlineData("/token", 200, """{"id_token": "a.b.c.d.e"}""", "no signed ID token")]
+    [InlineData("/token", 200, """{"id_token": "a.b.c"}""", "ID token is invalid")]
+    [InlineData("/keys", 503, "", "status 503")]
+    public async Task Unusable_response_is_reported(string path, int status, string body, string problem)
+    {
+        Provider.Overrides[path] = context => Respond(context, status, body);
+
+        await AssertFailsAsync(problem);
+    }
+
+    [Fact]
+    public async Task Untrusted_certificate_is_reported_with_the_field_for_a_private_CA()
+    {
+        using var other = new TestCertificateAuthority("other");
+        Cluster.PutNamedConfigMap("edge/ca", "ca.crt", other.CertificatePem);
+
+        await AssertFailsAsync("identityProvider.caCertificateRef");
+    }
+
+    [Fact]
+    public async Task Sessions_keep_working_while_the_provider_is_down_and_sign_ins_resume_afterward()
+    {
+        var signedIn = CreateBrowser();
+        await VisitAsync(Wiki, Ann, signedIn);
+        Provider.Overrides["*"] = context => Respond(context, 503, "");
+        Time.Advance(ProviderDiscovery.MaxAge);
+
+        await AssertFailsAsync("status 503");
+        Assert.True(await IsSignedInAsync(Wiki, signedIn));
+
+        Provider.Overrides.Clear();
+        Time.Advance(ProviderDiscovery.RetryInterval);
+        Assert.Equal(200, await GetStatusAsync(Wiki));
+        Assert.Equal("", ProxyErrors);
+    }
+
+    [Theory]
+    [InlineData(DiscoveryPath)]
+    [InlineData("/token")]
+    public async Task Silent_provider_gives_a_page_after_the_timeout_and_delays_no_session(string path)
+    {
+        var signedIn = CreateBrowser();
+        await VisitAsync(Wiki, Ann, signedIn);
+        var arrived = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Provider.Overrides[path] = context =>
+        {
+            arrived.TrySetResult();
+            return Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, context.RequestAborted);
+        };
+        Time.Advance(ProviderDiscovery.MaxAge);
+
+        var visit = VisitAsync(Wiki);
+        await arrived.Task.WaitAsync(Cancellation);
+        Assert.True(await IsSignedInAsync(Wiki, signedIn));
+        Time.Advance(GuardedHttpClients.Timeout);
+
+        Assert.Equal(503, (await visit).Status);
+        AssertContains("No response arrived within 10s", ProxyErrors);
+    }
+
+    [Fact]
+    public async Task Broken_provider_is_reported_without_any_visitor()
+    {
+        Provider.Overrides["*"] = context => Respond(context, 503, "");
+
+        await UpdateProxyAsync();
+
+        await Eventually.WaitUntilAsync(
+            "the problem is reported", TimeSpan.FromMinutes(1), _ => Task.FromResult(ProxyErrors),
+            errors => errors.Contains("TrafficPolicy edge/defaults", StringComparison.Ordinal), Cancellation);
+    }
+
+    [Fact]
+    public async Task Anonymous_clients_cause_a_limited_number_of_requests_to_the_provider()
+    {
+        PutDefaults(provider: "");
+        var response = TestBrowser.SetParameter(await LogInAsync(Wiki), "code", "forged");
+        var flow = Assert.Single(Browser.Cookies);
+        Provider.Requests.Clear();
+
+        var statuses = new List<int>();
+        for (var i = 0; i < ProviderClient.MaxFailuresPerMinute + 2; i++)
+        {
+            Browser.Cookies.Add(flow);
+            statuses.Add((await Browser.OpenAsync(response)).Status);
+            await CreateBrowser().OpenAsync(Wiki);
+        }
+
+        Assert.Equal([400, 429], statuses.Distinct());
+        Assert.Equal(Enumerable.Repeat("/token", ProviderClient.MaxFailuresPerMinute), Provider.Requests);
+        ClientAddress = "127.0.0.2";
+        Assert.Equal(200, await GetStatusAsync(Wiki));
+    }
+
+    [Fact]
+    public async Task Provider_at_a_private_address_needs_consent_only_with_multi_tenancy()
+    {
+        ResolveNames(DestinationKind.Private);
+        Assert.Equal(200, await GetStatusAsync(Wiki));
+
+        Cluster.AssignDomains("login.corp.example=edge", "wiki.corp.example=a");
+        await AssertFailsAsync("127.0.0.1 is a private address");
+    }
+
+    [Theory]
+    [InlineData("token_endpoint")]
+    [InlineData("userinfo_endpoint")]
+    [InlineData("jwks_uri")]
+    public async Task Discovered_endpoint_cannot_lead_to_a_forbidden_address(string endpoint)
+    {
+        AddAddress("internal.test", "127.0.0.9");
+        Provider.MetadataChanges = $$"""{"{{endpoint}}": "https://internal.test:{{new Uri(Provider.Issuer).Port}}/"}""";
+        Provider.TokenChanges = """{"groups": null}""";
+
+        await AssertFailsAsync("has only loopback, link-local or metadata addresses");
+    }
+
+    [Fact]
+    public async Task Provider_behind_its_own_sign_in_is_reported()
+    {
+        AddAddress("id.corp.example");
+        PutSite("a/id", "anyUser");
+        Cluster.PutPolicy(
+            "edge/defaults", null,
+            Declare(Provider).Replace(
+                Provider.Issuer, $"https://id.corp.example:{await GetHttpsPortAsync()}", StringComparison.Ordinal));
+
+        await AssertFailsAsync("is itself behind a login");
+    }
+
+    [Fact]
+    public async Task Login_page_behind_its_own_sign_in_gives_a_page_instead_of_a_loop()
+    {
+        Provider.MetadataChanges = """{"authorization_endpoint": "https://id.corp.example/authorize"}""";
+        PutSite("a/id", "anyUser");
+
+        AssertContains("behind its own sign-in", (await VisitAsync(Wiki)).Body);
+    }
+
+    private static Task Respond(HttpContext context, int status, string body)
+    {
+        context.Response.StatusCode = status;
+        return context.Response.WriteAsync(body, context.RequestAborted);
+    }
+
+    /// <summary>The visitor gets the request ID, and only the operator gets the cause.</summary>
+    private async Task AssertFailsAsync(string problem)
+    {
+        var page = await VisitAsync(Wiki);
+        Assert.Equal(503, page.Status);
+        Assert.Matches("SignInFailed, request ID [0-9a-f]{8}", page.Body);
+        Assert.DoesNotContain("TrafficPolicy", page.Body, StringComparison.Ordinal);
+        AssertContains(problem, ProxyErrors);
+        Assert.False(await IsSignedInAsync(Wiki));
+    }
+}
