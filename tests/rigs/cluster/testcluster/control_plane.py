@@ -152,10 +152,16 @@ def _start_controllers(node_monitor_grace_period):
 
 
 def _start_dns():
+    write_file(STATE / "hosts", "")
     write_file(STATE / "Corefile", f"""\
 .:53 {{
     errors
     cache 2
+    hosts {STATE / 'hosts'} {{
+        ttl 2
+        reload 1s
+        fallthrough
+    }}
     kubernetes cluster.local in-addr.arpa ip6.arpa {{
         kubeconfig {get_kubeconfig_path('coredns')} test
     }}
