@@ -15,7 +15,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Clarion.Tests.Integration.Proxy.Applications;
 
-/// <summary>Runs the real oauth2-proxy with the tutorial's arguments and the routes of external-auth.md.</summary>
+/// <summary>Runs the real oauth2-proxy with the arguments and the routes of external-auth.md.</summary>
 [NeedsTools]
 public sealed class OAuth2ProxyTests : ProxyTest
 {
@@ -39,6 +39,8 @@ public sealed class OAuth2ProxyTests : ProxyTest
         metadata: {name: v1, namespace: company-a}
         spec: {ports: [{port: 80}]}
         """;
+
+    private static readonly string GuidePath = Path.Combine(SourceTree.Root, "docs", "guides", "external-auth.md");
 
     private readonly OidcProvider provider = new();
     private readonly ConcurrentQueue<string> backendRequests = new();
@@ -111,8 +113,7 @@ public sealed class OAuth2ProxyTests : ProxyTest
 
     private static List<JsonNode> ReadDocumentedObjects(string authPath)
     {
-        var page = File.ReadAllText(Path.Combine(SourceTree.Root, "docs", "guides", "external-auth.md"))
-            .Replace("path: /}", $"path: {authPath}}}", StringComparison.Ordinal);
+        var page = File.ReadAllText(GuidePath).Replace("path: /}", $"path: {authPath}}}", StringComparison.Ordinal);
         var blocks = page.Split("```yaml\n").Skip(1).Select(text => text.Split("```")[0]);
         var documents = YamlText.ParseAll(string.Join("\n---\n", blocks.Append(Prerequisites)), out var error);
         Assert.Null(error);
@@ -129,7 +130,7 @@ public sealed class OAuth2ProxyTests : ProxyTest
         providerServer = await TestBackend.StartAsync(provider.HandleAsync);
         backend = await TestBackend.StartAsync(RecordAsync);
         var objects = ReadDocumentedObjects(authPath);
-        var arguments = File.ReadLines(Path.Combine(SourceTree.Root, "docs", "getting-started", "https.md"))
+        var arguments = File.ReadLines(GuidePath)
             .Select(line => line.Trim()).Where(line => line.StartsWith("- --", StringComparison.Ordinal));
         var address = $"127.0.0.1:{FreePorts.Take(1)[0]}";
         oauth2Proxy = new Command(
