@@ -131,6 +131,7 @@ nav:
       - Ingress and Gateway API:
           - Routing: reference/routing.md
           - Policies: reference/policies.md
+          - Sign-in: reference/sign-in.md
           - TLS: reference/tls.md
           - Limits and timeouts: reference/limits.md
           - Errors: reference/errors.md

@@ -40,6 +40,7 @@ LOADS = {
     "HTTP/1.1 over TLS, 1 MB": ["--h1", *_TLS, "--clients=16", f"https://{SITE}/large"],
     "HTTP/1.1, upload of 1 MB": [*_HTTP1, "--clients=16", f"--data={STATE}/www/large", f"http://{SITE}/upload"],
 }
+SMALL_TLS_LOADS = [name for name, arguments in LOADS.items() if arguments[-1] == f"https://{SITE}/small"]
 LATENCY_REQUESTS_PER_SECOND = 1_000
 LATENCY_CLIENTS = 10
 OPENSSL = TOOLS / "release/openssl"

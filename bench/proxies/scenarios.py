@@ -14,7 +14,7 @@ from largecluster.products import CLARION
 from testcluster.layout import TOOLS
 from testcluster.system import ClusterError, find_process, kill_process, start_process, wait_until
 
-from . import clients, products
+from . import clients, products, sign_in
 
 TIMEOUT_SECONDS = 120
 POLL_SECONDS = 0.002
@@ -65,6 +65,25 @@ def run_routes(recorder):
                     _wait_until_served(host)
                 _measure_new_ingresses(recorder, product, api, count)
                 _stop_proxy()
+
+
+def run_sign_in(recorder):
+    """Compares requests that have a session with the same requests to an open site of the same proxy."""
+    *other_cores, proxy_core = sorted(os.sched_getaffinity(0))
+    os.sched_setaffinity(0, other_cores)
+    with open_cluster(recorder, "all") as api:
+        sign_in.start_provider(api)
+        annotations = {products.SITE: {"nginx.ingress.kubernetes.io/ssl-redirect": "false"},
+                       sign_in.SITE: {"clarion-lb.dev/signin": f"group:{sign_in.GROUP}"}}
+        for host in annotations:
+            ingress = _create_ingress(host)
+            ingress["metadata"]["annotations"] = annotations[host]
+            ingress["spec"]["tls"] = [{"hosts": [host], "secretName": "site"}]
+            api.create(INGRESSES, ingress)
+        for _ in _alternate({"Clarion": products.configure_clarion(api)}, proxy_core, recorder.choose(8, quick=1)):
+            wait_until("the site has a sign-in", sign_in.obtain_session, TIMEOUT_SECONDS)
+            for load in clients.SMALL_TLS_LOADS:
+                _measure_session(recorder, load, sign_in.obtain_session())
 
 
 @contextlib.contextmanager
@@ -142,6 +161,22 @@ def _measure_load(recorder, product, load):
     if load == clients.SMALL_LOAD:
         recorder.add(f"{load}: requests per second", product, count / LOAD_SECONDS)
     recorder.add(f"{load}: CPU time per request", product, cpu_seconds / count * 1e6, "µs")
+
+
+def _measure_session(recorder, load, cookie):
+    """Measures in the order open, session, session, open, which cancels a steady change of the machine's speed."""
+    *options, url = clients.LOADS[load]
+    arguments = {"Open": clients.LOADS[load],
+                 "With a session": [*options, f"--header=cookie: {cookie}", url.replace(products.SITE, sign_in.SITE)]}
+    costs = dict.fromkeys(arguments, 0)
+    for name in [*arguments, *reversed(arguments)]:
+        count, cpu_seconds = clients.measure_load(arguments[name], LOAD_SECONDS, find_process("proxy"))
+        costs[name] += cpu_seconds / count * 1e6 / 2
+    for name, cost in costs.items():
+        recorder.add(f"{load}: CPU time per request", name, cost, "µs")
+    recorder.add(f"{load}: relative to the open site", "Open", 100, "%")
+    recorder.add(f"{load}: relative to the open site", "With a session", costs["With a session"] / costs["Open"] * 100,
+                 "%")
 
 
 def _measure_handshakes(recorder, product):
