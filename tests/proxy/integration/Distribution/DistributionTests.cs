@@ -41,19 +41,23 @@ public sealed class DistributionTests : IAsyncDisposable
         [
             new SnapshotPart(new PartKey(PartKind.Endpoints, "a/www"), Endpoints: ["10.0.0.1:80"]),
             new SnapshotPart(new PartKey(PartKind.Policy, "a/www"), Policy: new ProxyPolicy { Upstream = complete }),
+            new SnapshotPart(
+                new PartKey(PartKind.Gateway, "a/front"),
+                [new GatewayPort("a/front", 80, 80, []) { HidesClientIP = true }]),
         ]));
 
         await using var older = await ConnectAndReportAsync(leader);
         var received = await SnapshotMessages.ReadAsync(
             older, SnapshotJson.Default.SnapshotChange, SnapshotMessages.MaxSnapshotBytes, Cancellation);
-        Assert.Equal(known, GetSettings(received!));
+        Assert.Equal((known, false), GetSettings(received!));
 
         StartClient(rig.CreateConnector(leader.Port));
         await WaitForAsync("the snapshot", () => !changes.IsEmpty);
-        Assert.Equal(complete, GetSettings(changes.First()));
+        Assert.Equal((complete, true), GetSettings(changes.First()));
 
-        static UpstreamRule? GetSettings(SnapshotChange change) =>
-            change.Parts.Single(part => part.Policy is not null).Policy!.Upstream;
+        static (UpstreamRule?, bool) GetSettings(SnapshotChange change) => (
+            change.Parts.Single(part => part.Policy is not null).Policy!.Upstream,
+            change.Parts.Single(part => part.Ports is not null).Ports![0].HidesClientIP);
     }
 
     [Fact]

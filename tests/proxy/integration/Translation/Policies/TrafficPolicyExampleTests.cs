@@ -13,7 +13,7 @@ using Clarion.Translation.Inputs;
 
 namespace Clarion.Tests.Integration.Proxy.Translation.Policies;
 
-/// <summary>Validates the examples in docs/reference/policies.md against the CRD, and translates them.</summary>
+/// <summary>Validates the examples of the reference against the CRD, and translates them.</summary>
 public sealed class TrafficPolicyExampleTests
 {
     private static readonly SchemaNode Schema = SchemaReader.Read(
@@ -22,7 +22,7 @@ public sealed class TrafficPolicyExampleTests
 
     private static readonly List<JsonNode> Examples =
     [
-        .. Parse(Read("docs/reference/policies.md").Split("```yaml\n").Skip(1)
+        .. Parse((Read("docs/reference/policies.md") + Read("docs/reference/sign-in.md")).Split("```yaml\n").Skip(1)
                 .Select(text => text.Split("```")[0]))
             .Where(example => (string?)example["kind"] == "TrafficPolicy"),
     ];
@@ -38,7 +38,13 @@ public sealed class TrafficPolicyExampleTests
     [InlineData("user-agents", "blockedUserAgents:[(?i).*GPTBot.*]")]
     [InlineData("basic-auth", "basicAuth:{realm:Staff,users:{ann:$apr1$salt$0123456789012345678901}}")]
     [InlineData("jwt", "jwt:{issuer:https://id.example,audiences:[shop],jwksUrl:https://id.example/keys,"
-        + "claimsToHeaders:[{claim:sub,header:X-User}],privateJwksRanges:")]
+        + "claimsToHeaders:[{claim:sub,header:X-User}],privateJwksRanges:",
+        "allow:[{claim:scope,value:orders.read},{group:admins}]")]
+    [InlineData("sign-in", "signIn:{allow:[{group:admins},{emailDomain:example.com}]}",
+        "issuer:https://id.example.com,clientId:app,clientSecret:app,scope:openid email profile,")]
+    [InlineData("identity-provider", "scope:openid email profile groups,sessionDuration:08:00:00,"
+        + "redirectUrl:https://login.example.com/callback")]
+    [InlineData("lan", "skip:{ranges:[192.168.1.128/25]")]
     [InlineData("external-auth", "http:{allowedHeaders:[Cookie],allowedResponseHeaders:[X-User],path:/oauth2/auth}},"
         + "usesHttp2:false,hasFixedPath:true,signInUrl:/oauth2/start}")]
     [InlineData("rate-limit", "rateLimits:[{requests:20,period:00:01:00,burst:40,key:{statusCode:429}}]")]
@@ -63,12 +69,13 @@ public sealed class TrafficPolicyExampleTests
     {
         var example = GetExample(name);
         Assert.Empty(SchemaValidator.Validate(example, null, Schema));
-        var users = Convert.ToBase64String(Encoding.UTF8.GetBytes("ann:$apr1$salt$0123456789012345678901\n"));
+        var secret = CreateData(".htpasswd", Encode("ann:$apr1$salt$0123456789012345678901\n"));
+        secret["client-id"] = secret["client-secret"] = Encode("app");
 
         var result = Translator.Translate(new ExampleCluster().ToGatewayObjects() with
         {
             TrafficPolicies = [example.Deserialize(Kinds.TrafficPolicy.Json)!],
-            FindSecretContent = _ => ObjectContent.FromSecret(new Secret { Data = CreateData(".htpasswd", users) }),
+            FindSecretContent = _ => ObjectContent.FromSecret(new Secret { Data = secret }),
             FindConfigMapContent = _ =>
                 ObjectContent.FromConfigMap(new ConfigMap { Data = CreateData("404.html", "Gone") }),
         });
@@ -100,6 +107,8 @@ public sealed class TrafficPolicyExampleTests
     }
 
     private static Dictionary<string, string> CreateData(string key, string value) => new() { [key] = value };
+
+    private static string Encode(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
 
     private static string Read(string path) => File.ReadAllText(Path.Combine(SourceTree.Root, path));
 

@@ -15,8 +15,8 @@ using Clarion.Translation.Inputs;
 namespace Clarion.Tests.Integration.Proxy.Translation.Policies;
 
 /// <summary>
-/// Translates the examples in docs/reference/policies.md and serves the result with a real proxy. Only the
-/// example for <c>service</c> is missing, because it does not affect the proxy.
+/// Translates the examples in docs/reference/policies.md and serves the result with a real proxy. The example for
+/// <c>service</c> does not affect the proxy, and <see cref="SignInPolicyTests"/> has a provider for the sign-in.
 /// </summary>
 public sealed class TrafficPolicyProxyTests : TlsProxyTest
 {
@@ -30,6 +30,7 @@ public sealed class TrafficPolicyProxyTests : TlsProxyTest
     [InlineData("source-ranges", "GET /", "HTTP/1.1 403")]
     [InlineData("basic-auth", "GET /", "HTTP/1.1 401", "Basic realm=\"Staff\"")]
     [InlineData("basic-auth", "GET /|Authorization: Basic YW5uOnNlY3JldA==", "HTTP/1.1 200")]
+    [InlineData("lan", "GET /", "HTTP/1.1 401")]
     [InlineData("jwt", "GET /", "HTTP/1.1 401", "Bearer")]
     [InlineData("external-auth", "GET /|Cookie: ann", "HTTP/1.1 200", "X-User: ann")]
     [InlineData("external-auth", "GET /|Accept: text/html", "HTTP/1.1 302", "Location: /oauth2/start")]
@@ -56,7 +57,7 @@ public sealed class TrafficPolicyProxyTests : TlsProxyTest
         const string Jwks = "{configMapRef: {name: pages, key: jwks}}";
         await using var backend = await ServeAsync("jwt", ("jwt", "jwks", Jwks), ("jwt", "issuer", TestIssuer.Name));
         var expiry = TimeProvider.System.GetUtcNow().AddHours(1).ToUnixTimeSeconds();
-        var claims = $$"""{"aud": "shop", "sub": "ann", "exp": {{expiry}}}""";
+        var claims = $$"""{"aud": "shop", "sub": "ann", "scope": "orders.read", "exp": {{expiry}}}""";
 
         var response = await SendAsync($"GET /|{TestIssuer.Ecdsa.Bearer(claims)}");
 

@@ -49,6 +49,21 @@
       traefik: {status: 200}
       because: [invalid-access-control]
 
+- name: either an allowed address or a login
+  ingresses:
+    - host: satisfy.example
+      annotations: {satisfy: any, allowlist-source-range: 192.0.2.100/32, auth-type: basic, auth-secret: users}
+  requests:
+    - send: GET http://satisfy.example/
+      expect: {status: 200}
+      traefik: {status: 401}
+      because: [ignored-annotation]
+    - send: GET http://satisfy.example/
+      from: 192.0.2.101
+      expect: {status: 401}
+      traefik: {status: 403}
+      because: [ignored-annotation]
+
 - name: external authorization
   ingresses:
     - host: auth.example
