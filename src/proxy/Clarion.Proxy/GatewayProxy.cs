@@ -4,7 +4,6 @@ using Clarion.Api.Views;
 using Clarion.Distribution.Client;
 using Clarion.Hosting.Loops;
 using Clarion.Hosting.Memory;
-using Clarion.Proxy.Backends.Dns;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Distribution;
@@ -35,7 +34,7 @@ public sealed partial class GatewayProxy(
     private readonly RequestStatistics statistics = new(time);
     private readonly SnapshotCache cache = new(snapshotFile, logger);
     private readonly HeapTrimmer heap = new(time);
-    private volatile DnsBackends? dnsBackends;
+    private volatile ProxyServer? activeServer;
     private volatile RoutingSnapshot? activeSnapshot;
     private volatile string? notReadyReason = "waiting for the first snapshot from a controller";
 
@@ -58,7 +57,10 @@ public sealed partial class GatewayProxy(
 
     /// <summary>The handler that serves the recent failures and traffic to the CLI.</summary>
     public RequestDelegate FailuresHandler =>
-        new FailuresEndpoint(statistics, credentialsDirectory, () => dnsBackends?.FindUnresolved()).HandleAsync;
+        new FailuresEndpoint(statistics, credentialsDirectory, () => activeServer?.DnsBackends.FindUnresolved())
+        {
+            FindProviderProblems = () => activeServer?.FindProviderProblems(),
+        }.HandleAsync;
 
     public void Dispose() => statistics.Dispose();
 
@@ -70,7 +72,7 @@ public sealed partial class GatewayProxy(
         using var accessLog =
             accessLogOutput is null ? null : new LogBuffer(accessLogOutput, statistics.CountDroppedLogLines);
         await using var server = new ProxyServer(logger, statistics, time, accessLog, limits);
-        dnsBackends = server.DnsBackends;
+        activeServer = server;
         // The host name of a pod is the pod's name.
         var client = new SnapshotClient(
             new ControllerConnector(controller, credentialsDirectory, time), Environment.MachineName, time, logger);

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
+using Clarion.Api.Views;
 using Clarion.Proxy.Backends.Dns;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Configuration;
@@ -111,6 +112,9 @@ internal sealed class ProxyServer : IAsyncDisposable
 
     /// <summary>The first error if the active snapshot has ports and none of them is open, or null.</summary>
     public string? NoListenerReason => listeners.IsEmpty ? listenErrors.FirstOrDefault()?.Message : null;
+
+    /// <summary>Returns the problems of the identity providers. Any thread can call this method.</summary>
+    public List<ProviderProblemView> FindProviderProblems() => [.. access.Providers.FindProblems(GetSnapshot())];
 
     /// <summary>Activates a snapshot for all new requests and connections.</summary>
     public async Task ApplySnapshotAsync(RoutingSnapshot snapshot)

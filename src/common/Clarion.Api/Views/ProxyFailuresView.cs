@@ -50,6 +50,9 @@ public sealed record ProxyFailuresView(IReadOnlyList<ProxyFailureView>? Failures
     /// </summary>
     public IReadOnlyList<ProxyFailureView>? UnskippedLogins { get; init; }
 
+    /// <summary>The current problems of all identity providers, whichever objects the query selects.</summary>
+    public IReadOnlyList<ProviderProblemView>? ProviderProblems { get; init; }
+
     /// <summary>Whether <see cref="FailingRoutes"/> is complete.</summary>
     public bool TracksAllRoutes { get; init; }
 
@@ -59,6 +62,12 @@ public sealed record ProxyFailuresView(IReadOnlyList<ProxyFailureView>? Failures
     /// <summary>The last requests of <c>clarion check</c>, or null if they were not requested.</summary>
     public IReadOnlyList<CheckRequestView>? CheckRequests { get; init; }
 }
+
+/// <summary>A reason why users cannot sign in with an identity provider.</summary>
+/// <param name="Policy">The NAMESPACE/NAME of the provider's TrafficPolicy.</param>
+/// <param name="Detail">The sentences with the cause and the fix.</param>
+/// <param name="Site">The only affected site, whose own redirect URI is rejected, or null for all sites.</param>
+public sealed record ProviderProblemView(string Policy, string Detail, string? Site = null);
 
 /// <summary>A route for which many of the latest requests or connections failed on one proxy.</summary>
 /// <param name="Failures">The number of failures among the last <paramref name="Total"/> requests.</param>

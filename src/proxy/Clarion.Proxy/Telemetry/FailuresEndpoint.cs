@@ -14,6 +14,8 @@ internal sealed class FailuresEndpoint(
     RequestStatistics statistics, string credentialsDirectory,
     Func<Dictionary<BackendId, string>?> findUnresolvedBackends)
 {
+    public Func<List<ProviderProblemView>?> FindProviderProblems { get; init; } = () => null;
+
     public async Task HandleAsync(HttpContext context)
     {
         byte[] expectedHash;
@@ -43,6 +45,7 @@ internal sealed class FailuresEndpoint(
             SuccessAges = statistics.Sites.GetSuccessAges(statistics.Time),
             ConsecutiveFailures = statistics.Sites.GetConsecutiveFailures(),
             UnresolvedBackends = findUnresolvedBackends(),
+            ProviderProblems = FindProviderProblems(),
             TracksAllRoutes = statistics.FailingRoutes.IsComplete,
             Traffic = context.Request.Query.ContainsKey(ProxyFailuresView.TrafficParameter)
                 ? statistics.Sites.GetHistories()

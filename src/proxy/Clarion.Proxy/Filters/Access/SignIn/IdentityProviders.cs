@@ -1,3 +1,4 @@
+using Clarion.Api.Views;
 using Clarion.Proxy.Configuration;
 using Clarion.Routing.Collections;
 using Clarion.Routing.Distribution;
@@ -61,6 +62,12 @@ internal sealed class IdentityProviders(AccessState state) : IDisposable
         let problem = FindRedirectProblem(provider, snapshot) ?? provider.Client.Problem
         where problem is not null
         select new ProxyError(ProxyError.GetSubject(new PartKey(PartKind.Policy, provider.Client.Policy)), problem);
+
+    /// <summary>Returns the problems of the providers for the CLI.</summary>
+    public IEnumerable<ProviderProblemView> FindProblems(ServedSnapshot snapshot) =>
+        index.ByName.Values.SelectMany(provider => FindRedirectProblem(provider, snapshot) is { } problem
+            ? [new ProviderProblemView(provider.Client.Policy, problem)]
+            : provider.Client.FindProblems());
 
     /// <summary>Refreshes the metadata and the signing keys that are due, and removes expired entries.</summary>
     public void Sweep()

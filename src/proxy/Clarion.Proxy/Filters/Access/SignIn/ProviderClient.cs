@@ -1,6 +1,7 @@
 using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
+using Clarion.Api.Views;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Filters.Access.Jwt;
 using Clarion.Proxy.Filters.Access.RateLimits;
@@ -48,19 +49,19 @@ internal sealed class ProviderClient : IDisposable
     public ProviderDiscovery Discovery { get; }
 
     /// <summary>Why users cannot sign in, with the fix, or null.</summary>
-    public string? Problem
-    {
-        get
-        {
-            var problem = Discovery.Problem;
-            lock (gate)
-            {
-                if (lastFailure is var (text, timestamp) && state.Time.GetElapsedTime(timestamp) < FailureLifetime)
-                    problem ??= text;
-            }
+    public string? Problem => FindProblems().FirstOrDefault()?.Detail;
 
-            return problem is null ? null : Describe(problem);
+    /// <summary>Returns all reasons why users cannot sign in.</summary>
+    public List<ProviderProblemView> FindProblems()
+    {
+        var problems = Discovery.FindProblems();
+        lock (gate)
+        {
+            if (lastFailure is var (text, timestamp) && state.Time.GetElapsedTime(timestamp) < FailureLifetime)
+                problems.Add((null, text));
         }
+
+        return problems.ConvertAll(entry => new ProviderProblemView(Policy, Describe(entry.Problem), entry.Site));
     }
 
     /// <summary>Returns whether this client can also serve other settings.</summary>

@@ -23,6 +23,9 @@ internal sealed partial class ProviderDiscovery(IdentityProviderRule rule, Provi
     /// <summary>The limit on the tested redirect URIs. Further ones count as accepted.</summary>
     private const int MaxRedirectUris = 4_096;
 
+    /// <summary>The limit on the rejected redirect URIs that are reported.</summary>
+    private const int MaxReportedUris = 16;
+
     private readonly Lock gate = new();
     private readonly Attempts downloads = new(time);
     private readonly Dictionary<string, Attempts> redirectTests = [];
@@ -31,15 +34,19 @@ internal sealed partial class ProviderDiscovery(IdentityProviderRule rule, Provi
     /// <summary>The last valid metadata, or null if there has been none.</summary>
     public ProviderMetadata? Metadata => metadata;
 
-    /// <summary>Why sign-ins cannot start on some site, with the fix, or null.</summary>
-    public string? Problem
+    /// <summary>Returns why sign-ins cannot start, with the fix. The site is null if all sites are affected.</summary>
+    public List<(string? Site, string Problem)> FindProblems()
     {
-        get
+        lock (gate)
         {
-            lock (gate)
-                return downloads.Problem ?? redirectTests.Values.Select(FindRecentProblem).FirstOrDefault(IsSet);
-
-            static bool IsSet(string? problem) => problem is not null;
+            if (downloads.Problem is { } downloadProblem)
+                return [(null, downloadProblem)];
+            var rejections =
+                from test in redirectTests
+                let problem = FindRecentProblem(test.Value)
+                where problem is not null
+                select (rule.RedirectUrl is null ? new Uri(test.Key).Host : null, problem);
+            return [.. rejections.Take(MaxReportedUris)];
         }
     }
 
