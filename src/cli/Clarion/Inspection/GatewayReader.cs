@@ -31,13 +31,20 @@ internal sealed class GatewayReader(ClusterSession session, CancellationToken ca
     }
 
     /// <summary>Reads like <see cref="ReadWithFailuresAsync"/>, but without the failures of earlier requests.</summary>
-    public async Task<GatewayView> ReadWithDnsFailuresAsync(ServedQuery query)
+    public async Task<GatewayView> ReadWithLoginFailuresAsync(ServedQuery query)
     {
         var view = await AddServedAsync(await ReadObjectsAsync(), query);
-        if (view.Served.GetAuthBackends(view.Served.Rules).All(entry => entry.Backend.ExternalHost is null))
+        if (view.Served.GetAuthBackends(view.Served.Rules).All(entry => entry.Backend.ExternalHost is null)
+            && !view.Served.HasSignIn(view.Served.Rules))
             return view;
         var all = await ProxyFailures.QueryFailingRoutesAsync(session, view, cancellationToken);
-        var failures = ProxyFailures.None with { UnresolvedBackends = all.UnresolvedBackends, Errors = all.Errors };
+        var failures = ProxyFailures.None with
+        {
+            UnresolvedBackends = all.UnresolvedBackends,
+            // A new request makes the proxy test the site's own redirect URI again.
+            ProviderProblems = [.. all.ProviderProblems.Where(problem => problem.Site is null)],
+            Errors = all.Errors,
+        };
         return view with { Failures = failures };
     }
 

@@ -19,6 +19,12 @@ internal sealed record ProxyFailures(
     /// <inheritdoc cref="ProxyFailuresView.DroppedHeaders"/>
     public IReadOnlyList<ProxyFailureView> DroppedHeaders { get; private init; } = [];
 
+    /// <inheritdoc cref="ProxyFailuresView.UnskippedLogins"/>
+    public IReadOnlyList<ProxyFailureView> UnskippedLogins { get; private init; } = [];
+
+    /// <inheritdoc cref="ProxyFailuresView.ProviderProblems"/>
+    public IReadOnlyList<ProviderProblemView> ProviderProblems { get; init; } = [];
+
     /// <summary>The site to which <see cref="FindReports"/> is restricted, or null.</summary>
     public string? Site { get; init; }
 
@@ -53,7 +59,10 @@ internal sealed record ProxyFailures(
     public static Task<ProxyFailures> QueryAsync(
         ClusterSession session, GatewayView view, IEnumerable<ObjectId> objects, CancellationToken cancellationToken)
     {
-        var parameters = objects.Select(ReportedRouteId.ForObject)
+        // The callback of a sign-in has no rule, so its failures belong to the Gateway or IngressClass.
+        var owners = objects.SelectMany(id => view.Served.RulesByRoute[id]).Where(rule => view.Served.HasSignIn(rule))
+            .Select(rule => GetReportedOwner(view, rule.Owner));
+        var parameters = objects.Select(ReportedRouteId.ForObject).Union(owners)
             .Select(id => $"{ProxyFailuresView.ObjectParameter}={Uri.EscapeDataString(id.ToString())}");
         return view.IsInUse
             ? QueryAsync(session, view.Pods, string.Join('&', parameters), cancellationToken)
@@ -79,6 +88,12 @@ internal sealed record ProxyFailures(
         return reports.Count > 0 && !counts.Contains(0)
             && (counts.Sum() >= threshold || reports.Exists(report => report.Outage is not null));
     }
+
+    /// <summary>The proxies report an IngressClass as a Gateway in their own namespace.</summary>
+    private static ReportedRouteId GetReportedOwner(GatewayView view, ObjectId owner) => ReportedRouteId.ForObject(
+        owner.Kind == "IngressClass" && view.Pods is [{ Object.Metadata.Key.Namespace: var ns }, ..]
+            ? new ObjectId("Gateway", ns, QualifiedName.AddKind(owner.Name, owner.Kind))
+            : owner);
 
     /// <summary>Reads the token, and then sends one request to each running proxy.</summary>
     /// <param name="gatewayPods">The pods of the Gateway components, or null if they could not be listed.</param>
@@ -141,6 +156,8 @@ internal sealed record ProxyFailures(
             ConsecutiveFailures =
                 [.. views.Select(view => view.ConsecutiveFailures ?? ImmutableDictionary<string, int>.Empty)],
             DroppedHeaders = [.. views.SelectMany(view => view.DroppedHeaders ?? [])],
+            UnskippedLogins = [.. views.SelectMany(view => view.UnskippedLogins ?? [])],
+            ProviderProblems = [.. views.SelectMany(view => view.ProviderProblems ?? []).Distinct()],
             Traffic = [.. views.SelectMany(view => view.Traffic ?? [])],
             CheckRequests = [.. views.SelectMany(view => view.CheckRequests ?? [])],
             UnresolvedBackends = unresolved,

@@ -115,6 +115,12 @@ internal sealed class ServedState
     public IEnumerable<(BackendId Name, ServedBackend Backend)> GetAuthBackends(IEnumerable<ServedRule> rules) =>
         GetBackends(rules.SelectMany(rule => rule.AuthBackends ?? []));
 
+    /// <summary>Returns the logins of some rules that have an allow list or skipped ranges.</summary>
+    public IEnumerable<ServedLogin> GetLogins(params IEnumerable<ServedRule> rules) =>
+        rules.SelectMany(rule => rule.Logins ?? []).Distinct().Select(index => View!.Logins![index]);
+
+    public bool HasSignIn(params IEnumerable<ServedRule> rules) => GetLogins(rules).Any(login => login.IsSignIn);
+
     private static ServedState CreateNotQueried(ApiError error) => error.Reason == ApiErrorReason.Forbidden
         ? CreateNotQueried(
             $"{error.Message}. See https://clarion-lb.dev/operations/cli/ for the required Role", isForbidden: true)

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Clarion.Api.Gateways;
 using Clarion.Api.Networking;
+using Clarion.Api.Vocabulary;
 using Clarion.Routing.Snapshots;
 using Clarion.Translation.Ingresses.Nginx;
 using Clarion.Translation.Results;
@@ -19,6 +20,7 @@ internal static class IngressSettings
             "sourceRanges", policy => policy.SourceRanges, ["allowlist-", "whitelist-", "denylist-"], true),
         new AnnotatedField("basicAuth", policy => policy.BasicAuth, ["auth-type", "auth-secret", "auth-realm"], true),
         new AnnotatedField("externalAuth", policy => policy.ExternalAuth, ["auth-url", "auth-signin"], true),
+        new AnnotatedField("skipSourceRanges", FindSkip, ["satisfy", "allowlist-", "whitelist-"], true),
         new AnnotatedField("rateLimit", policy => policy.RateLimits, ["limit-rp", "limit-burst"], true),
         new AnnotatedField("connectionLimit", policy => policy.ConnectionLimit, ["limit-connections"], true),
         new AnnotatedField("limits.bodySize", policy => policy.MaxBodyBytes, ["proxy-body-size"], true),
@@ -65,6 +67,12 @@ internal static class IngressSettings
             });
         }
 
+        if (ownPolicies.Find(policy => policy.SignIn is not null)?.SignIn is { } signIn)
+        {
+            var allow = string.Join(", ", signIn.Allow);
+            settings.Add(new PolicySetting("signIn", $"annotation {Annotations.SignIn}", allow, IsOverridden: false));
+        }
+
         // Basic authentication keeps the password from the backend.
         const string Header = "Authorization";
         if (ownPolicies.Exists(policy => policy is { BasicAuth: not null, RequestHeaders.Remove: [.., Header] }))
@@ -81,6 +89,9 @@ internal static class IngressSettings
         return settings;
     }
 
+    private static LoginSkip? FindSkip(ProxyPolicy policy) =>
+        policy.BasicAuth?.Skip ?? policy.ExternalAuth?.Skip ?? policy.SignIn?.Skip;
+
     private static HttpHeaderFilter? FindHeaders(ProxyPolicy policy) =>
         policy.RequestHeaders?.Set is null ? policy.ResponseHeaders ?? policy.SuccessHeaders : policy.RequestHeaders;
 
@@ -90,8 +101,10 @@ internal static class IngressSettings
         var policy = effective.Policies.FirstOrDefault(entry => entry.Name == setting.Policy).Policy;
         return (setting.Field, policy) switch
         {
+            (_, { DeniesAll: true }) => setting,
             ("sourceRanges", { SourceRanges: null }) or ("limits.bodySize", { MaxBodyBytes: null })
-                or ("externalAuth", { ExternalAuth: null }) => setting with { IsOverridden = true },
+                or ("externalAuth", { ExternalAuth: null }) or ("signIn", { SignIn: null }) =>
+                setting with { IsOverridden = true },
             ("sourceRanges", { SourceRanges.Allow: null }) =>
                 setting with { Value = new JsonObject { ["deny"] = setting.Value?["deny"]?.DeepClone() } },
             _ => setting,

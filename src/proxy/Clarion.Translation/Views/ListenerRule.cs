@@ -15,11 +15,7 @@ internal sealed record ListenerRule(GatewayPort Port, GatewayListener Listener, 
     });
 
     /// <summary>The Gateway or IngressClass.</summary>
-    public ObjectId Owner => new QualifiedName(Port.Gateway) switch
-    {
-        { Kind: "IngressClass" } name => new ObjectId("IngressClass", name.Name.ToString()),
-        var name => name.ToObjectId("Gateway"),
-    };
+    public ObjectId Owner => ServedRule.GetOwner(Port.Gateway);
 
     /// <inheritdoc cref="ServedRule.Hosts"/>
     public IEnumerable<string> Hosts => Rule.Hostnames

@@ -10,7 +10,8 @@ namespace Clarion.Translation.Views;
 public static class PolicyRedactor
 {
     /// <summary>The fields with a URL, or with a path that can have a query.</summary>
-    public static IReadOnlyList<string> UrlFields { get; } = ["url", "signInURL", "location", "path", "replacement"];
+    public static IReadOnlyList<string> UrlFields { get; } =
+        ["url", "signInURL", "redirectURL", "location", "path", "replacement"];
 
     /// <summary>Returns the redacted spec of a policy as JSON.</summary>
     public static JsonObject GetSpec(TrafficPolicy policy)
@@ -29,7 +30,8 @@ public static class PolicyRedactor
             return;
         foreach (var (name, value) in mapping.ToList())
         {
-            if (name is "inline" or "value")
+            // The value of a claim in an allow list names users, and grants nothing without a signed token.
+            if (name is "inline" || (name is "value" && !mapping.ContainsKey("claim")))
                 mapping[name] = UrlCredentials.Placeholder;
             else if (name is "remove" or "requestHeaders" && value is JsonArray names)
                 mapping[name] = new JsonArray([.. names.Select(RedactHeaderName)]);

@@ -25,20 +25,27 @@ internal sealed class RuleDescriber(GatewayObjects objects, TranslationResult re
     private readonly Dictionary<ObjectId, IRoute> routes =
         objects.Routes.ToDictionary(entry => entry.Route.Metadata.Key.ToObjectId(entry.Kind), entry => entry.Route);
 
+    private readonly LoginIndex loginIndex = new([.. result.TrafficPolicies.Keys.Select(key => key.ToString())]);
+
+    /// <summary>The logins of the rules that have been described.</summary>
+    public IReadOnlyList<ServedLogin> Logins => loginIndex.Logins;
+
     public ServedRule Describe(ListenerRule attached)
     {
         var (port, listener, rule) = attached;
         var http = rule as HttpRule;
         var backends = http?.Backends ?? ((StreamRule)rule).Backends;
         var effective = GetEffectivePolicy(attached);
-        var authBackends = (listener.AuthServers ?? []).Concat(http?.AuthServers ?? [])
-            .Concat(effective.GetAll(policy => policy.ExternalAuth).Select(entry => entry.Value))
-            .Select(server => server.Name).OfType<BackendId>().Distinct().ToList();
+        var authServers = (listener.AuthServers ?? []).Concat(http?.AuthServers ?? [])
+            .Concat(effective.GetAll(policy => policy.ExternalAuth).Select(entry => entry.Value)).ToList();
+        var authBackends = authServers.Select(server => server.Name).OfType<BackendId>().Distinct().ToList();
         var policyIds = explainer.Explain(GetPath(attached))
             .Select(field => field.Policy.ToObjectId("TrafficPolicy")).Distinct().ToList();
         var action = GetAction(attached, effective);
         var protection = GetProtection(attached);
         var path = http is null ? null : FindPath(http);
+        var logins = http is null || effective.DeniesAll ? [] : loginIndex.Add(effective);
+        var hasSkip = logins.Exists(index => Logins[index].SkippedRanges is not null);
         return new ServedRule(
             attached.Route, attached.Owner, listener.Name, port.Port, GetProtocol(attached), [.. attached.Hosts],
             GetName(attached), action,
@@ -52,16 +59,21 @@ internal sealed class RuleDescriber(GatewayObjects objects, TranslationResult re
             Certificates = port.Protocol == PortProtocol.Tls ? listener.Certificates : null,
             RequestsClientCertificate = port.Protocol == PortProtocol.Tls && listener.ClientValidation is not null,
             AuthBackends = authBackends.Count > 0 ? authBackends : null,
+            SignInPath = authServers.Select(server => FindSignInPath(server, attached)).OfType<string>()
+                .FirstOrDefault(),
+            Logins = logins.Count > 0 ? logins : null,
+            LoginSkipObstacle = hasSkip ? port.LoginSkipObstacle : null,
             Policies = policyIds.Count > 0 ? policyIds : null,
         };
     }
 
     public ServedScope ExplainPolicy(ListenerRule attached)
     {
-        var settings = ExplainSettings(GetPath(attached));
+        var effective = GetEffectivePolicy(attached);
+        var settings = ExplainSettings(GetPath(attached)).ConvertAll(setting => KeepUsedProvider(setting, effective));
         if (attached.Route.Kind == IngressNames.Kind
             && result.Ingresses.Served.TryGetValue(GetKey(attached.Route), out var served))
-            settings = IngressSettings.Merge(served.Ingress, GetEffectivePolicy(attached), settings);
+            settings = IngressSettings.Merge(served.Ingress, effective, settings);
         return new ServedScope(GetName(attached), settings);
     }
 
@@ -81,6 +93,25 @@ internal sealed class RuleDescriber(GatewayObjects objects, TranslationResult re
     }
 
     private static ObjectKey GetKey(ObjectId id) => new(id.Namespace, id.Name);
+
+    /// <summary>A more specific provider does not replace the one that a less specific sign-in uses.</summary>
+    private static PolicySetting KeepUsedProvider(PolicySetting setting, EffectivePolicy effective)
+    {
+        var name = QualifiedName.AddKind(setting.Policy ?? "", IdentityProviderRule.Kind);
+        return setting.Field == "identityProvider" && effective.SignIns.Any(signIn => signIn.ProviderName == name)
+            ? setting with { IsOverridden = false }
+            : setting;
+    }
+
+    /// <summary>The query is omitted, because it can contain a credential.</summary>
+    private static string? FindSignInPath(AuthServer server, ListenerRule attached) =>
+        server.SignInUrl?.Split('?')[0] switch
+        {
+            ['/', ..] path => path,
+            { } url when url.Split('/', 4) is [_, "", var host, var path]
+                && (host is "$host" or "$http_host" || attached.Hosts.Contains(host)) => $"/{path}",
+            _ => null,
+        };
 
     private static ServedProtocol GetProtocol(ListenerRule attached) => attached.Port.Protocol switch
     {

@@ -38,6 +38,9 @@ public sealed record ServedView(
     /// <summary>Whether rules were omitted because of <see cref="MaxRules"/>.</summary>
     public bool IsTruncated { get; init; }
 
+    /// <summary>The logins by the indexes in <see cref="ServedRule.Logins"/>, or null if there are none.</summary>
+    public IReadOnlyList<ServedLogin>? Logins { get; init; }
+
     /// <summary>The effective policy of the rules or listeners that the <see cref="ServedQuery"/> selects.</summary>
     public IReadOnlyList<ServedScope>? Scopes { get; init; }
 
@@ -144,8 +147,43 @@ public sealed record ServedRule(
     /// <summary>The backends that must authorize each request, or null if there are none.</summary>
     public IReadOnlyList<BackendId>? AuthBackends { get; init; }
 
+    /// <summary>The path on the rule's own host at which an authorization server signs users in, or null.</summary>
+    public string? SignInPath { get; init; }
+
+    /// <summary>The rule's indexes in <see cref="ServedView.Logins"/>, or null if there are none.</summary>
+    public IReadOnlyList<int>? Logins { get; init; }
+
+    /// <summary>Why the skipped ranges of the logins have no effect on this port, as a clause, or null.</summary>
+    public string? LoginSkipObstacle { get; init; }
+
     /// <summary>The TrafficPolicies that apply to the rule, or null if there are none.</summary>
     public IReadOnlyList<ObjectId>? Policies { get; init; }
+
+    /// <summary>Converts the proxies' name for a Gateway or IngressClass to an <see cref="Owner"/>.</summary>
+    public static ObjectId GetOwner(string gateway) => new QualifiedName(gateway) switch
+    {
+        { Kind: "IngressClass" } name => new ObjectId("IngressClass", name.Name.ToString()),
+        var name => name.ToObjectId("Gateway"),
+    };
+}
+
+/// <summary>A login that has an allow list or skipped ranges. Many rules can share it.</summary>
+/// <param name="Kind">The term for the login in <see cref="ServedRule.Protection"/>.</param>
+/// <param name="Allow">The entries in the syntax of the annotation, or null if the login admits all its users.</param>
+/// <param name="SkippedRanges">The CIDRs of the clients that skip the login, or null.</param>
+public sealed record ServedLogin(string Kind, IReadOnlyList<string>? Allow, IReadOnlyList<string>? SkippedRanges)
+{
+    /// <summary>The TrafficPolicy that requires the login. It is empty for an annotation.</summary>
+    public ObjectId Policy { get; init; }
+
+    /// <summary>The TrafficPolicy with the identity provider of a sign-in. It is empty for other logins.</summary>
+    public ObjectId Provider { get; init; }
+
+    /// <summary>The issuer of that provider, or null.</summary>
+    public string? Issuer { get; init; }
+
+    [JsonIgnore]
+    public bool IsSignIn => !Provider.IsEmpty;
 }
 
 /// <summary>The protocol of a listener.</summary>

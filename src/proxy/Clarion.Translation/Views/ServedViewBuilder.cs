@@ -31,6 +31,7 @@ public static class ServedViewBuilder
             IsTruncated = rules.Count > ServedView.MaxRules,
             Scopes = [.. describer.ExplainListeners(query.Subject), .. selectedRules.Select(describer.ExplainPolicy)],
             Matches = matches?.ConvertAll(match => new RuleMatch(describer.Describe(match.Rule), match.Result)),
+            Logins = describer.Logins.Count > 0 ? describer.Logins : null,
         };
     }
 

@@ -49,6 +49,9 @@ internal sealed class RecordedApiServer : IAsyncDisposable
     /// <summary>Called with the path of each request, before the response is sent.</summary>
     public Action<string>? OnRequest { get; set; }
 
+    /// <summary>Whether the proxies also respond to queries for their traffic and for any object.</summary>
+    public bool ServesAllProxyQueries { get; set; }
+
     /// <summary>Starts a server with the items from <c>Recorded/NAME.yaml</c>.</summary>
     public static async Task<RecordedApiServer> StartAsync(string name)
     {
@@ -251,7 +254,8 @@ internal sealed class RecordedApiServer : IAsyncDisposable
                 .Any(name => name is "HTTPRoute/shop/www" or "Ingress/shop/www (Ingress)"
                     or "Ingress/shop/sso (Ingress)")
             || (context.Request.Path.Value.EndsWith(ProxyFailuresView.Path, StringComparison.Ordinal)
-                && context.Request.Query.Keys.All(key => key == ProxyFailuresView.ChecksParameter)))
+                && (ServesAllProxyQueries
+                    || context.Request.Query.Keys.All(key => key == ProxyFailuresView.ChecksParameter))))
             kind = nameof(ProxyFailuresView);
         var isVipQuery = context.Request.Path.Value.EndsWith(":7948/proxy/status", StringComparison.Ordinal);
         if (isVipQuery)

@@ -51,7 +51,8 @@ internal sealed record SitePage(Site Site, TrafficPath Path, IReadOnlyList<SiteT
         {
             ObjectCells.CreateLink(rule.Route), $"{rule.Protocol.ToString().ToUpperInvariant()} {rule.Port}",
             rule.Match, rule.Action.ToString(),
-            Cell.FromList(rule.Backends.Select(backend => backend.Name?.Text ?? "invalid")), rule.Protection,
+            Cell.FromList(rule.Backends.Select(backend => backend.Name?.Text ?? "invalid")),
+            LoginText.Describe(Site, rule),
         });
         return PathCells.CreateContent(
             Path, snapshot.Timestamp, new FactsSection("tiles", TrafficCells.Create(Reports).ToFacts()),

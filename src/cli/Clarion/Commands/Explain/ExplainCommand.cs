@@ -171,7 +171,8 @@ internal static class ExplainCommand
                 session, cluster, view, subject.Kind, route, cancellationToken),
             Ingress ingress => await IngressReport.CreateAsync(session, cluster, view, ingress, cancellationToken),
             IngressClass ingressClass => IngressClassReport.Create(cluster, view, ingressClass),
-            TrafficPolicy policy => TrafficPolicyReport.Create(cluster, view, policy),
+            TrafficPolicy policy => await TrafficPolicyReport.CreateAsync(
+                session, cluster, view, policy, cancellationToken),
             _ => error!,
         };
     }

@@ -24,7 +24,10 @@ internal static class IngressReport
             .ToList();
         var service = view.FindService(cluster, new ObjectId("IngressClass", ingressClass.Metadata.Name));
         return ExplainCommand.CreateOutcome(
-            [CreateSummary(cluster, view, ingress, ingressClass), RouteReport.CreateSitesTable(cluster, view, id)],
+            [
+                CreateSummary(cluster, view, ingress, ingressClass), RouteReport.CreateSitesTable(cluster, view, id),
+                .. LoginTable.Create(view, rules),
+            ],
             RouteReport.GetAdvice(cluster, view, findings, failures),
             [
                 HealthCells.CreateTable(service?.Health.Addresses ?? []),

@@ -50,6 +50,7 @@ internal static class RouteReport
                     EmptyText = "The route has no parentRefs, so it is not attached to any Gateway.",
                 },
                 CreateSitesTable(cluster, view, id),
+                .. LoginTable.Create(view, view.Served.RulesByRoute[id]),
             ],
             GetAdvice(cluster, view, findings, failures),
             [
@@ -143,6 +144,16 @@ internal static class RouteReport
         ClusterView cluster, GatewayView view, Diagnostic[] findings, ProxyFailures failures)
     {
         var advice = GetProblemAdvice(cluster, view, findings, failures);
+        if (failures.UnskippedLogins.MinBy(login => login.AgeSeconds) is { } unskipped
+            && !findings.Any(finding => finding.Code == nameof(FindingReason.LoginSkipOff)))
+        {
+            // Behind a tunnel, this is the intended behavior.
+            advice = advice.Append(
+                $"Clients in a skipped range had to log in, most recently because {unskipped.Detail} (affected "
+                + $"requests: {failures.UnskippedLogins.Sum(login => login.Count)}). If they use a reverse proxy, add "
+                + "it to clientIP.trustedProxies in the TrafficPolicy of the Gateway or IngressClass.");
+        }
+
         if (failures.DroppedHeaders.MinBy(dropped => dropped.AgeSeconds) is not { } latest)
             return advice;
         // Any client can send such a header, so this is a note rather than a problem.

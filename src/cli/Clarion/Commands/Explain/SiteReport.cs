@@ -37,6 +37,7 @@ internal static class SiteReport
             [
                 HealthCells.CreateTable(path.Services.SelectMany(service => service.Health.Addresses)),
                 GatewayRoutesCommand.CreateTable(view) with { Title = $"Rules for GET {argument.Path ?? "/"}" },
+                .. LoginTable.Create(view with { Failures = view.Failures with { Site = site.Host } }, site.Rules),
                 EffectivePolicyTable.Create(view.Served),
                 RouteReport.CreateFailuresTable(view.Failures, view.Now),
             ],

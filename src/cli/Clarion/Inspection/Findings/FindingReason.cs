@@ -31,6 +31,8 @@ internal enum FindingReason
     RequestsFailing,
     AuthFailing,
     OpenLogin,
+    LoginSkipOff,
+    SignInFailing,
     SignInLoop,
     SignInCookieRejected,
     RedirectLoop,
@@ -151,6 +153,19 @@ internal static class FindingReasons
                 + "belongs to a Gateway or IngressClass and has its IP from Clarion.",
             "Recreate the Service with Clarion's class. If a Gateway or IngressClass owns it, remove the old class "
                 + "from the TrafficPolicies and delete the Service. The IP can change."),
+        _ => GetLoginText(reason),
+    };
+
+    private static (string Sentence, string Remedy) GetLoginText(FindingReason reason) => reason switch
+    {
+        FindingReason.LoginSkipOff => (
+            "No client skips a login, because the proxies cannot trust the client's IP.",
+            "Use externalTrafficPolicy Local and list only your proxies in clientIP.trustedProxies, or remove the "
+                + "skipped ranges."),
+        FindingReason.SignInFailing => (
+            "Users cannot sign in, because the identity provider is unreachable or rejects its settings. Existing "
+                + "sessions keep working.",
+            "Compare identityProvider with the client at the provider, and see the provider's log."),
         _ => GetSiteText(reason),
     };
 

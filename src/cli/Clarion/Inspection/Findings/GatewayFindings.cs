@@ -148,12 +148,18 @@ internal static class GatewayFindings
             .. FindProblems(view, subject, conditions).Where(IsReported),
             .. FindBackendsWithoutEndpoints(view, subject),
             .. TrafficFindings.CheckAuthServers(view, subject),
+            .. SignInFindings.FindForRoute(view, subject),
             .. TrafficFindings.CheckRequests(view, kind, route.Metadata),
         ];
 
         // The findings of a TrafficPolicy have the cause. Only a stream route is not accepted because of the policy.
         bool IsReported(Diagnostic diagnostic) => diagnostic.Code != nameof(RoutingReason.SettingAcknowledged)
-            && (route is StreamRoute || diagnostic.Related.Kind != Kinds.TrafficPolicy.Kind);
+            && (route is StreamRoute || diagnostic.Related.Kind != Kinds.TrafficPolicy.Kind
+                || HasProvider(diagnostic.Related));
+
+        // A policy with an unusable provider is still accepted, so only the route shows that it is affected.
+        bool HasProvider(ObjectId id) => view.TrafficPolicies.Any(
+            policy => policy.Spec.IdentityProvider is not null && policy.Metadata.Key.ToObjectId(id.Kind) == id);
     }
 
     /// <summary>Returns the findings of the BackendTLSPolicies that target some backends, or are meant to.</summary>

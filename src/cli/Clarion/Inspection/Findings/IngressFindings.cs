@@ -43,6 +43,7 @@ internal static class IngressFindings
             .. GatewayFindings.FindBackendsWithoutEndpoints(view, subject),
             .. TrafficFindings.CheckProxies(view, subject),
             .. TrafficFindings.CheckAuthServers(view, subject),
+            .. SignInFindings.FindForRoute(view, subject),
             .. TrafficFindings.CheckRequests(view, IngressNames.Kind, ingress.Metadata),
         ];
     }

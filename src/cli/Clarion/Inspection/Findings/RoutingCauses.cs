@@ -44,6 +44,8 @@ internal sealed class RoutingCauses(ClusterView cluster, GatewayView view, IRead
         nameof(FindingReason.BackendUnavailable) => FindEndpointCause(finding),
         nameof(FindingReason.RequestsFailing) or nameof(FindingReason.AuthFailing) =>
             errorsBySubject[finding.Subject].FirstOrDefault(other => ExplainsFailures(other, finding)),
+        nameof(FindingReason.SignInFailing) when !finding.Related.IsEmpty =>
+            finding with { Subject = finding.Related, Related = default },
         _ when finding.Related.Kind == "TrafficPolicy" => errorsBySubject[finding.Related].FirstOrDefault(),
         _ => FindSharedReference(finding),
     };

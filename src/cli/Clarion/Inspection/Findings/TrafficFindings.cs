@@ -41,10 +41,12 @@ internal static class TrafficFindings
     public static IEnumerable<Diagnostic> CheckRequests(GatewayView view, string kind, ObjectMeta metadata)
     {
         var subject = metadata.Key.ToObjectId(kind);
-        // Failures from before the object's creation belong to a deleted object with the same name.
+        // Failures from before the object's creation belong to a deleted object with the same name. SignInFindings
+        // has the failures of an identity provider, and ends them without waiting for a user to sign in.
         var createdAt = metadata.CreationTimestamp ?? DateTimeOffset.MinValue;
         var reports = view.Failures.FindReports(subject)
             .Where(report => view.Now.AddSeconds(-report.Route.AgeSeconds) >= createdAt)
+            .Where(report => report.Route.Reason != LocalReplyReason.SignInFailed)
             .Where(report => !IsRepaired(view, subject, report.Route)).ToList();
         if (reports.Count == 0)
             yield break;

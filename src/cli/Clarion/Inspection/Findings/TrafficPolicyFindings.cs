@@ -13,7 +13,8 @@ internal static class TrafficPolicyFindings
         view.TrafficPolicies.SelectMany(policy => FindForPolicy(view, policy));
 
     public static IEnumerable<Diagnostic> FindForPolicy(GatewayView view, TrafficPolicy policy) =>
-        CreateFindings(policy, view.GetTargets(policy));
+        CreateFindings(policy, view.GetTargets(policy))
+            .Concat(SignInFindings.FindForPolicy(view, policy.Metadata.Key.ToObjectId("TrafficPolicy")));
 
     /// <summary>Returns the findings that the policies of an object have for that object.</summary>
     public static IEnumerable<Diagnostic> FindForTarget(GatewayView view, string kind, ObjectKey key) =>
@@ -52,7 +53,7 @@ internal static class TrafficPolicyFindings
         let intended = objects.FirstOrDefault(id => Resembles(view, problem.Related, id))
         where !intended.IsEmpty
         let protects = !hasLogin
-            && policy.Spec is not { SourceRanges: null, BasicAuth: null, Jwt: null, ExternalAuth: null }
+            && policy.Spec is not { SourceRanges: null, BasicAuth: null, Jwt: null, SignIn: null, ExternalAuth: null }
         select new Diagnostic(
             RoutingReasons.Catalog[RoutingReason.TargetNotFound],
             $"{problem.Message} The policy therefore does not apply to {intended}.")

@@ -44,7 +44,9 @@ internal sealed record Site(
     }
 
     /// <summary>The distinct protections of the rules, such as <c>open; Basic authentication</c>.</summary>
-    public string Protection => string.Join("; ", MainRules.Select(rule => rule.Protection).Distinct());
+    /// <remarks>The public paths of a login do not count, because they do not lead to the application.</remarks>
+    public string Protection =>
+        string.Join("; ", MainRules.Where(rule => !ServesLogin(rule)).Select(rule => rule.Protection).Distinct());
 
     /// <summary>The sum of the backends' ready endpoints, or null if no backend has endpoints.</summary>
     public int? ReadyEndpoints
@@ -54,6 +56,23 @@ internal sealed record Site(
             var backends = Served.GetBackends(MainRules).Where(entry => entry.Backend.ExternalHost is null).ToList();
             return backends.Count == 0 ? null : backends.Sum(entry => entry.Backend.ReadyEndpoints);
         }
+    }
+
+    /// <summary>Returns whether a rule without a login has only the pages of the site's authorization server.</summary>
+    public bool ServesLogin(ServedRule rule)
+    {
+        if (rule is not { RequiresIdentity: false, Action: RuleAction.Forward, Path: { Length: > 1 } path })
+            return false;
+        var guarded = Rules.Where(other => other.AuthBackends is not null).ToList();
+        var services = GetServices([rule]).ToList();
+        if (services.Count == 0 || services.Intersect(GetServices(guarded)).Any())
+            return false;
+        var servers = guarded.SelectMany(other => other.AuthBackends!).Select(server => server.Service);
+        return !services.Except(servers).Any() || guarded.Exists(
+            other => $"{other.SignInPath}/".StartsWith($"{path.TrimEnd('/')}/", StringComparison.Ordinal));
+
+        static IEnumerable<ObjectId> GetServices(IEnumerable<ServedRule> rules) =>
+            rules.SelectMany(entry => entry.Backends).Select(share => share.Name?.Service ?? default);
     }
 
     /// <summary>Returns the IPs at which clients reach the site.</summary>

@@ -21,7 +21,8 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
         nameof(FindingReason.CertificateRejected) => PathStage.Certificate,
         nameof(FindingReason.RedirectLoop) => PathStage.Rule,
         nameof(FindingReason.AuthFailing) or nameof(FindingReason.OpenLogin) or nameof(FindingReason.SignInLoop)
-            or nameof(FindingReason.SignInCookieRejected) => PathStage.Protection,
+            or nameof(FindingReason.SignInCookieRejected) or nameof(FindingReason.SignInFailing) =>
+            PathStage.Protection,
         nameof(FindingReason.RequestsFailing) or nameof(FindingReason.EndpointRedirectLoop)
             or nameof(FindingReason.BackendUsesTls) or nameof(FindingReason.BackendOnLocalhost) => PathStage.Pods,
         _ => null,
@@ -104,6 +105,7 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
         nameof(RoutingReason.BackendNotFound) when finding.Effect == DiagnosticEffect.Ignored => PathStage.Rule,
         nameof(FindingReason.BackendUnavailable) or nameof(RoutingReason.BackendNotFound) => PathStage.Pods,
         nameof(RoutingReason.TargetNotFound) when finding.Effect == DiagnosticEffect.Degraded => PathStage.Protection,
+        nameof(FindingReason.LoginSkipOff) => PathStage.Protection,
         _ when finding.Effect == DiagnosticEffect.FailsClosed => PathStage.Protection,
         _ when finding.Subject.Kind == "TrafficPolicy" && HasClosedRule => PathStage.Protection,
         _ => PathStage.Rule,
@@ -128,6 +130,8 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
             return rules.Any(rule => rule.Backends.Any(share => share.Name is null)) || HasClosedRule;
         if (finding.Code == nameof(FindingReason.AuthServerUnresolved))
             return rules.Any(HasUnresolvedAuthServer);
+        if (finding.Code == nameof(FindingReason.SignInFailing))
+            return view.Served.HasSignIn(site.Rules);
         if (GetStage(finding) != PathStage.Certificate)
             return true;
         if (certificate?.Covers(site.Host) != true)
@@ -252,9 +256,10 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
     {
         var blockedCount = rules.Count(rule => rule.Action == RuleAction.FailClosed || HasUnresolvedAuthServer(rule)
             || view.Served.GetAuthBackends([rule]).Any(entry => IsEmpty(entry.Backend)));
-        var lines = rules.DistinctBy(rule => rule.Protection).Count() == 1
-            ? [rules[0].Protection]
-            : rules.Select(rule => $"{rule.Match ?? "TLS"}: {rule.Protection}");
+        var texts = rules.Select(rule => LoginText.Describe(site, rule)).ToList();
+        var lines = texts.Distinct().Count() == 1
+            ? texts
+            : rules.Zip(texts, (rule, text) => $"{rule.Match ?? "TLS"}: {text}");
         return TrafficStep.Create(PathStage.Protection, GetState(blockedCount), lines, findings);
     }
 

@@ -47,6 +47,22 @@ public sealed class OverviewTests
         Assert.Contains("and 497 more). <span class='remedy'>Set net.ipv4.ip_forward", html, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Overview_shows_the_problem_of_an_identity_provider_with_its_fix(bool isBroken)
+    {
+        await using var api = await SignInCluster.StartAsync();
+        if (isBroken)
+            SignInCluster.BreakProvider(api);
+
+        var html = ToHtml(await CreatePageAsync(api));
+
+        Assert.Equal(isBroken, Regex.IsMatch(html, "(?s)TrafficPolicy/shop/defaults.*Correct client-id"));
+        Assert.Equal(isBroken, html.Contains("Degraded", StringComparison.Ordinal));
+        Assert.Contains(">sign-in<", html, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Overview_lists_Ingresses_and_policies_with_links_to_their_explanations()
     {

@@ -161,7 +161,7 @@ internal sealed class SiteCheck
 
     /// <summary>Earlier failures count only if the check sends no requests, whose results would be newer.</summary>
     private static Task<GatewayView> ReadAsync(GatewayReader reader, ServedQuery query, bool connects) =>
-        connects ? reader.ReadWithDnsFailuresAsync(query) : reader.ReadWithFailuresAsync(query);
+        connects ? reader.ReadWithLoginFailuresAsync(query) : reader.ReadWithFailuresAsync(query);
 
     private static bool IsScaledToZero(TrafficPath path) =>
         path.Steps.Any(step => step is { Stage: PathStage.Pods, State: StepState.Idle });

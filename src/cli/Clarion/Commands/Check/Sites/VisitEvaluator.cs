@@ -33,11 +33,15 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
         if (CheckName() is { } elsewhere)
             return new VisitVerdict(visit, [elsewhere]);
         VisitProblem?[] problems =
-            [CheckLogin(), .. visit.Responses.Select(CheckCertificate), CheckRedirects() ?? CheckResponse()];
+        [
+            CheckLogin() ?? CheckAnonymousEntry(), .. visit.Responses.Select(CheckCertificate),
+            CheckRedirects() ?? CheckProvider() ?? CheckResponse(),
+        ];
         return new VisitVerdict(visit, [.. problems.OfType<VisitProblem>()]);
     }
 
-    private static bool IsDenied(SiteResponse response) => response.Reason == LocalReplyReason.Denied;
+    private static bool IsDenied(SiteResponse response) =>
+        response.Reason is LocalReplyReason.Denied or LocalReplyReason.SignIn;
 
     /// <summary>Evaluates a visit to another IP of the cluster or the LAN, unless it forwards to the site.</summary>
     private VisitProblem? CheckName()
@@ -74,6 +78,59 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
         var isUnrecorded = visit.Rule.AuthBackends is not null
             && visit.Responses.Any(response => response is { Record: null, Status: (>= 200 and < 400) or 404 });
         return isUnrecorded ? Doubt(VisitFault.LoginNotRecorded) : null;
+    }
+
+    /// <summary>Evaluates a request that has reached the application of a sign-in, or has skipped a login.</summary>
+    private VisitProblem? CheckAnonymousEntry()
+    {
+        var logins = view.Served.GetLogins(visit.Rule).ToList();
+        if (logins.Count == 0 || !IsRuleCertain())
+            return null;
+
+        // A provider that requires no credentials returns the visitor to the first URL.
+        var entry = visit.Responses.FirstOrDefault(response =>
+            response.Request.Url == first.Request.Url && response.Endpoint is not null);
+        if (entry?.Record is not { } record)
+        {
+            var isUnrecorded = first is { Record: null, Status: (>= 200 and < 300) or 404 };
+            return isUnrecorded && logins.Exists(login => login.IsSignIn) ? Doubt(VisitFault.LoginNotRecorded) : null;
+        }
+
+        if (logins.Exists(login => login.IsSignIn && !IsSkipped(login, record.Client)))
+            return BlameOpenLogin(VisitFault.SignInAdmitsAnonymous, entry);
+        return logins.Exists(login => IsSkipped(login, record.Client))
+            ? BlameRoute(VisitFault.LoginSkipped, FindingReason.SiteUnverified, entry) with
+            {
+                Impact = VisitImpact.Notice,
+            }
+            : null;
+    }
+
+    /// <summary>Returns false if a rule with another protection may have matched the first request.</summary>
+    private bool IsRuleCertain()
+    {
+        var rule = visit.Rule;
+        var route = first.Record?.Request.Route ?? rule.Route;
+        var rivals = view.Served.RulesByRoute[route].Where(other => other.Port == rule.Port && other.Path == rule.Path);
+        return !rule.IsConditional && route == rule.Route && site.GetAddresses(view).Contains(first.Request.Address)
+            && rivals.All(other => other.Listener != rule.Listener || other.Protection == rule.Protection);
+    }
+
+    private bool IsSkipped(ServedLogin login, string client) => visit.Rule.LoginSkipObstacle is null
+        && IpAddress.TryParse(client, out var address)
+        && (login.SkippedRanges ?? []).Any(text => Prefix.TryParse(text, out var range) && range.Contains(address));
+
+    private VisitProblem? CheckProvider()
+    {
+        if (last.Reason is LocalReplyReason.SignInFailed or LocalReplyReason.SignInRejected)
+            return BlameRoute(VisitFault.SignInFailed, FindingReason.SignInFailing, first);
+
+        // A provider shows an error page for an unknown client or redirect URI (RFC 6749, section 4.1.2.1).
+        var isAtProvider = visit.Responses.SkipLast(1).Any(response => response.Reason == LocalReplyReason.SignIn)
+            && last.Request.Url.GetLeftPart(UriPartial.Path) != first.Request.Url.GetLeftPart(UriPartial.Path);
+        return isAtProvider && last is { Reason: null, Status: 400 or 404 }
+            ? BlameRoute(VisitFault.ProviderRejectsRequest, FindingReason.SignInFailing, first)
+            : null;
     }
 
     private VisitProblem? CheckCertificate(SiteResponse response)

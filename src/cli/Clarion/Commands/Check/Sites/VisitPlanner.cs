@@ -27,7 +27,8 @@ internal sealed class VisitPlanner(ClusterSnapshot snapshot, GatewayView view, S
         var rules = site.Rules.Where(rule => argument?.Scheme != "http" || rule.Protocol == ServedProtocol.Http)
             .OrderBy(rule => (rule.IsConditional, rule.Path?.Length)).ToList();
         var logins = rules.Where(rule => !rule.IsConditional
-            && (rule.AuthBackends is not null || VisitEvaluator.FindProtectedTwin(site, rule) is not null));
+            && (rule.AuthBackends is not null || view.Served.HasSignIn(rule)
+                || VisitEvaluator.FindProtectedTwin(site, rule) is not null));
         var starts = rules.DistinctBy(rule => (rule.Owner, rule.Port))
             .Union(logins.DistinctBy(rule => (rule.Owner, rule.Port, rule.Route)).Take(MaxLoginRules));
         var otherAddresses = path.ResolvedAddresses.Except(site.GetAddresses(view))

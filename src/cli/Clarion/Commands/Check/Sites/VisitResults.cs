@@ -69,6 +69,7 @@ internal sealed class VisitResults(IEnumerable<VisitVerdict> verdicts)
     {
         nameof(FindingReason.RequestsFailing) or nameof(FindingReason.AuthFailing) =>
             hasFailedAddress || path.State >= StepState.Degraded,
+        nameof(FindingReason.SignInFailing) => path.Findings.Any(other => other.Code == finding.Code),
         nameof(FindingReason.CertificateRejected) =>
             path.Steps.Any(step => step is { Stage: PathStage.Certificate, State: >= StepState.Degraded }),
         _ => false,

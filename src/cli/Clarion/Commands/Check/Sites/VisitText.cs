@@ -49,6 +49,12 @@ internal static class VisitText
             VisitFault.LoginOnlyOnOtherPort =>
                 $"The login does not protect {url}: an anonymous request has reached the application, which requires "
                 + $"{problem.ProtectedTwin!.Protection} only on port {problem.ProtectedTwin.Port}",
+            VisitFault.SignInAdmitsAnonymous =>
+                $"The sign-in does not protect {url}: an anonymous request from {response.Record!.Client} has reached "
+                + "the application",
+            VisitFault.LoginSkipped =>
+                $"The login of {url} was not tested, because this machine ({response.Record!.Client}) is in a skipped "
+                + "range",
             VisitFault.SignInCookieRejected =>
                 $"A visitor who starts at {url} cannot sign in, because browsers discard {visit.RejectedCookie}",
             VisitFault.CertificateRejected => $"The certificate of {host} {DescribeDefect(response.Certificate!)}",
@@ -70,7 +76,9 @@ internal static class VisitText
         VisitFault.CertificateMissing => "The host has no certificate.",
         VisitFault.MayNeedClientCertificate => "The host may require a client certificate.",
         VisitFault.RedirectToOtherScheme => "The redirect does not lead to a web page.",
-        VisitFault.FailedElsewhere or VisitFault.RequestFailed or VisitFault.WrongTargetPort =>
+        VisitFault.ProviderRejectsRequest => "The identity provider rejects the request for a sign-in.",
+        VisitFault.FailedElsewhere or VisitFault.RequestFailed or VisitFault.WrongTargetPort
+            or VisitFault.SignInFailed =>
             last.Record?.Detail is { } detail ? $"The proxy reports: {detail}" : "",
         VisitFault.BackendUsesTls => $"{last.Endpoint} expects TLS.",
         VisitFault.BackendLacksTls => $"{last.Endpoint} does not use TLS.",
@@ -89,8 +97,13 @@ internal static class VisitText
     {
         VisitFault.NameLeadsElsewhere => $"Point the DNS record to {string.Join(" and ", problem.SiteAddresses)}.",
         VisitFault.NotConnected => "Run the check on a client.",
-        VisitFault.LoginAdmitsAnonymous or VisitFault.LoginOnlyOnOtherPort when problem.Impact == VisitImpact.Notice =>
+        VisitFault.LoginAdmitsAnonymous or VisitFault.LoginOnlyOnOtherPort or VisitFault.SignInAdmitsAnonymous
+            when problem.Impact == VisitImpact.Notice =>
             "This is acknowledged. To test the login, run the check from outside.",
+        VisitFault.SignInAdmitsAnonymous =>
+            "Check that the provider requires credentials, and that no proxy is stale (clarion warnings).",
+        VisitFault.LoginSkipped => "Run the check from outside too.",
+        VisitFault.SignInFailed when visit.Last.Record?.Detail is not null => "",
         VisitFault.LoginOnlyOnOtherPort => "Apply the login to the route, or redirect this port to the other one.",
         VisitFault.CertificateRejected => GetFix(problem.Response.Certificate!.State),
         VisitFault.CertificateMissing when problem.Impact == VisitImpact.Notice =>

@@ -47,6 +47,14 @@ internal enum VisitFault
     LoginAdmitsAnonymous,
     LoginOnlyOnOtherPort,
     LoginNotRecorded,
+    SignInAdmitsAnonymous,
+
+    /// <summary>The request has passed without a login, because this machine is in a skipped range.</summary>
+    LoginSkipped,
+
+    /// <summary>The proxy cannot start or complete the sign-in.</summary>
+    SignInFailed,
+    ProviderRejectsRequest,
     SignInCookieRejected,
 
     CertificateRejected,

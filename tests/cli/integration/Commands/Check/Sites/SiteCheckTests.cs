@@ -11,6 +11,9 @@ namespace Clarion.Tests.Integration.Commands.Check.Sites;
 /// <summary>Runs <c>clarion check</c> for a Gateway whose address is a server on loopback.</summary>
 public sealed class SiteCheckTests
 {
+    private const string ToProvider = "302|Location: https://id.invalid/authorize";
+    private const string Forwarded = "request: {endpoint: '10.0.0.1:80'}";
+
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Theory]
@@ -104,6 +107,69 @@ public sealed class SiteCheckTests
 
         Assert.True(run.ExitCode == ExitCode.Inconclusive, run.ToString());
         Assert.Contains("whether the login admitted", run.Output, StringComparison.Ordinal);
+    }
+
+    /// <param name="skip">The range that skips the sign-in. This machine has the address 192.0.2.9.</param>
+    [Theory]
+    [InlineData(ToProvider, "request: {reason: SignIn}", "10.0.0.0/8", ExitCode.Success, "which was not opened")]
+    [InlineData("302|Location: /authorize then 200", $"request: {{reason: SignIn}} then {Forwarded}", "10.0.0.0/8",
+        ExitCode.Success, "authorize returned 200")]
+    [InlineData("302|Location: /authorize then 400", $"request: {{reason: SignIn}} then {Forwarded}", "10.0.0.0/8",
+        ExitCode.ProblemFound, "(?s)provider rejects the request.*Protection +down.*Pods +ok")]
+    [InlineData("302|Location: /authorize then 502", $"request: {{reason: SignIn}} then {Forwarded}", "10.0.0.0/8",
+        ExitCode.ProblemFound, "(?s)Protection +down.*Pods +ok")]
+    [InlineData("302|Location: /back then 400",
+        "request: {reason: SignIn} then request: {reason: SignInRejected}, detail: Correct the scopes.", "10.0.0.0/8",
+        ExitCode.ProblemFound, "(?s)Correct the scopes.*Protection +down")]
+    [InlineData("503", "request: {reason: SignInFailed}, detail: Register that URI.", "10.0.0.0/8",
+        ExitCode.ProblemFound, "(?s)Register that URI.*Protection +down.*Pods +ok")]
+    [InlineData("200", Forwarded, "10.0.0.0/8", ExitCode.ProblemFound, "sign-in does not protect.*192.0.2.9")]
+    [InlineData("302|Location: / then 200", $"request: {{reason: SignIn}} then {Forwarded}", "10.0.0.0/8",
+        ExitCode.ProblemFound, "sign-in does not protect")]
+    [InlineData("200", Forwarded, "192.0.2.0/24", ExitCode.Success, "notice .*not tested.*in a skipped range")]
+    [InlineData("200", null, "10.0.0.0/8", ExitCode.Inconclusive, "whether the login admitted")]
+    public async Task Site_with_a_sign_in_passes_only_if_the_provider_works_and_no_anonymous_request_enters(
+        string response, string? record, string skip, int exitCode, string pattern)
+    {
+        var (run, _) = await CheckAsync("app.example", response, record, api => AddSignIn(api, skip));
+
+        Assert.True(exitCode == run.ExitCode && Regex.IsMatch(run.Output, pattern), run.ToString());
+    }
+
+    /// <param name="site">The site whose redirect URI was rejected earlier. The request tests that again.</param>
+    [Theory]
+    [InlineData("null", ExitCode.ProblemFound)]
+    [InlineData("app.example", ExitCode.Success)]
+    public async Task Reported_problem_of_the_provider_fails_the_check_unless_the_request_disproves_it(
+        string site, int exitCode)
+    {
+        var (run, _) = await CheckAsync("app.example", ToProvider, "request: {reason: SignIn}", api => AddSignIn(api)
+            .Set("ProxyFailuresView/n1/providerProblems", $"[{{policy: shop/id, detail: Wrong., site: {site}}}]"));
+
+        Assert.True(exitCode == run.ExitCode, run.ToString());
+    }
+
+    [Fact]
+    public async Task Route_whose_provider_lacks_its_Secret_fails_with_that_cause()
+    {
+        var (run, _) = await CheckAsync(
+            "app.example --no-connect", "500", prepare: api => AddSignIn(api).Remove("Secret", "client"));
+
+        Assert.Matches("(?s)TrafficPolicy/shop/id .*Secret shop/client not found.*Protection +down", run.Output);
+    }
+
+    [Fact]
+    public async Task Path_with_a_sign_in_gets_a_request_and_its_public_neighbor_raises_no_alarm()
+    {
+        var (run, requests) = await CheckAsync("app.example", "401", "request: {}", api => AddSignIn(api)
+            .Set("HTTPRoute/app/spec/rules", """
+                [{backendRefs: [{name: web, port: 80}]},
+                  {name: admin, matches: [{path: {value: /admin}}], backendRefs: [{name: web, port: 80}]}]
+                """)
+            .Modify("TrafficPolicy", "login", policy => policy["spec"]!["targetRefs"]![0]!["sectionName"] = "admin"));
+
+        Assert.Equal(["GET / app.example", "GET /admin app.example"], requests.Order());
+        Assert.True(run.ExitCode == ExitCode.Success, run.ToString());
     }
 
     [Fact]
@@ -220,6 +286,7 @@ public sealed class SiteCheckTests
 
     [Theory]
     [InlineData("HTTPRoute", "apps", "sourceRanges: {allow: [10.0.0.0/8]}", ExitCode.ProblemFound, true)]
+    [InlineData("HTTPRoute", "apps", "signIn: {allow: [{anyUser: true}]}", ExitCode.ProblemFound, true)]
     [InlineData("GRPCRoute", "app", "sourceRanges: {allow: [10.0.0.0/8]}", ExitCode.ProblemFound, true)]
     [InlineData("HTTPRoute", "apq", "compression: {}", ExitCode.Success, true)]
     [InlineData("HTTPRoute", "blog", "sourceRanges: {allow: [10.0.0.0/8]}", ExitCode.Success, false)]
@@ -288,6 +355,19 @@ public sealed class SiteCheckTests
         Assert.Matches("SITE +STATE +CERTIFICATE.*\n +app.example", run.Output);
         Assert.Empty(requests);
     }
+
+    private static RecordedApiServer AddSignIn(RecordedApiServer api, string skip = "10.0.0.0/8") => api
+        .Add(SignInCluster.ClientSecret)
+        .Add("""
+            {kind: TrafficPolicy, metadata: {name: id, namespace: shop},
+             spec: {targetRefs: [{group: gateway.networking.k8s.io, kind: Gateway, name: front}],
+                    identityProvider: {issuer: "https://id.invalid", clientRef: {name: client}}}}
+            """)
+        .Add($$"""
+            {kind: TrafficPolicy, metadata: {name: login, namespace: shop},
+             spec: {targetRefs: [{group: gateway.networking.k8s.io, kind: HTTPRoute, name: app}],
+                    signIn: {allow: [{group: admins}], skipSourceRanges: [{{skip}}]} } }
+            """);
 
     /// <param name="hosts">The hosts, separated by spaces.</param>
     private static void AddIngress(

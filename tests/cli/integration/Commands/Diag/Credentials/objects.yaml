@@ -326,3 +326,35 @@ spec:
   - name: gateway-proxy
     args: [gateway-proxy, "--otlp-endpoint=https://ann:pw42-argument@otlp.example/?key=pw42-argument-query"]
     env: [{name: OTEL_EXPORTER_OTLP_HEADERS, value: authorization=pw42-environment}]
+---
+apiVersion: v1
+kind: Secret
+metadata: {name: client, namespace: shop}
+data: {client-id: c2hvcA==, client-secret: cHc0Mi1jbGllbnQ=}
+---
+apiVersion: clarion-lb.dev/v1alpha1
+kind: TrafficPolicy
+metadata: {name: sign-in, namespace: shop}
+spec:
+  targetRefs: [{group: networking.k8s.io, kind: Ingress, name: sign-in}]
+  identityProvider: {issuer: "https://id.invalid", clientRef: {name: client}}
+  signIn: {allow: [{claim: roles, value: admin}]}
+---
+apiVersion: clarion-lb.dev/v1alpha1
+kind: TrafficPolicy
+metadata: {name: wrong-sign-in, namespace: shop}
+spec:
+  targetRefs: [{group: networking.k8s.io, kind: Ingress, name: sign-in}]
+  identityProvider:
+    issuer: "https://ann:pw42-issuer@id.invalid/?key=pw42-issuer-query"
+    redirectURL: "https://login.example/?key=pw42-redirect-url"
+    clientRef: {name: client}
+---
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata: {name: sign-in, namespace: shop, uid: sign-in}
+spec:
+  ingressClassName: clarion
+  rules:
+  - host: sign-in.example
+    http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}
