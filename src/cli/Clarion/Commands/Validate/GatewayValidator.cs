@@ -60,11 +60,11 @@ internal sealed class GatewayValidator
         IReadOnlyList<ManifestObject> objects, List<ManifestDiagnostic> findings, NotCheckedList notChecked)
     {
         var validator = new GatewayValidator(objects, findings, notChecked);
-        validator.Run();
+        validator.Run(objects);
         return validator.manifests.Checked;
     }
 
-    private void Run()
+    private void Run(IReadOnlyList<ManifestObject> allManifests)
     {
         var objects = ReadObjects();
         if (manifests.Checked.Count == 0)
@@ -95,8 +95,14 @@ internal sealed class GatewayValidator
             where result.Routes.ContainsKey(new ResourceId(entry.Kind, key))
             from error in Translator.ValidateRules(entry.Kind, entry.Route)
             select (manifests.Find(entry.Kind, key)!, error);
+        var signIns = new SignInValidator(manifests, objects, result, notChecked);
         foreach (var (manifest, diagnostic) in GetDiagnostics(result).Union(ruleErrors).Union(missingGrants))
-            Report(manifest, diagnostic, hasGrants: objects.ReferenceGrants.Any());
+        {
+            if (signIns.Judge(manifest, diagnostic) is { } judged)
+                Report(manifest, judged, hasGrants: objects.ReferenceGrants.Any());
+        }
+
+        findings.AddRange(signIns.ValidateProviders(allManifests));
         ListUncheckedReferences(objects, result);
     }
 
@@ -284,7 +290,9 @@ internal sealed class GatewayValidator
                 notChecked.Add(Consent, $"required for {endpoint.Host} (in an Ingress, only with multi-tenancy)");
         }
 
-        foreach (var url in result.Snapshot.Policies.Values.Select(policy => policy.Jwt?.JwksUrl).OfType<string>())
+        var urls = result.Snapshot.Policies.Values
+            .Select(policy => policy.Jwt?.JwksUrl ?? policy.IdentityProvider?.Issuer);
+        foreach (var url in urls.OfType<string>().Where(url => url.Length > 0))
             notChecked.Add(Consent, $"required if {new Uri(url).Host} is private and multi-tenancy is on");
 
         foreach (var gateway in objects.Gateways.Where(gateway => !result.Gateways.ContainsKey(gateway.Metadata.Key)))
