@@ -1,12 +1,15 @@
+using Clarion.Migration.Sources.Ingresses;
 using Clarion.Migration.Sources.Proxies;
 using Clarion.Translation.Inputs;
 
 namespace Clarion.Migration.Sources;
 
-/// <summary>Reports the protections and IPs of Envoy Gateway's resources. Nothing is converted.</summary>
+/// <summary>Reports the protections and IPs of Envoy Gateway's resources, and converts a sign-in.</summary>
 internal sealed class EnvoyGatewaySource : IMigrationSource
 {
     private static readonly SourceResource Proxies = Create("EnvoyProxy", "envoyproxies");
+
+    private static readonly SourceResource SecurityPolicies = Classify(ForeignPolicyKind.EnvoySecurity).Resource;
 
     private static readonly UnappliedFields Fields =
         new("Envoy Gateway", "https://clarion-lb.dev/guides/migrate-from-envoy-gateway/");
@@ -25,6 +28,12 @@ internal sealed class EnvoyGatewaySource : IMigrationSource
     ];
 
     public IReadOnlyList<SourceResource> Resources { get; } = [.. Kinds.Select(kind => kind.Resource), Proxies];
+
+    public IEnumerable<SourceResource> GetReferences(MigrationContext context) =>
+        from item in context.Find(SecurityPolicies)
+        let converter = new EnvoyOidcConverter(item)
+        where converter.IsConvertible
+        select ClassPolicy.Resource.WithKey(converter.Key);
 
     public IEnumerable<ObjectReport> Analyze(MigrationContext context) =>
         ReportPolicies(context).Concat(context.Find(Proxies).Select(item => ReportProxy(context, item)));
@@ -51,8 +60,29 @@ internal sealed class EnvoyGatewaySource : IMigrationSource
     private static IEnumerable<ObjectReport> ReportPolicies(MigrationContext context) =>
         from kind in Kinds
         from item in context.Find(kind.Resource)
-        select Fields.Report(
-            item, kind.IsAccessControl, "targetRef", "targetRefs", "targetSelectors", "mergeType", "type");
+        select ReportPolicy(context, item, kind.IsAccessControl);
+
+    private static ObjectReport ReportPolicy(
+        MigrationContext context, InputObject item, Func<string, bool?> isAccessControl)
+    {
+        var report = Fields.Report(
+            item, isAccessControl, "targetRef", "targetRefs", "targetSelectors", "mergeType", "type");
+        if (item.Kind != SecurityPolicies.Kind || item.Spec["oidc"] is null)
+            return report;
+        var converter = new EnvoyOidcConverter(item);
+        if (converter.IsConvertible)
+        {
+            report.Lost.RemoveAll(loss => loss.Diagnostic.Field == "spec.oidc");
+            converter.Convert(context, report);
+        }
+        else if (converter.FindObstacle() is { } field)
+        {
+            report.Notes.Add($"spec.oidc is not converted, because the result would lack spec.{field}. Use "
+                + "identityProvider in a TrafficPolicy, and list the users in signIn.allow.");
+        }
+
+        return report;
+    }
 
     private static SourceResource Create(string kind, string plural) =>
         new SourceResource("gateway.envoyproxy.io", kind, plural, "v1alpha1");

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Clarion.Api.Networking;
 using Clarion.Schemas;
+using Clarion.Translation.Ingresses.Nginx;
 
 namespace Clarion.Migration.Verification;
 
@@ -131,6 +132,7 @@ public sealed partial class RequestPlanner
                    IsHead = rule.IsHead,
                    IsUnknownHost = host.IsUnknown,
                    ExpectsTls = rule.ExpectsTls,
+                   CanSkipLogin = item.Annotations.GetString($"{NginxAnnotations.Prefix}satisfy") == "any",
                    IngressClass = item.Spec.GetString("ingressClassName")
                        ?? item.Annotations.GetString(IngressClassSelector.LegacyAnnotation),
                };

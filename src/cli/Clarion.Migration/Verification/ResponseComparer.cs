@@ -85,13 +85,18 @@ internal static class ResponseComparer
         if (request.IsUnknownHost && oldRefuses && clarionRefuses && old.Status != clarion.Status)
             return "Neither proxy serves the unknown host, but the status differs.";
 
+        // Basic authentication and jwt send a challenge.
+        if (old is { IsLogin: true, IsRedirect: true } && clarion.Reason == LocalReplyReason.Unauthenticated
+            && clarion.GetChallenge().Length == 0)
+            return "Both proxies require a sign-in, but Clarion redirects only browsers. Sign in to the site yourself.";
+
         // The same request over HTTPS shows whether the access controls match.
         var hasOtherOrder = (old.IsHttpsUpgrade && clarion.Reason == LocalReplyReason.SourceNotAllowed)
             || (old.IsDenied && clarion.IsHttpsUpgrade);
         return hasOtherOrder ? "One proxy checks access before it redirects to HTTPS." : null;
     }
 
-    private static string DescribeLocalReply(Observation clarion)
+    private static string DescribeLocalReply(SampleRequest request, Observation clarion)
     {
         var advice = clarion.Reason switch
         {
@@ -104,6 +109,8 @@ internal static class ResponseComparer
                 "The backend did not respond. Check its protocol, and that its NetworkPolicies admit Clarion.",
             LocalReplyReason.AuthFailed =>
                 "The authorization request failed. Check the server's URL, and that its NetworkPolicies admit Clarion.",
+            LocalReplyReason.Unauthenticated or LocalReplyReason.Denied when request.CanSkipLogin =>
+                "This machine does not skip the login of satisfy: any. Run \"clarion explain\" on the Ingress.",
             LocalReplyReason.Unauthenticated or LocalReplyReason.Denied =>
                 "The path requires a login. That is intended if \"clarion migrate\" lists an open path that hides it.",
             LocalReplyReason.SourceNotAllowed =>
@@ -120,7 +127,11 @@ internal static class ResponseComparer
         var worked = old.IsSuccess || old.IsRedirect || old.IsLogin;
         var skipsCheck = !request.IsUnknownHost && old.IsDenied && !clarion.IsDenied && clarion.Status >= 400;
         if (clarion.Reason is not null)
-            return (worked || skipsCheck ? DifferenceKind.Broken : DifferenceKind.Other, DescribeLocalReply(clarion));
+        {
+            var kind = worked || skipsCheck ? DifferenceKind.Broken : DifferenceKind.Other;
+            return (kind, DescribeLocalReply(request, clarion));
+        }
+
         if (skipsCheck)
         {
             return (DifferenceKind.Broken, $"Clarion responds with {clarion.Status} instead of checking access. "

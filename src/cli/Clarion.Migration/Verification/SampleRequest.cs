@@ -21,6 +21,9 @@ public sealed record SampleRequest(string Object, string Host, string Path, bool
     /// <summary>Whether the object configures TLS for the host.</summary>
     public bool ExpectsTls { get; init; }
 
+    /// <summary>Whether the object lets some source ranges skip its login.</summary>
+    public bool CanSkipLogin { get; init; }
+
     public string Url => $"{(UsesTls ? "https" : "http")}://{Host}{Path}";
 
     /// <summary>Formats a command for a POSIX shell that sends the request to a proxy.</summary>

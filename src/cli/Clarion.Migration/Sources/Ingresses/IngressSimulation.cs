@@ -90,7 +90,7 @@ internal sealed class IngressSimulation(MigrationContext context)
             select SetClass(entry.Ingress, classes[other]);
         var ingresses = candidates.Select(entry => SetClass(entry.Ingress, classes[plan]))
             .UnionBy(loginServers, ingress => ingress.Metadata.Key);
-        return Translator.Translate(CreateObjects(classes[plan], plan.Policy, ingresses, classes.Values));
+        return Translator.Translate(CreateObjects(classes[plan], GetPolicy(plan), ingresses, classes.Values));
 
         static Ingress SetClass(Ingress ingress, IngressClass ingressClass) =>
             ingress with { Spec = ingress.Spec with { IngressClassName = ingressClass.Metadata.Name } };
@@ -131,6 +131,20 @@ internal sealed class IngressSimulation(MigrationContext context)
         var objects = CreateObjects(ChartClass, policy, [], []);
         var result = Translator.Translate(objects with { AllowsExternalNames = true });
         return result.TrafficPolicies[policy.Key].Diagnostics.Where(diagnostic => diagnostic.IsError);
+    }
+
+    /// <summary>Adds the identity provider of an existing class, which the sign-ins of its Ingresses need.</summary>
+    private ClassPolicy? GetPolicy(ClassPlan plan)
+    {
+        var parameters = plan.Existing?.Spec.Parameters;
+        var existing = context.Find(ClassPolicy.Resource)
+            .FirstOrDefault(item => item.Namespace == parameters?.Namespace && item.Name == parameters.Name);
+        if (existing?.Spec["identityProvider"] is not { } provider
+            || Read(existing.Json, Kinds.TrafficPolicy).Value is not { } policy)
+            return plan.Policy;
+        var spec = plan.Policy?.Spec.DeepClone().AsObject() ?? [];
+        spec["identityProvider"] = provider.DeepClone();
+        return new ClassPolicy(policy.Metadata.Key, spec);
     }
 
     private GatewayObjects CreateObjects(

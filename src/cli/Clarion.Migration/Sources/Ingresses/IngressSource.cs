@@ -17,7 +17,10 @@ internal sealed class IngressSource : IMigrationSource
 
     /// <summary>The annotations that Clarion reads, apart from those of other ingress controllers.</summary>
     private static readonly string[] OwnAnnotations =
-        [IngressClassSelector.LegacyAnnotation, Annotations.Acknowledge, Annotations.AcknowledgeUnsupported];
+    [
+        IngressClassSelector.LegacyAnnotation, Annotations.Acknowledge, Annotations.AcknowledgeUnsupported,
+        Annotations.SignIn,
+    ];
 
     public IReadOnlyList<SourceResource> Resources { get; } =
     [
@@ -147,6 +150,7 @@ internal sealed class IngressSource : IMigrationSource
                     losses.AddRange(review.FindDifferences(site).Select(judge.JudgeDifference));
                 }
 
+                losses.AddRange(SatisfyReview.FindLosses(site, plan, probe));
                 verdicts.AddRange(losses.Select(loss => (site.Report, loss)));
                 outages.AddRange(judge.Outages);
             }

@@ -24,6 +24,14 @@ internal sealed class SiteProbe(TranslationResult result, ClassPlan plan)
     public bool HasClosedPath(IngressCandidate site) =>
         site.GetPaths().Exists(path => Send(site, path, "http").Policy.Protection.IsClosed);
 
+    /// <summary>Returns the cleartext port of the class of an Ingress.</summary>
+    public GatewayPort GetPort(IngressCandidate site) => FindPort(site, "http").Port;
+
+    /// <summary>Returns what a client that skips the logins of an Ingress must still pass, or null.</summary>
+    public Protection? FindUnskippedProtection(IngressCandidate site) => site.GetPaths()
+        .Select(path => Send(site, path, "http").Policy.WithoutSkippedLogins(skip => skip is not null).Protection)
+        .FirstOrDefault(protection => protection is { IsOpen: false, IsClosed: false });
+
     private static bool IsOwn(IngressCandidate site, HostedPath path, Response response) =>
         response.Rule is { WinsTies: false } rule
         && rule.Route == IngressNames.GetName(site.Key) && rule.Index == path.Index;
@@ -88,10 +96,15 @@ internal sealed class SiteProbe(TranslationResult result, ClassPlan plan)
             ?? responses.FirstOrDefault(response => !response.IsNotFound) ?? responses.First();
     }
 
-    private Response Select(IngressCandidate site, string scheme, string pattern, string path)
+    private (GatewayPort Port, RouteTable Table) FindPort(IngressCandidate site, string scheme)
     {
         var service = result.Ingresses.Classes[result.Ingresses.Served[site.Key].ClassName].Service;
-        var (port, table) = ports[($"{service.PortOwner}", scheme == "http" ? 80 : 443)];
+        return ports[($"{service.PortOwner}", scheme == "http" ? 80 : 443)];
+    }
+
+    private Response Select(IngressCandidate site, string scheme, string pattern, string path)
+    {
+        var (port, table) = FindPort(site, scheme);
         var host = pattern.Length == 0 ? "unknown.invalid" : pattern.Replace("*", "any-name", StringComparison.Ordinal);
         var request = new CanonicalRequest("GET", host, PathEncoding.Canonicalize($"/{path.TrimStart('/')}"));
         var meter = new MatchMeter(MatchMeter.MaxRequestSteps);

@@ -301,17 +301,40 @@ public sealed class VerifyNginxTests : IAsyncDisposable
         run.AssertExitCode(4, "has sent no response");
     }
 
+    [Theory]
+    [InlineData("", 0, "redirects only browsers")]
+    [InlineData("add_header WWW-Authenticate Bearer always;", 1, "another login")]
+    public async Task Sign_in_that_replaces_a_redirect_to_a_login_is_a_note(string challenge, int exitCode, string text)
+    {
+        await nginx.StartAsync(Sso, challenge + FormatLocalReply(401, "Unauthenticated"));
+
+        (await RunAsync()).AssertExitCode(exitCode, text);
+    }
+
+    [Theory]
+    [InlineData("any", "does not skip the login")]
+    [InlineData("all", "The path requires a login")]
+    public async Task Login_that_only_Clarion_requires_names_satisfy_any(string satisfy, string advice)
+    {
+        await nginx.StartAsync("", FormatLocalReply(401, "Unauthenticated"));
+        var annotation = $"nginx.ingress.kubernetes.io/satisfy: {satisfy}";
+
+        var run = await CliRun.RunAsync(GetArguments("--yes --rate 1000 -o json --path /api", annotations: annotation));
+
+        run.AssertExitCode(5, advice);
+    }
+
     private static string FormatLocalReply(int status, string reason) =>
         $"add_header Proxy-Status 'clarion; error=http_request_error; details=\"{reason}\"' always; return {status};";
 
     private Task<CliRun> RunAsync(string filter = "--path /api-keys") =>
         CliRun.RunAsync(GetArguments($"--yes --rate 1000 -o json {filter}"));
 
-    private string[] GetArguments(string options, string path = "/api", string? old = null)
+    private string[] GetArguments(string options, string path = "/api", string? old = null, string annotations = "")
     {
         var file = nginx.WriteFile("ingress.yaml", $$"""
             kind: Ingress
-            metadata: {name: shop, namespace: shop}
+            metadata: {name: shop, namespace: shop, annotations: { {{annotations}} } }
             spec:
               ingressClassName: nginx
               rules:
