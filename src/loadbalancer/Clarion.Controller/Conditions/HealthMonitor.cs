@@ -39,7 +39,9 @@ internal sealed class HealthMonitor(
 
     private readonly ConcurrentQueue<HealthUpdate> updates = [];
 
-    /// <summary>The Services that were last evaluated with new IPs. Their verdicts can change with time alone.</summary>
+    /// <summary>
+    /// The Services that were last evaluated with new IPs. Their verdicts can change with time alone.
+    /// </summary>
     private readonly Dictionary<ServiceName, ManagedService> newServices = [];
 
     private HashSet<ServiceName> changedServices = [];

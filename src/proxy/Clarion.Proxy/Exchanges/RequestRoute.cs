@@ -32,7 +32,12 @@ internal readonly record struct RequestRoute(
     public string Owner => Rule?.Route.Text ?? Port.Gateway;
 
     /// <summary>Returns the policies of the port, the listener and the rule.</summary>
-    public EffectivePolicy GetPolicy() => Snapshot.GetPolicy(Port, Listener, Rule?.Policies);
+    /// <remarks>A step of a sign-in has no rule, and must admit the clients of all Ingresses.</remarks>
+    public EffectivePolicy GetPolicy()
+    {
+        var policy = Snapshot.GetPolicy(Port, Listener, Rule?.Policies);
+        return IsSignInStep ? policy.WithoutOverridableAllowLists() : policy;
+    }
 
     /// <summary>Returns the shared client for a backend, which depends on the Gateway's client certificate.</summary>
     public Upstream GetUpstream(BackendId backend) => Snapshot.GetUpstream(backend, Port);

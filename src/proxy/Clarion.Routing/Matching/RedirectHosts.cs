@@ -19,8 +19,8 @@ public static class RedirectHosts
         var host = new Uri(provider.RedirectUrl).Host;
         var subject = $"The redirectURL of TrafficPolicy {policy} has the host {host}";
         var serving = tables.Where(table => table.FindListener(host) is { Streams: null }).ToList();
-        if (serving.Count == 0)
-            return $"{subject}, which no listener serves. Add an HTTPS listener for it.";
+        if (!serving.Exists(table => table.CanReceiveHttps))
+            return $"{subject}, which no HTTPS listener serves. Add one for it.";
         return serving.Select(table => table.FindApplication(host)).OfType<RouteId>().FirstOrDefault() is { } route
             ? $"{subject}, which also has the application of {route}. Use a host without a backend."
             : null;

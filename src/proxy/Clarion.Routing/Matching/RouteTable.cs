@@ -106,6 +106,9 @@ public sealed class RouteTable
         return default;
     }
 
+    /// <summary>Whether the port or a trusted proxy in front of it can terminate TLS.</summary>
+    public bool CanReceiveHttps => port.Protocol != PortProtocol.Http || port.TrustedProxies is { Count: > 0 };
+
     /// <summary>Returns whether a sign-in applies to any path of a host.</summary>
     /// <param name="policies">The value of <see cref="RoutingSnapshot.Policies"/>.</param>
     public bool HasSignIn(ReadOnlySpan<char> host, IReadOnlyDictionary<string, ProxyPolicy> policies)

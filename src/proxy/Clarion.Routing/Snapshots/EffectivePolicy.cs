@@ -69,6 +69,13 @@ public sealed class EffectivePolicy
     public T? Find<T>(Func<ProxyPolicy, T?> getSetting) =>
         Policies.Select(entry => getSetting(entry.Policy)).LastOrDefault(setting => setting is not null);
 
+    /// <summary>Returns the policies without the allow lists that an Ingress may replace.</summary>
+    public EffectivePolicy WithoutOverridableAllowLists() => new(
+    [
+        .. Policies.Select(entry =>
+            (entry.Name, RemoveControls(entry.Policy, entry.Policy.Overridable & OverridableControls.AllowList))),
+    ]);
+
     /// <summary>Returns the policies without the logins that a client skips.</summary>
     public EffectivePolicy WithoutSkippedLogins(Func<LoginSkip?, bool> isSkipped) => new(
     [

@@ -25,6 +25,7 @@ internal sealed class ScriptedProvider(string host, TimeProvider time) : IAsyncD
     private readonly ConcurrentDictionary<string, Grant> codes = [];
     private readonly ConcurrentDictionary<string, JsonObject> accessTokens = [];
     private TestBackend server = null!;
+    private int lastId;
 
     public string Issuer => $"https://{host}:{IPEndPoint.Parse(server.Endpoint).Port}";
 
@@ -72,7 +73,7 @@ internal sealed class ScriptedProvider(string host, TimeProvider time) : IAsyncD
             ("code", ClientId, "S256"), (query["response_type"], query["client_id"], query["code_challenge_method"]));
         Assert.Contains("openid", query["scope"].Split(' '));
         Assert.True(IsRegistered(query["redirect_uri"]), query["redirect_uri"]);
-        var code = $"code-{Guid.NewGuid()}";
+        var code = $"code-{Interlocked.Increment(ref lastId)}";
         codes[code] = new Grant(query, user);
         return QueryHelpers.AddQueryString(
             query["redirect_uri"],
@@ -163,7 +164,7 @@ internal sealed class ScriptedProvider(string host, TimeProvider time) : IAsyncD
     private JsonObject CreateTokens(Grant grant)
     {
         var user = JsonNode.Parse(grant.User)!.AsObject();
-        var accessToken = $"access-{Guid.NewGuid()}";
+        var accessToken = $"access-{Interlocked.Increment(ref lastId)}";
         accessTokens[$"Bearer {accessToken}"] = user;
         var claims = Change(user, "{}");
         claims["iss"] = Issuer;

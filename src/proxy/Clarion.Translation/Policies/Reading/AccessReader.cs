@@ -88,6 +88,12 @@ internal sealed class AccessReader(PolicyContext context)
             context.CheckWritableHeader(name, $"{Field}.responseHeaders");
         if (auth.SignInUrl is { } url && !ValueReader.IsUrlOrPath(url))
             context.RejectUrl($"{Field}.signInURL", url, "Use a percent-encoded path or HTTP URL.");
+        if (auth.SkipSourceRanges is not null && (auth.Protocol == "GRPC" || auth.ResponseHeaders is null))
+        {
+            context.Reject(
+                $"{Field}.skipSourceRanges", "would let clients forge the headers that the server sets",
+                "Use the protocol HTTP, and list those headers in responseHeaders.");
+        }
 
         var service = auth.BackendRef?.ToBackendReference() ?? new BackendReference("");
         var backend = context.ResolveBackend(service, $"{Field}.backendRef");

@@ -84,7 +84,7 @@ public sealed class SignInValidatorTests
     [InlineData(Gateway, "https://login.a.example/callback", Valid)]
     [InlineData(Gateway, "https://app.a.example/callback", "error: .*also has the application of default/a")]
     [InlineData("", "https://app.a.example/callback", "error: .*also has the application of default/a")]
-    [InlineData(Gateway, "https://login.b.example/callback", "(?s)warning: .*which no listener serves.*0 errors")]
+    [InlineData(Gateway, "https://login.b.example/callback", "(?s)warning: .*no HTTPS listener serves.*0 errors")]
     [InlineData("", "https://login.b.example/callback", $"(?s)Listener and certificate: for login.b.example.*{Valid}")]
     [InlineData(Gateway, "https://login.a.example/?key=pw42", "(?s)redirectURL has the invalid value.*1 error")]
     public async Task RedirectURL_needs_a_listener_without_an_application(string gateway, string url, string pattern)

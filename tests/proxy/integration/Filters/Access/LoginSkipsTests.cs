@@ -61,6 +61,17 @@ public sealed class LoginSkipsTests : SignInTest
     }
 
     [Theory]
+    [InlineData("protocol: GRPC")]
+    [InlineData("protocol: HTTP")]
+    public async Task Server_whose_headers_are_unknown_cannot_be_skipped(string field)
+    {
+        Cluster.PutPolicy(
+            "a/login", "blog", $"externalAuth: {{backendRef: {{name: auth, port: 80}}, {field}, {Skip}}}");
+
+        Assert.Equal(500, (await GetAsync(Lan)).Status);
+    }
+
+    [Theory]
     [InlineData("signIn: {allow: [{anyUser: true}]}", 401)]
     [InlineData("basicAuth: {secretRef: {name: users}}", 401)]
     [InlineData("externalAuth: {backendRef: {name: auth, port: 80}}", 401)]

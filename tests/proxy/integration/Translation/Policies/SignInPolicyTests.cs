@@ -203,6 +203,23 @@ public sealed class SignInPolicyTests : SignInTest
     }
 
     [Fact]
+    public async Task Redirect_URL_with_only_a_cleartext_listener_is_reported()
+    {
+        AllowsProxyErrors = true;
+        PutGateway();
+
+        Cluster.Put(Cluster.Informers.TrafficPolicies, $$"""
+            metadata: {namespace: edge, name: provider}
+            spec:
+              targetRefs: [{group: gateway.networking.k8s.io, kind: Gateway, name: front}]
+              {{Declare(Provider, "redirectURL: 'https://login.other.example/'")}}
+            """);
+        await UpdateProxyAsync();
+
+        AssertContains("which no HTTPS listener serves", ProxyErrors);
+    }
+
+    [Fact]
     public async Task Canary_has_the_sign_in_of_its_main_Ingress()
     {
         await StartServiceAsync("a/next");
@@ -235,7 +252,9 @@ public sealed class SignInPolicyTests : SignInTest
             spec:
               gatewayClassName: own
               listeners:
+              - {name: http, port: 80, protocol: HTTP}
               - name: https
+                hostname: "*.corp.example"
                 port: 443
                 protocol: HTTPS
                 tls: {certificateRefs: [{name: cert}]}

@@ -38,14 +38,18 @@ internal static class FlowStarter
 
         var site = SiteNames.Find(exchange.Route.Listener, exchange.Rule, exchange.RoutableRequest.Host);
         var verifier = SignInFlow.CreateVerifier();
-        var flow = CreateFlow(exchange, verifier, claims, previous);
+        var flow = CreateFlow(exchange, verifier, claims, previous) with
+        {
+            HasFixedRedirectUri = provider.RedirectUrl is not null || IsConfiguredOrigin(exchange, site),
+        };
         var redirectUri = provider.GetRedirectUri(flow.Origin);
         var discovery = provider.Client.Discovery;
-        var preparation = discovery.PrepareAsync(IsConfigured(exchange, provider, site) ? redirectUri : null);
+        var preparation = discovery.PrepareAsync(flow.HasFixedRedirectUri ? redirectUri : null);
         // A request that waits occupies memory.
         if (!preparation.IsCompleted && !admission.TryAdmit(exchange, []))
             return;
-        if (await preparation is { } problem)
+        var (problem, warning) = await preparation;
+        if (problem is not null)
         {
             await SignInPages.SendFailureAsync(exchange, provider.Client.CreateFailure(problem), flow.ReturnUrl);
         }
@@ -60,7 +64,9 @@ internal static class FlowStarter
             var state = provider.SealState(flow, exchange.Time.GetUtcNow());
             var prompt = cookies.IsSignedOut ? "login" : null;
             var url = discovery.CreateAuthorizationUrl(redirectUri, state, verifier, prompt);
-            await SignInPages.RedirectAsync(exchange, url);
+            await (warning is null
+                ? SignInPages.RedirectAsync(exchange, url)
+                : SignInPages.SendWarningAsync(exchange, provider.Client.CreateFailure(warning), url));
         }
     }
 
@@ -77,12 +83,12 @@ internal static class FlowStarter
             [.. claims.Union(kept.Take(MaxKeptClaims))], exchange.Time.GetUtcNow() + SignInFlow.Lifetime);
     }
 
-    /// <summary>Returns whether the configuration determines the redirect URI, and the client cannot vary it.</summary>
-    private static bool IsConfigured(Exchange exchange, IdentityProvider provider, string site)
+    /// <summary>Returns whether a request has the site's own host and port. A client can choose others.</summary>
+    private static bool IsConfiguredOrigin(Exchange exchange, string site)
     {
-        var port = GetPort(exchange);
-        var isKnownPort = port == HttpsPort || port == exchange.Route.Port.Port;
-        return provider.RedirectUrl is not null || (isKnownPort && exchange.RoutableRequest.Host.SequenceEqual(site));
+        var port = exchange.Route.Port;
+        var publicPort = port.Protocol == PortProtocol.Http ? HttpsPort : port.Port;
+        return GetPort(exchange) == publicPort && exchange.RoutableRequest.Host.SequenceEqual(site);
     }
 
     /// <returns>The failure and a specific text for its page, or null if the flow can start.</returns>

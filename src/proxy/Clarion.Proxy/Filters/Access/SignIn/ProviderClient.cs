@@ -16,7 +16,7 @@ namespace Clarion.Proxy.Filters.Access.SignIn;
 /// </summary>
 internal sealed class ProviderClient : IDisposable
 {
-    /// <summary>The limit on the codes from one address that give no session. Each costs a request.</summary>
+    /// <summary>The limit on the codes from one network that give no session. Each costs a request.</summary>
     internal const int MaxFailuresPerMinute = 60;
 
     /// <summary>How long the failure of a sign-in is reported. The next sign-in can reach another proxy.</summary>
@@ -25,6 +25,9 @@ internal sealed class ProviderClient : IDisposable
     private readonly IdentityProviderRule rule;
     private readonly AccessState state;
     private readonly ProviderHttp http;
+
+    /// <summary>Separate connections, so that a flood of codes does not delay the checks.</summary>
+    private readonly ProviderHttp discoveryHttp;
     private readonly TokenBuckets failures;
     private readonly Lock gate = new();
     private (JwtRule Rule, TokenVerifier Verifier)? idTokens;
@@ -37,7 +40,8 @@ internal sealed class ProviderClient : IDisposable
         this.state = state;
         Policy = new QualifiedName(name).WithoutKind.ToString();
         http = new ProviderHttp(state.HttpClients.Create(rule.PrivateRanges, rule.CaCertificates), state.Time);
-        Discovery = new ProviderDiscovery(rule, http, state.Time);
+        discoveryHttp = new ProviderHttp(state.HttpClients.Create(rule.PrivateRanges, rule.CaCertificates), state.Time);
+        Discovery = new ProviderDiscovery(rule, discoveryHttp, state.Time);
         failures = new TokenBuckets(
             MaxFailuresPerMinute, TimeSpan.FromMinutes(1), MaxFailuresPerMinute, AccessState.GetNamespace(name),
             state.LimitKeys, state.Time);
@@ -79,17 +83,23 @@ internal sealed class ProviderClient : IDisposable
     public async Task<(UserClaims? Claims, Failure? Failure)> RedeemAsync(
         ProviderMetadata metadata, CodeGrant grant, LimitedClient client)
     {
-        if (!failures.TryTake(client, out _))
+        var network = client with { Key = client.Network };
+        if (!failures.TryTake(network, out _))
             return (null, Failure.TooManyFailedLogins);
         try
         {
-            if (await RequestTokensAsync(metadata, grant) is not { } tokens
-                || await ReadIdTokenAsync(metadata, tokens, grant, client) is not { } idToken)
+            var response = await RequestTokensAsync(metadata, grant);
+            if (FindRejection(response, grant) is { } rejection)
+                return (null, rejection);
+            var tokens = response.ReadObject("See the provider's log.");
+            if (await ReadIdTokenAsync(metadata, tokens, grant, client) is not { } idToken)
                 return (null, Failure.SignInRejected);
-            var claims = TokenClaims.Read(grant.Claims, idToken);
+            string[] names = [.. Session.StandardClaims, .. grant.Flow.Claims];
+            var claims = TokenClaims.Read(names, idToken);
             if (claims.Claims.Any(claim => claim.Values.Length == 0) && metadata.UserInfoEndpoint is { } endpoint)
-                claims = TokenClaims.Read(grant.Claims, idToken, await RequestUserInfoAsync(endpoint, tokens, idToken));
-            failures.Refund(client);
+                claims = TokenClaims.Read(names, idToken, await RequestUserInfoAsync(endpoint, tokens, idToken));
+            failures.Refund(network);
+            Discovery.Confirm(grant.RedirectUri);
             SetFailure(null);
             return (claims, null);
         }
@@ -111,6 +121,7 @@ internal sealed class ProviderClient : IDisposable
     public void Dispose()
     {
         http.Dispose();
+        discoveryHttp.Dispose();
         failures.Dispose();
         lock (gate)
             idTokens?.Verifier.Dispose();
@@ -125,8 +136,7 @@ internal sealed class ProviderClient : IDisposable
             lastFailure = problem is null ? null : (problem, state.Time.GetTimestamp());
     }
 
-    /// <returns>The token response, or null if the provider rejects the code, which any client can cause.</returns>
-    private async Task<JsonElement?> RequestTokensAsync(ProviderMetadata metadata, CodeGrant grant)
+    private Task<ProviderResponse> RequestTokensAsync(ProviderMetadata metadata, CodeGrant grant)
     {
         var form = new Dictionary<string, string>
         {
@@ -150,18 +160,30 @@ internal sealed class ProviderClient : IDisposable
         }
 
         request.Content = new FormUrlEncodedContent(form);
-        var response = await http.SendAsync("token endpoint", request);
-        var error = response.FindObject()?.FindString("error");
-        if (error is "invalid_client" or "unauthorized_client" || (response.Status == 401 && error != "invalid_grant"))
+        return http.SendAsync("token endpoint", request);
+    }
+
+    /// <summary>Anybody can provoke an error with a forged code, so only wrong credentials are an alarm.</summary>
+    /// <exception cref="ProviderException">The provider rejects the proxy's credentials.</exception>
+    private Failure? FindRejection(ProviderResponse response, CodeGrant grant)
+    {
+        if (response.Status == 200)
+            return null;
+        var error = ProviderResponse.ToErrorCode(response.FindObject()?.FindString("error"));
+        var rejectsClient = error is "invalid_client" or "unauthorized_client"
+            || (response.Status == 401 && error != "invalid_grant");
+
+        // authentik gives the same error for an unknown redirect URI.
+        if (rejectsClient && grant.Flow.HasFixedRedirectUri)
         {
             throw new ProviderException(
                 "It rejects the client. Correct client-id and client-secret in the Secret of clientRef, and allow the "
                 + "authorization code flow with client_secret_basic.");
         }
 
-        return response.Status is 400 or 401 or 403 && error is not null
-            ? null
-            : response.ReadObject("See the provider's log.");
+        return Failure.SignInRejected.WithDetail(
+            $"The token endpoint of the identity provider of TrafficPolicy {Policy} responded with status "
+            + $"{response.Status} and the error {error}. If that affects all users, see the provider's log.");
     }
 
     /// <summary>Validates the ID token (OpenID Connect Core, section 3.1.3.7).</summary>
@@ -223,8 +245,7 @@ internal sealed class ProviderClient : IDisposable
 
 /// <summary>An authorization code with what its redemption needs.</summary>
 /// <param name="Verifier">The PKCE verifier of the flow.</param>
-/// <param name="Claims">The names of the claims to return.</param>
-internal sealed record CodeGrant(string Code, string RedirectUri, string Verifier, string[] Claims)
+internal sealed record CodeGrant(string Code, string RedirectUri, string Verifier, SignInFlow Flow)
 {
     public override string ToString() => "***";
 }

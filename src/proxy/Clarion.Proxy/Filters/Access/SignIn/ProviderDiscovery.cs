@@ -52,9 +52,23 @@ internal sealed partial class ProviderDiscovery(IdentityProviderRule rule, Provi
 
     /// <summary>Ensures that a sign-in can start. <see cref="Metadata"/> is then set.</summary>
     /// <param name="redirectUri">The URI to test, or null if a client could have chosen it.</param>
-    /// <returns>The problem with its fix, or null.</returns>
-    public async Task<string?> PrepareAsync(string? redirectUri) =>
-        await Download(MaxAge) ?? (redirectUri is null ? null : await TestRedirectUri(redirectUri));
+    /// <returns>The problem that prevents a sign-in, or else a warning about the URI. Each has its fix.</returns>
+    public async Task<(string? Problem, string? Warning)> PrepareAsync(string? redirectUri) =>
+        await Download(MaxAge) is { } problem
+            ? (problem, null)
+            : (null, redirectUri is null ? null : await TestRedirectUri(redirectUri));
+
+    /// <summary>Overrules the test of a redirect URI with which a user has signed in.</summary>
+    public void Confirm(string redirectUri)
+    {
+        lock (gate)
+        {
+            if (redirectTests.GetValueOrDefault(redirectUri)?.Problem is null)
+                return;
+            redirectTests[redirectUri] = new Attempts(time);
+            _ = redirectTests[redirectUri].Run(TimeSpan.MaxValue, () => Task.CompletedTask);
+        }
+    }
 
     /// <summary>Starts the checks that are due.</summary>
     public void RefreshIfDue() => _ = RefreshAsync();

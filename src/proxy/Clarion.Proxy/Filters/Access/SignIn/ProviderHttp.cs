@@ -47,6 +47,14 @@ internal sealed class ProviderHttp(HttpClient http, TimeProvider time) : IDispos
 /// <summary>A complete response of a provider.</summary>
 internal sealed record ProviderResponse(string Endpoint, int Status, string Body)
 {
+    private const int MaxErrorLength = 40;
+
+    /// <summary>Returns the value of the parameter <c>error</c> if it is safe to show, or else "unknown".</summary>
+    public static string ToErrorCode(string? error) =>
+        error is { Length: <= MaxErrorLength } && error.All(character => character is '_' or (>= 'a' and <= 'z'))
+            ? error
+            : "unknown";
+
     /// <summary>Returns the JSON object of a successful response.</summary>
     /// <param name="fix">The sentence that follows the error for another status.</param>
     /// <exception cref="ProviderException">The status is not 200, or the body is not a JSON object.</exception>

@@ -97,8 +97,10 @@ internal sealed class SignInFilter(
         return string.Join(',', groups) is { Length: > 0 } list ? AuthHeaders.EncodeUtf8(list) : null;
 
         // A backend would remove the spaces around a value, and then read the name of another user or group.
-        static bool IsPrintable(string value) => value is not ([] or [' ', ..] or [.., ' '])
-            && !value.AsSpan().ContainsAnyInRange('\0', '\x1f') && !value.Contains('\x7f', StringComparison.Ordinal);
+        static bool IsPrintable(string value) => value is not ([] or [' ', ..] or [.., ' ']) && !HasControl(value);
+
+        static bool HasControl(ReadOnlySpan<char> value) =>
+            value.ContainsAnyInRange('\0', '\x1f') || value.Contains('\x7f');
     }
 
     private SignInRule[] RemoveSkipped(Exchange exchange) =>

@@ -26,6 +26,9 @@ internal sealed record SignInFlow(
     /// <summary>The URL to which the user returns. It is absolute, so that no target can select another host.</summary>
     public string ReturnUrl => Origin + Target;
 
+    /// <summary>Whether no client can vary the redirect URI, so that its rejection is a fault to report.</summary>
+    public bool HasFixedRedirectUri { get; init; }
+
     public static string CreateVerifier() => Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(VerifierBytes));
 
     /// <summary>Returns the challenge for the method S256.</summary>
@@ -36,7 +39,10 @@ internal sealed record SignInFlow(
 
     public static SignInFlow Read(BinaryReader reader) => new(
         reader.ReadString(), reader.ReadString(), reader.ReadString(), reader.ReadString(), reader.ReadStrings(),
-        DateTimeOffset.FromUnixTimeSeconds(reader.ReadInt64()));
+        DateTimeOffset.FromUnixTimeSeconds(reader.ReadInt64()))
+    {
+        HasFixedRedirectUri = reader.ReadBoolean(),
+    };
 
     public void Write(BinaryWriter writer)
     {
@@ -46,5 +52,6 @@ internal sealed record SignInFlow(
         writer.Write(Challenge);
         writer.WriteStrings(Claims);
         writer.Write(ExpiresAt.ToUnixTimeSeconds());
+        writer.Write(HasFixedRedirectUri);
     }
 }

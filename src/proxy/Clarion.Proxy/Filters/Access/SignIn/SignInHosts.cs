@@ -19,20 +19,23 @@ internal static class SignInHosts
         if (providers.IsEmpty || providers.FindByRedirectHost(request.Host) is not { } owners)
             return false;
 
-        // No wildcard may serve the host. An application that names the host keeps it, but never receives a code.
+        // A script of the same origin could read the codes, so no wildcard may serve any HTTPS page of the host.
         if (table.FindApplication(owners[0].RedirectUrl!.Host) is null)
-            return !AcmeChallenges.IsChallenge(exchange);
-        return owners.Contains(providers.FindByState(request.GetQueryParameter("state") ?? ""));
+            return exchange.Context.Request.IsHttps || !AcmeChallenges.IsChallenge(exchange);
+
+        // An application that names the host loses only the path, and no sign-in can complete.
+        var path = request.Path.ToString();
+        return Array.Exists(owners, provider => provider.RedirectUrl!.AbsolutePath == path);
     }
 
     /// <summary>
     /// Removes Clarion's cookies, and the client's identity headers on every rule of a host that has a sign-in. No
     /// backend, mirror or authorization server receives them.
     /// </summary>
-    public static void RemoveCredentials(Exchange exchange, IdentityProviders providers)
+    public static void RemoveCredentials(Exchange exchange)
     {
         var headers = exchange.Headers;
-        if (!providers.IsEmpty && headers[HeaderName.Cookie] is { Count: > 0 } cookies)
+        if (headers[HeaderName.Cookie] is { Count: > 0 } cookies)
             headers[HeaderName.Cookie] = SignInCookies.RemoveAll(cookies);
         if (!HasIdentityHeader(headers)
             || !exchange.Route.Table.HasSignIn(exchange.RoutableRequest.Host, exchange.Route.Snapshot.Policies))

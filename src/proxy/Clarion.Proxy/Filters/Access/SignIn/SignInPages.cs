@@ -14,6 +14,9 @@ namespace Clarion.Proxy.Filters.Access.SignIn;
 /// </summary>
 internal static class SignInPages
 {
+    private const string ProviderFault =
+        "The identity provider did not sign you in. If this happens again, give the request ID to the administrator.";
+
     private const string Style =
         ":root{color-scheme:light dark}body{font:1rem/1.5 system-ui,sans-serif;max-width:36rem;margin:4rem auto;"
         + "padding:0 1rem;overflow-wrap:anywhere}small{opacity:.7}";
@@ -49,12 +52,16 @@ internal static class SignInPages
     /// <param name="retryUrl">The URL that starts another sign-in, or null if it is unknown.</param>
     public static Task SendFailureAsync(Exchange exchange, Failure failure, string? retryUrl, string? text = null)
     {
-        text ??= failure.Side == FaultSide.Client
+        text ??= failure == Failure.SignInRejected
             ? "The sign-in has expired, or was started in another browser. This site needs cookies."
-            : "The identity provider is unavailable or misconfigured. Give the request ID to the administrator.";
+            : ProviderFault;
         return SendErrorAsync(
             exchange, failure, "Sign-in failed", text, retryUrl is null ? null : ("Try again", retryUrl));
     }
+
+    /// <summary>The proxy has only guessed that the provider rejects the request, so the user can go on.</summary>
+    public static Task SendWarningAsync(Exchange exchange, Failure failure, string authorizationUrl) => SendErrorAsync(
+        exchange, failure, "Sign-in failed", ProviderFault, ("Continue to the identity provider", authorizationUrl));
 
     public static Task SendSignedOutAsync(Exchange exchange) =>
         SendSuccessAsync(exchange, "Signed out", "You have signed out of this site.", ("Sign in", "/"));
@@ -112,7 +119,8 @@ internal static class SignInPages
 
             """);
         var response = exchange.Context.Response;
-        response.Headers.ContentSecurityPolicy = "default-src 'none'; style-src 'unsafe-inline'";
+        response.Headers.ContentSecurityPolicy =
+            "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'";
         response.ContentType = "text/html; charset=utf-8";
         response.ContentLength = body.Length;
         exchange.HasResponseBody = true;

@@ -20,8 +20,6 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
     /// <summary>The limit on a code. Those of Entra ID have about 2,000 characters.</summary>
     private const int MaxCodeLength = 4_096;
 
-    private const int MaxErrorLength = 40;
-
     public Task InvokeAsync(Exchange exchange, FilterChain next)
     {
         var request = exchange.RoutableRequest;
@@ -63,8 +61,7 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
     /// <summary>Any client can forge an error, so it is not a fault of the site, and only its code is shown.</summary>
     private static Task SendDeclinedAsync(Exchange exchange, IdentityProvider provider, SignInFlow flow, string error)
     {
-        var isCode = error.Length <= MaxErrorLength && error.All(character => character is '_' or (>= 'a' and <= 'z'));
-        var code = isCode ? error : "unknown";
+        var code = ProviderResponse.ToErrorCode(error);
         var fix = code == "invalid_scope" ? "Correct identityProvider.scopes." : "See the provider's log.";
         var failure = code == "access_denied"
             ? Failure.SignInRejected
@@ -105,7 +102,8 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
         if (verifier is null || exchange.Time.GetUtcNow() >= flow.ExpiresAt)
         {
             // The back button repeats a callback, and another tab can have signed the user in.
-            await (provider.FindSession(exchange)?.Claims.Covers(flow.Claims) == true
+            var isSignedIn = provider.FindSession(exchange)?.Claims.Covers(flow.Claims) == true;
+            await (isSignedIn
                 ? SignInPages.RedirectAsync(exchange, flow.ReturnUrl)
                 : SignInPages.SendFailureAsync(exchange, Failure.SignInRejected, flow.ReturnUrl));
         }
@@ -150,7 +148,7 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
         if (!admission.TryAdmit(exchange, []))
             return null;
         var discovery = provider.Client.Discovery;
-        if (discovery.Metadata is null && await discovery.PrepareAsync(redirectUri: null) is { } problem)
+        if (discovery.Metadata is null && await discovery.PrepareAsync(redirectUri: null) is ({ } problem, _))
         {
             await SignInPages.SendFailureAsync(exchange, provider.Client.CreateFailure(problem), flow.ReturnUrl);
             return null;
@@ -164,8 +162,7 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
     {
         if (await GetMetadataAsync(exchange, provider, flow) is not { } metadata)
             return;
-        var grant = new CodeGrant(
-            code, provider.GetRedirectUri(flow.Origin), verifier, [.. Session.StandardClaims, .. flow.Claims]);
+        var grant = new CodeGrant(code, provider.GetRedirectUri(flow.Origin), verifier, flow);
         var (claims, failure) =
             await provider.Client.RedeemAsync(metadata, grant, LimitedClient.FromAddress(exchange.Client));
         if (failure is not null)

@@ -1,3 +1,4 @@
+using System.Net;
 using Clarion.Proxy.Filters.Access;
 using Clarion.Proxy.Filters.Access.Jwt;
 using Clarion.Proxy.Filters.Access.SignIn;
@@ -157,7 +158,6 @@ public sealed class ProviderClientTests : SignInTest
     [InlineData(DiscoveryPath, 302, "", "discovery document responded with status 302")]
     [InlineData(DiscoveryPath, 200, "<html>", "did not return a JSON object")]
     [InlineData(DiscoveryPath, 200, """{"issuer": "\ud800"}""", "does not work")]
-    [InlineData("/token", 500, "", "token endpoint responded with status 500")]
     [InlineData("/token", 200, "[]", "did not return a JSON object")]
     [InlineData("/token", 200, """{"id_token": "a.b.c.d.e"}""", "no signed ID token")]
     [InlineData("/token", 200, """{"id_token": "a.b.c"}""", "ID token is invalid")]
@@ -167,6 +167,41 @@ public sealed class ProviderClientTests : SignInTest
         Provider.Overrides[path] = context => Respond(context, status, body);
 
         await AssertFailsAsync(problem);
+    }
+
+    [Theory]
+    [InlineData(Wiki, 400, "invalid_request")]
+    [InlineData(Wiki, 429, "slow_down")]
+    [InlineData(Wiki, 500, "unknown")]
+    [InlineData("https://wiki.corp.example:1234/", 400, "invalid_client")]
+    public async Task Error_that_a_client_can_provoke_is_logged_without_an_alarm(string url, int status, string error)
+    {
+        PutDefaults(provider: "");
+        Provider.Overrides["/token"] = context => Respond(context, status, $$"""{"error": "{{error}}"}""");
+        var start = await Browser.OpenAsync(Wiki, $"Host: {new Uri(url).Authority}");
+        var response = Provider.Authorize(start.Location, Ann);
+
+        var page = await VisitAsync(response.Replace(url, Wiki, StringComparison.Ordinal));
+
+        AssertContains("provider did not sign you in", page.Body);
+        Assert.Equal("", ProxyErrors);
+        await Eventually.WaitUntilAsync(
+            "the cause is logged", TimeSpan.FromMinutes(1), _ => Task.FromResult(string.Join('\n', Logs.Lines)),
+            log => log.Contains($"status {status} and the error {error}.", StringComparison.Ordinal), Cancellation);
+    }
+
+    [Fact]
+    public async Task User_can_overrule_a_wrong_result_of_the_test_of_the_redirect_URI()
+    {
+        Provider.Overrides["/authorize"] = context => Respond(context, 400, "No session for this redirect_uri.");
+        var warning = await Browser.OpenAsync(Wiki);
+        Assert.Equal(503, warning.Status);
+
+        var link = WebUtility.HtmlDecode(warning.Body.Split("href=\"")[1].Split('"')[0]);
+
+        Assert.Equal(200, (await VisitAsync(link)).Status);
+        Assert.Equal("", ProxyErrors);
+        Assert.Equal(200, await GetStatusAsync(Wiki));
     }
 
     [Fact]

@@ -6,7 +6,8 @@ namespace Clarion.Tests.Integration.Proxy.Filters.Access.SignIn;
 /// <summary>Tests the lifetime, the size and the integrity of sessions and of the cookies of flows.</summary>
 public sealed class SignInCookiesTests : SignInTest
 {
-    private TestCookie Session => Browser.Cookies.Single(cookie => cookie.Name.EndsWith("-0", StringComparison.Ordinal));
+    private TestCookie Session =>
+        Browser.Cookies.Single(cookie => cookie.Name.EndsWith("-0", StringComparison.Ordinal));
 
     [Fact]
     public async Task Changed_or_truncated_cookie_counts_as_no_session()
@@ -114,7 +115,8 @@ public sealed class SignInCookiesTests : SignInTest
     {
         var page = await VisitAsync(Shop, CreateUser(groups: 300));
 
-        Assert.Equal(301, page.Lines.Single(line => line.Contains("admins", StringComparison.Ordinal)).Split(',').Length);
+        var header = page.Lines.Single(line => line.Contains("admins", StringComparison.Ordinal));
+        Assert.Equal(301, header.Split(',').Length);
         Assert.InRange(Browser.Cookies.Count, 4, SignInCookies.MaxSessionCookies);
         PutSite("a/shop", "claim:department=sales");
         Assert.Equal(200, (await VisitAsync(Shop, Ann)).Status);
@@ -193,10 +195,10 @@ public sealed class SignInCookiesTests : SignInTest
         Assert.Equal(staysSignedIn, await IsSignedInAsync(Wiki));
     }
 
-    /// <summary>Entra ID names each group by a GUID.</summary>
+    /// <summary>Entra ID names each group by a GUID, which has 36 characters.</summary>
     private static string CreateUser(int groups) => new JsonObject
     {
         ["sub"] = "u1",
-        ["groups"] = new JsonArray([.. Enumerable.Range(0, groups).Select(_ => $"{Guid.NewGuid()}"), "admins"]),
+        ["groups"] = new JsonArray([.. Enumerable.Range(0, groups).Select(i => $"{i:x36}"), "admins"]),
     }.ToJsonString();
 }

@@ -172,6 +172,19 @@ public sealed class SignInFilterTests : SignInTest
     }
 
     [Fact]
+    public async Task Public_rule_receives_no_session_while_the_provider_is_invalid()
+    {
+        PutSite("a/public", null, "/public", "wiki.corp.example");
+        await VisitAsync(Wiki);
+        PutClient("edge", "");
+
+        var page = await Browser.OpenAsync($"{Wiki}public");
+
+        Assert.Equal(200, page.Status);
+        Assert.DoesNotContain("__Host", page.Body, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Host_without_a_sign_in_keeps_its_headers_and_paths()
     {
         PutSite("a/blog", null);

@@ -6,6 +6,8 @@ namespace Clarion.Tests.Integration.Proxy.Filters.Access.SignIn;
 /// <summary>Tests the callbacks with forged, expired and swapped states and codes.</summary>
 public sealed class SignInStepFilterTests : SignInTest
 {
+    private const string Challenge = "login.corp.example/.well-known/acme-challenge/a";
+
     [Theory]
     [InlineData("state", null)]
     [InlineData("state", "forged")]
@@ -163,17 +165,42 @@ public sealed class SignInStepFilterTests : SignInTest
 
         Assert.Equal(200, (await Browser.OpenAsync("https://other.corp.example/")).Status);
         Assert.Equal(404, (await Browser.OpenAsync("https://login.corp.example/")).Status);
+        Assert.Equal(404, (await Browser.OpenAsync($"https://{Challenge}")).Status);
         Assert.Equal(200, (await VisitAsync(Wiki)).Status);
     }
 
     [Fact]
-    public async Task Application_on_the_host_of_the_redirect_URL_keeps_it_and_never_receives_a_code()
+    public async Task Host_of_the_redirect_URL_can_pass_an_ACME_challenge()
+    {
+        var rule = IngressCluster.Rule("login.corp.example", "Exact /.well-known/acme-challenge/a web");
+        Cluster.PutIngress("a/solver", $"rules: [{rule}]");
+
+        await AssertOutcomesAsync($"http://{Challenge} -> a/web");
+        Assert.Equal(200, await GetStatusAsync(Wiki));
+    }
+
+    [Fact]
+    public async Task Site_that_replaces_the_allow_list_of_the_class_can_complete_a_sign_in()
+    {
+        const string LanOnly = "sourceRanges: {allow: [10.0.0.0/8]}";
+        PutSite("a/wiki", "anyUser", annotations: IngressCluster.Nginx("allowlist-source-range=0.0.0.0/0"));
+        PutDefaults(others: $"{LanOnly}, ingressOverrides: {{allowList: true}}");
+        Assert.Equal((200, 403), (await GetStatusAsync(Wiki), await GetStatusAsync(Shop)));
+
+        PutDefaults(others: LanOnly);
+
+        await AssertOutcomesAsync($"{RedirectUrl} -> 403");
+    }
+
+    [Fact]
+    public async Task Application_on_the_host_of_the_redirect_URL_loses_only_its_path_and_stops_all_sign_ins()
     {
         var response = await LogInAsync(Wiki);
         AllowsProxyErrors = true;
         PutSite("b/login", null);
 
-        Assert.Equal(200, (await Browser.OpenAsync("https://login.corp.example/callback")).Status);
+        Assert.Equal(200, (await Browser.OpenAsync("https://login.corp.example/other")).Status);
+        Assert.Equal(400, (await Browser.OpenAsync(SetParameter(response, "state", "other"))).Status);
         Assert.Equal(503, (await Browser.OpenAsync(response)).Status);
         Assert.Equal(503, (await Browser.OpenAsync(Wiki)).Status);
         AssertContains("b/login", ProxyErrors);

@@ -70,6 +70,7 @@ public abstract class SignInTest : IngressProxyTest
         foreach (var provider in providers)
             await provider.DisposeAsync();
         dns.Dispose();
+        GC.SuppressFinalize(this);
     }
 
     protected static void AssertContains(string expected, string actual) =>
