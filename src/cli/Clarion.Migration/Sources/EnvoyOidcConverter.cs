@@ -70,6 +70,23 @@ internal sealed class EnvoyOidcConverter(InputObject item)
             report.Notes.Add($"{existing.Title} already exists, so it is not in the output.");
         }
 
+        var oldParents = GetParents(targets).ToList();
+        var newParents = GetParents((existing?.Spec).GetArray("targetRefs").EnumerateObjects()).Except(oldParents);
+        if (oldParents.Count > 0 && !newParents.Any())
+        {
+            report.Lose("spec.targetRefs", $"TrafficPolicy {Key.Name} does not protect a copy of the Gateway.",
+                "Add the copy to its targetRefs before you attach routes.", LossImpact.AccessControl);
+        }
+
+        ReportOtherFields(report);
+    }
+
+    private static IEnumerable<string?> GetParents(IEnumerable<JsonObject> references) => references
+        .Where(target => target.GetString("kind") is "Gateway" or "ListenerSet")
+        .Select(target => target.GetString("name"));
+
+    private void ReportOtherFields(ObjectReport report)
+    {
         var providerFields = (oidc.GetObject("provider") ?? []).Select(entry => ($"provider.{entry.Key}", entry.Value));
         var fields = oidc.Where(entry => entry.Key != "provider").Select(entry => (entry.Key, entry.Value));
         foreach (var (name, value) in providerFields.Concat(fields))
@@ -149,12 +166,6 @@ internal sealed class EnvoyOidcConverter(InputObject item)
         {
             report.Lose("spec.oidc.clientSecret", $"Secret {secret} is in another namespace than the new policy.",
                 "Add the kind TrafficPolicy of group clarion-lb.dev to its ReferenceGrant.", LossImpact.StopsWorking);
-        }
-
-        if (targets.Exists(target => target.GetString("kind") is "Gateway" or "ListenerSet"))
-        {
-            report.Lose("spec.targetRefs", $"TrafficPolicy {Key.Name} does not protect a copy of the Gateway.",
-                "Add the copy to its targetRefs before you attach routes.", LossImpact.AccessControl);
         }
 
         report.Notes.Add($"Register https://HOST{SignInPaths.Callback} as a redirect URI for each site. As with Envoy "
