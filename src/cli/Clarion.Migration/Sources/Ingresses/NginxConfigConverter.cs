@@ -197,9 +197,9 @@ internal sealed class NginxConfigConverter(
             return null;
         }
 
-        if (auth.Url.PathAndQuery.AsSpan().ContainsAny('$', '?'))
+        if (auth.Url.PathAndQuery.Contains('$', StringComparison.Ordinal))
         {
-            reader.Lose(Key, $"Authorization with {text} is not converted. A policy's path has no query or variables.",
+            reader.Lose(Key, $"Authorization with {text} is not converted. A policy's path has no variables.",
                 UseAnnotations, LossImpact.AccessControl);
             return null;
         }
