@@ -28,7 +28,10 @@ public sealed class FailuresEndpointTests : IDisposable
         rig.Client.DefaultRequestHeaders.Add("build_id", "1");
         await rig.AssertFailureAsync(rig.GetAsync(), 503, "NoEndpoints");
         var endpoint = new FailuresEndpoint(
-            rig.Statistics, credentials.FullName, () => new Dictionary<BackendId, string> { ["login"] = "Blocked." });
+            rig.Statistics, credentials.FullName, () => new Dictionary<BackendId, string> { ["login"] = "Blocked." })
+        {
+            FindProviderProblems = () => [new ProviderProblemView("a/id", "Down.")],
+        };
         var port = FreePorts.Take(1)[0];
         using var stopSource = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
         var server = new HealthServer(() => null, () => null, rig.Logs)
@@ -55,6 +58,7 @@ public sealed class FailuresEndpointTests : IDisposable
         Assert.Equal("Backend pod has no ready endpoints.", Assert.Single(view!.Failures!).Detail);
         Assert.Equal("build_id", Assert.Single(view.DroppedHeaders!).Detail);
         Assert.Equal("Blocked.", view.UnresolvedBackends!["login"]);
+        Assert.Equal([new ProviderProblemView("a/id", "Down.")], view.ProviderProblems!);
         Assert.Empty(view.QuietOutages!);
         Assert.Empty(view.SuccessAges!);
         Assert.Null(view.Traffic);

@@ -254,6 +254,24 @@ public sealed class ProviderClientTests : SignInTest
         AssertContains("No response arrived within 10s", ProxyErrors);
     }
 
+    [Theory]
+    [InlineData($"redirectURL: '{RedirectUrl}'", null)]
+    [InlineData("", "wiki.corp.example")]
+    public async Task Problem_for_the_CLI_names_the_site_only_if_its_own_URI_is_rejected(string fields, string? site)
+    {
+        Provider.RedirectUris = [];
+        PutDefaults(fields);
+        await AssertFailsAsync("It rejects the redirect URI");
+
+        var problem = Assert.Single(Proxy.FindProviderProblems());
+        Assert.Equal(("edge/defaults", site, ProxyErrors), (problem.Policy, problem.Site, problem.Detail));
+
+        Provider.RedirectUris = null;
+        Time.Advance(ProviderDiscovery.RetryInterval);
+        Assert.Equal(200, await GetStatusAsync(Wiki));
+        Assert.Empty(Proxy.FindProviderProblems());
+    }
+
     [Fact]
     public async Task Broken_provider_is_reported_without_any_visitor()
     {
