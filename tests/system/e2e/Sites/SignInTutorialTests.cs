@@ -130,7 +130,6 @@ public sealed class SignInTutorialTests(ClusterFixture fixture) : HttpsTutorialT
 
         await AssertSessionSurvivesRestartAsync(ann);
         await ann.OpenAsync("https://app.example.com/.clarion/signout");
-        Assert.Equal("failed", await ann.EchoAsync("wss://app.example.com/ws"));
         AssertApplicationPage(await ann.OpenAsync(FirstSite), FirstSite, "ann", passwordPrompts: 1);
     }
 

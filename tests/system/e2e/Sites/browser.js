@@ -89,7 +89,7 @@ function echo(page, url) {
     const socket = new WebSocket(target);
     socket.onopen = () => socket.send("hello");
     socket.onmessage = async ({ data }) => resolve(await new Response(data).text());
-    socket.onclose = () => resolve("failed");
+    socket.onerror = socket.onclose = () => resolve("failed");
   }), url);
 }
 
