@@ -128,7 +128,7 @@ public sealed class SignInTutorialTests(ClusterFixture fixture) : HttpsTutorialT
         AssertApplicationPage(await ann.OpenAsync(SecondSite), SecondSite, "ann", passwordPrompts: 0);
         await AssertRefusedUserCanChangeAccountAsync(bob);
 
-        await AssertSessionSurvivesRestartAsync(ann);
+        await AssertSessionSurvivesRestartAsync(ann, issuer);
         await ann.OpenAsync("https://app.example.com/.clarion/signout");
         AssertApplicationPage(await ann.OpenAsync(FirstSite), FirstSite, "ann", passwordPrompts: 1);
     }
@@ -158,8 +158,11 @@ public sealed class SignInTutorialTests(ClusterFixture fixture) : HttpsTutorialT
         AssertApplicationPage(await bob.OpenAsync(SecondSite, user: "ann"), SecondSite, "ann", passwordPrompts: 1);
     }
 
-    /// <summary>Uses a WebSocket, because a navigation would silently get a new session from the provider.</summary>
-    private async Task AssertSessionSurvivesRestartAsync(Browser ann)
+    /// <summary>
+    /// Replaces all proxies and gateway controllers. A WebSocket tests the session, because a navigation would silently
+    /// get a new one from the provider.
+    /// </summary>
+    private async Task AssertSessionSurvivesRestartAsync(Browser ann, string issuer)
     {
         AssertApplicationPage(await ann.OpenAsync(FirstSite), FirstSite, "ann", passwordPrompts: 0);
         await RunShell(
@@ -171,6 +174,9 @@ public sealed class SignInTutorialTests(ClusterFixture fixture) : HttpsTutorialT
         await Eventually.WaitUntilAsync(
             "the new proxies accept the session", TimeSpan.FromSeconds(60),
             _ => ann.EchoAsync("wss://app.example.com/ws"), reply => reply == "hello", Cancellation);
+
+        // A provider behind Clarion was unreachable when the proxies started, and they retry after a few seconds.
+        await WaitUntilCheckPassesAsync(issuer);
     }
 
     private Task StartOnControlPlaneAsync(string script) =>
