@@ -175,7 +175,7 @@ public sealed class SignInTutorialTests(ClusterFixture fixture) : HttpsTutorialT
             "the new proxies accept the session", TimeSpan.FromSeconds(60),
             _ => ann.EchoAsync("wss://app.example.com/ws"), reply => reply == "hello", Cancellation);
 
-        // A provider behind Clarion was unreachable when the proxies started, and they retry after a few seconds.
+        // The new proxies can reach a provider behind Clarion only after kube-proxy has their endpoints.
         await WaitUntilCheckPassesAsync(issuer);
     }
 

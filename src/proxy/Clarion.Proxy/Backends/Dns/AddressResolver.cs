@@ -45,6 +45,11 @@ internal sealed class AddressResolver(DnsSettings settings, TimeProvider time)
             return DnsResult.CreateError(
                 name, $"no response arrived within {settings.ResolutionTimeout.TotalSeconds}s");
         }
+        catch (DnsResponseException exception) when (exception.Code == DnsClient.DnsResponseCode.ConnectionTimeout)
+        {
+            // The library's message has the random ID of the query, so each failure would count as a new problem.
+            return DnsResult.CreateError(name, "no response arrived from the name servers");
+        }
         catch (Exception exception)
         {
             // The owner of the name controls the response, and the library throws many types for a malformed one.

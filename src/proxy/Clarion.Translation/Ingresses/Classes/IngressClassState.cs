@@ -3,7 +3,6 @@ using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
 using Clarion.Routing.Snapshots;
-using Clarion.Translation.Ingresses.Nginx;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Policies;
 using Clarion.Translation.Reasons;
@@ -46,7 +45,7 @@ internal sealed class IngressClassState
             errors.Add(error.AsFailingClosed().AtField("spec.parameters"));
         }
 
-        if (SignInAnnotations.FindMisplaced("IngressClass", service.Class.Metadata) is { } misplaced)
+        if (MistakenSignIns.FindMisplaced("IngressClass", service.Class.Metadata) is { } misplaced)
         {
             deniesAll = true;
             errors.Add(misplaced);

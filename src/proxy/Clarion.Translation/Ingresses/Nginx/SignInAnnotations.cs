@@ -1,9 +1,7 @@
-using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Api.Policies;
 using Clarion.Api.Vocabulary;
 using Clarion.Translation.Policies.Reading;
-using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Ingresses.Nginx;
 
@@ -15,38 +13,6 @@ internal static class SignInAnnotations
     /// <param name="settings">The settings of all other annotations.</param>
     public static NginxSettings Read(AnnotationReader reader, NginxSettings settings) =>
         ReadSatisfy(reader, settings with { SignIn = ReadSignIn(reader, settings) });
-
-    /// <summary>Returns whether an annotation's name or value shows that it was meant to be a sign-in.</summary>
-    public static bool ResemblesSignIn(string annotation, string value)
-    {
-        var parts = annotation.Split('/', 2);
-        if (parts is [var prefix, _] && !prefix.Contains("clarion", StringComparison.OrdinalIgnoreCase))
-        {
-            return annotation.Length >= Annotations.SignIn.Length - 2
-                && SpellingSuggestions.FindClosestMatch(annotation, [Annotations.SignIn]) is not null;
-        }
-
-        var letters = string.Concat(parts[^1].Where(char.IsAsciiLetter));
-        if (parts.Length == 1)
-            return letters.Contains("signin", StringComparison.OrdinalIgnoreCase) && HasEntry(value);
-        return letters.Contains("signin", StringComparison.OrdinalIgnoreCase) || HasEntry(value)
-            || SpellingSuggestions.FindClosestMatch(letters, ["signin"]) is not null;
-    }
-
-    /// <summary>Returns the error for an object other than an Ingress that has a sign-in annotation, or null.</summary>
-    public static Diagnostic? FindMisplaced(string kind, ObjectMeta metadata)
-    {
-        var name = metadata.Annotations?.Where(entry => ResemblesSignIn(entry.Key, entry.Value ?? ""))
-            .Select(entry => entry.Key).Min(StringComparer.Ordinal);
-        return name is null
-            ? null
-            : RoutingReason.PolicyNotEnforceable.ToDiagnostic(
-                $"All traffic of the {kind} is rejected because annotation {name} protects only an Ingress.",
-                $"Replace the annotation with a TrafficPolicy for the {kind} that has signIn.").AtAnnotation(name);
-    }
-
-    private static bool HasEntry(string value) =>
-        AnnotationSyntax.Split(value).Take(1).Any(entry => AllowListReader.Parse(entry) is not null);
 
     private static List<AllowedUser>? ReadSignIn(AnnotationReader reader, NginxSettings settings)
     {

@@ -1,5 +1,6 @@
 using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
+using Clarion.Translation.Policies;
 using Clarion.Translation.Validation;
 
 namespace Clarion.Translation.Ingresses.Nginx;
@@ -74,7 +75,7 @@ internal static class UnreadAnnotations
             {
                 continue;
             }
-            else if (SignInAnnotations.ResemblesSignIn(annotation, value))
+            else if (MistakenSignIns.ResemblesSignIn(annotation, value))
             {
                 problem = new AnnotationProblem(
                     AnnotationProblemKind.Unsupported, annotation, value, $"Annotation {annotation} is unknown.",

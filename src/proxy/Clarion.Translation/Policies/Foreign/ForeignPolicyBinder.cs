@@ -1,7 +1,6 @@
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Vocabulary;
-using Clarion.Translation.Ingresses.Nginx;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Reasons;
 
@@ -84,7 +83,7 @@ internal sealed class ForeignPolicyBinder(Func<string, ForeignPolicyIndex> getIn
         var target = new PolicyTarget(kind, metadata.Key);
         var overLimit =
             index.HasTooManySelectors(kind, metadata.Key.Namespace) ? target : otherParents?.UncheckedParent;
-        var misplaced = SignInAnnotations.FindMisplaced(kind, metadata);
+        var misplaced = MistakenSignIns.FindMisplaced(kind, metadata);
         if (attachments.Count + inherited.Count == 0 && overLimit is null && misplaced is null)
             return own;
 

@@ -28,7 +28,8 @@ internal static class FlowStarter
     /// <param name="claims">The claims that the rule needs in addition to the standard ones.</param>
     /// <param name="previous">The session that lacks some of those claims, or null.</param>
     public static async Task StartAsync(
-        Exchange exchange, IdentityProvider provider, string[] claims, Session? previous, RequestAdmission admission)
+        Exchange exchange, IdentityProvider provider, string[] claims, UserSession? previous,
+        RequestAdmission admission)
     {
         if (!SignInPages.IsNavigation(exchange))
         {
@@ -72,12 +73,12 @@ internal static class FlowStarter
 
     private static int GetPort(Exchange exchange) => new HostString(exchange.Host).Port ?? HttpsPort;
 
-    private static SignInFlow CreateFlow(Exchange exchange, string verifier, string[] claims, Session? previous)
+    private static SignInFlow CreateFlow(Exchange exchange, string verifier, string[] claims, UserSession? previous)
     {
         var target = RequestTarget.ToOriginForm(exchange.RawTarget);
         if (target.Length > MaxTargetLength)
             target = RequestTarget.GetPath(target) is { Length: <= MaxTargetLength } path ? path.ToString() : "/";
-        var kept = (previous?.Claims.Claims ?? []).Select(claim => claim.Name).Except(Session.StandardClaims);
+        var kept = (previous?.Claims.Claims ?? []).Select(claim => claim.Name).Except(UserSession.StandardClaims);
         return new SignInFlow(
             exchange.RoutableRequest.Host.ToString(), GetOrigin(exchange), target, SignInFlow.GetChallenge(verifier),
             [.. claims.Union(kept.Take(MaxKeptClaims))], exchange.Time.GetUtcNow() + SignInFlow.Lifetime);

@@ -11,14 +11,16 @@ internal sealed class IdentityProvider
     /// <summary>The bytes of <see cref="Id"/>. A tenant cannot find a policy name with the ID of another.</summary>
     private const int IdBytes = 8;
 
+    private readonly SessionCache cache;
     private readonly Sealer sessions;
     private readonly Sealer states;
     private readonly Sealer codes;
 
     /// <param name="name">The key in <see cref="RoutingSnapshot.Policies"/>.</param>
     /// <param name="rule">Settings that have at least one key.</param>
-    public IdentityProvider(string name, IdentityProviderRule rule, ProviderClient client)
+    public IdentityProvider(string name, IdentityProviderRule rule, ProviderClient client, SessionCache cache)
     {
+        this.cache = cache;
         Name = name;
         Rule = rule;
         Client = client;
@@ -53,14 +55,15 @@ internal sealed class IdentityProvider
     public string GetRedirectUri(string origin) => Rule.RedirectUrl ?? origin + SignInPaths.Callback;
 
     /// <summary>Returns the request's session, or null if it has none that is valid now and on its host.</summary>
-    public Session? FindSession(Exchange exchange)
+    public UserSession? FindSession(Exchange exchange)
     {
-        using var reader = sessions.Open(exchange.RoutableRequest.Host, new SignInCookies(exchange).FindSession(this));
-        var session = reader is null ? null : Session.Read(reader);
+        var text = new SignInCookies(exchange).FindSession(this);
+        var session = cache.Open(sessions, exchange.RoutableRequest.Host, text);
         return exchange.Time.GetUtcNow() - session?.CreatedAt < Rule.SessionDuration ? session : null;
     }
 
-    public string SealSession(Session session, string host) => sessions.Seal(host, session.CreatedAt, session.Write);
+    public string SealSession(UserSession session, string host) =>
+        sessions.Seal(host, session.CreatedAt, session.Write);
 
     public string SealState(SignInFlow flow, DateTimeOffset now) => $"{Id}.{states.Seal("", now, flow.Write)}";
 

@@ -13,26 +13,27 @@ namespace Clarion.Proxy.Filters.Access.SignIn;
 /// </summary>
 internal sealed class IdentityProviders(AccessState state) : IDisposable
 {
+    private readonly SessionCache sessions = new();
     private TrieDictionary<ProxyPolicy> policies = new();
-    private volatile Index index = new([]);
+    private volatile Lookups lookups = new([]);
 
-    public bool IsEmpty => index.ByName.Count == 0;
+    public bool IsEmpty => lookups.ByName.Count == 0;
 
     /// <param name="name">The key in <see cref="RoutingSnapshot.Policies"/>.</param>
-    public IdentityProvider? Find(string name) => index.ByName.GetValueOrDefault(name);
+    public IdentityProvider? Find(string name) => lookups.ByName.GetValueOrDefault(name);
 
     /// <summary>Returns the provider that a state names. It does not verify the state.</summary>
-    public IdentityProvider? FindByState(string state) => index.ById.GetValueOrDefault(IdentityProvider.GetId(state));
+    public IdentityProvider? FindByState(string state) => lookups.ById.GetValueOrDefault(IdentityProvider.GetId(state));
 
     /// <summary>Returns the providers whose <c>redirectURL</c> has a host, or null if there are none.</summary>
     public IdentityProvider[]? FindByRedirectHost(ReadOnlySpan<char> host) =>
-        index.ByRedirectHost.TryGetValue(host, out var providers) ? providers : null;
+        lookups.ByRedirectHost.TryGetValue(host, out var providers) ? providers : null;
 
     /// <summary>Applies the changed providers. One that has only new keys keeps its connections and metadata.</summary>
     public void Update(IReadOnlyDictionary<string, ProxyPolicy> current)
     {
         var next = TrieDictionary<ProxyPolicy>.From(current);
-        var previous = index.ByName;
+        var previous = lookups.ByName;
         var changed = next.FindChangedKeys(policies)
             .Where(name => previous.ContainsKey(name) || next.Find(name)?.IdentityProvider is not null).ToList();
         policies = next;
@@ -46,39 +47,42 @@ internal sealed class IdentityProviders(AccessState state) : IDisposable
             var rule = next.Find(name)?.IdentityProvider;
             var client = rule is not null && old?.Client.HasSettings(rule) == true ? old.Client : null;
             if (rule is { Keys.Count: > 0 })
-                providers[name] = new IdentityProvider(name, rule, client ?? new ProviderClient(name, rule, state));
+            {
+                client ??= new ProviderClient(name, rule, state);
+                providers[name] = new IdentityProvider(name, rule, client, sessions);
+            }
+
             if (old is not null && old.Client != providers.GetValueOrDefault(name)?.Client)
                 unused.Add(old.Client);
         }
 
-        index = new Index(providers);
+        lookups = new Lookups(providers);
         unused.ForEach(client => client.Dispose());
-        Sweep();
     }
 
     /// <summary>Returns the problems of the providers for the proxy's report.</summary>
     public IEnumerable<ProxyError> FindErrors(ServedSnapshot snapshot) =>
-        from provider in index.ByName.Values
+        from provider in lookups.ByName.Values
         let problem = FindRedirectProblem(provider, snapshot) ?? provider.Client.Problem
         where problem is not null
         select new ProxyError(ProxyError.GetSubject(new PartKey(PartKind.Policy, provider.Client.Policy)), problem);
 
     /// <summary>Returns the problems of the providers for the CLI.</summary>
     public IEnumerable<ProviderProblemView> FindProblems(ServedSnapshot snapshot) =>
-        index.ByName.Values.SelectMany(provider => FindRedirectProblem(provider, snapshot) is { } problem
+        lookups.ByName.Values.SelectMany(provider => FindRedirectProblem(provider, snapshot) is { } problem
             ? [new ProviderProblemView(provider.Client.Policy, problem)]
             : provider.Client.FindProblems());
 
     /// <summary>Refreshes the metadata and the signing keys that are due, and removes expired entries.</summary>
     public void Sweep()
     {
-        foreach (var provider in index.ByName.Values)
+        foreach (var provider in lookups.ByName.Values)
             provider.Client.Sweep();
     }
 
     public void Dispose()
     {
-        foreach (var provider in index.ByName.Values)
+        foreach (var provider in lookups.ByName.Values)
             provider.Client.Dispose();
     }
 
@@ -89,7 +93,7 @@ internal sealed class IdentityProviders(AccessState state) : IDisposable
         return RedirectHosts.FindProblem(provider.Rule, provider.Client.Policy, ports.Select(port => port.Table));
     }
 
-    private sealed class Index(Dictionary<string, IdentityProvider> byName)
+    private sealed class Lookups(Dictionary<string, IdentityProvider> byName)
     {
         public Dictionary<string, IdentityProvider> ByName => byName;
 

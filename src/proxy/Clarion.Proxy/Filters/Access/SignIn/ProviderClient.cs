@@ -94,7 +94,7 @@ internal sealed class ProviderClient : IDisposable
             var tokens = response.ReadObject("See the provider's log.");
             if (await ReadIdTokenAsync(metadata, tokens, grant, client) is not { } idToken)
                 return (null, Failure.SignInRejected);
-            string[] names = [.. Session.StandardClaims, .. grant.Flow.Claims];
+            string[] names = [.. UserSession.StandardClaims, .. grant.Flow.Claims];
             var claims = TokenClaims.Read(names, idToken);
             if (claims.Claims.Any(claim => claim.Values.Length == 0) && metadata.UserInfoEndpoint is { } endpoint)
                 claims = TokenClaims.Read(names, idToken, await RequestUserInfoAsync(endpoint, tokens, idToken));
@@ -163,7 +163,7 @@ internal sealed class ProviderClient : IDisposable
         return http.SendAsync("token endpoint", request);
     }
 
-    /// <summary>Anybody can provoke an error with a forged code, so only wrong credentials are an alarm.</summary>
+    /// <summary>A forged code can provoke an error, so only wrong credentials raise an alarm.</summary>
     /// <exception cref="ProviderException">The provider rejects the proxy's credentials.</exception>
     private Failure? FindRejection(ProviderResponse response, CodeGrant grant)
     {

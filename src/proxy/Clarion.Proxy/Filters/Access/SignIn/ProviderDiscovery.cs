@@ -27,6 +27,7 @@ internal sealed partial class ProviderDiscovery(IdentityProviderRule rule, Provi
     private const int MaxReportedUris = 16;
 
     private readonly Lock gate = new();
+    private readonly long createdAt = time.GetTimestamp();
     private readonly Attempts downloads = new(time);
     private readonly Dictionary<string, Attempts> redirectTests = [];
     private volatile ProviderMetadata? metadata;
@@ -71,7 +72,12 @@ internal sealed partial class ProviderDiscovery(IdentityProviderRule rule, Provi
     }
 
     /// <summary>Starts the checks that are due.</summary>
-    public void RefreshIfDue() => _ = RefreshAsync();
+    /// <remarks>The first one waits, because the provider can be behind this proxy, which is not ready yet.</remarks>
+    public void RefreshIfDue()
+    {
+        if (time.GetElapsedTime(createdAt) >= RetryInterval)
+            _ = RefreshAsync();
+    }
 
     /// <summary>Returns the URL of an authentication request (OpenID Connect Core, section 3.1.2.1).</summary>
     /// <param name="prompt">The value of that parameter, or null to omit it.</param>
@@ -147,6 +153,8 @@ internal sealed partial class ProviderDiscovery(IdentityProviderRule rule, Provi
             return;
         }
 
+        if (response.Status is 400 or 401 && response.Body.Contains("invalid_client", StringComparison.Ordinal))
+            throw new ProviderException("It does not know the client. Correct client-id in the Secret of clientRef.");
         if (response.Status == 400 && MentionsRedirectUri().IsMatch(response.Body))
             throw new ProviderException($"It rejects the redirect URI {uri}. Register that URI for the client.");
     }

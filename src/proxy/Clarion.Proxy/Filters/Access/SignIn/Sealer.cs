@@ -23,7 +23,7 @@ internal sealed class Sealer(IReadOnlyList<SessionKey> keys, string purpose)
     private const int TagLength = 16;
     private const int HeaderLength = IdLength + NonceLength + TagLength;
 
-    private readonly Key[] derivedKeys = [.. keys.Select(key => new Key(key, purpose))];
+    private readonly CipherKey[] derivedKeys = [.. keys.Select(key => new CipherKey(key, purpose))];
 
     /// <param name="context">A text that is not included, and that <see cref="Open"/> must receive again.</param>
     public string Seal(ReadOnlySpan<char> context, DateTimeOffset now, Action<BinaryWriter> write)
@@ -66,7 +66,7 @@ internal sealed class Sealer(IReadOnlyList<SessionKey> keys, string purpose)
 
     private static Span<byte> GetTag(byte[] value) => value.AsSpan(IdLength + NonceLength, TagLength);
 
-    private Key? FindKey(ushort id)
+    private CipherKey? FindKey(ushort id)
     {
         foreach (var key in derivedKeys)
         {
@@ -77,11 +77,11 @@ internal sealed class Sealer(IReadOnlyList<SessionKey> keys, string purpose)
         return null;
     }
 
-    private sealed class Key(SessionKey source, string purpose)
+    private sealed class CipherKey(SessionKey source, string purpose)
     {
         /// <summary>A cipher is expensive to create and not thread-safe, so each thread keeps its own.</summary>
         [ThreadStatic]
-        private static ConditionalWeakTable<Key, AesGcm>? ciphers;
+        private static ConditionalWeakTable<CipherKey, AesGcm>? ciphers;
 
         private readonly byte[] secret = HKDF.DeriveKey(
             HashAlgorithmName.SHA256, Convert.FromBase64String(source.Secret), SHA256.HashSizeInBytes,

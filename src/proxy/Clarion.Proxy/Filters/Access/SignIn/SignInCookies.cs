@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using Clarion.Proxy.Exchanges;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
@@ -19,6 +20,8 @@ internal readonly struct SignInCookies(Exchange exchange)
 
     /// <summary>The length of a value that leaves room for its name within the browsers' limit of 4,096.</summary>
     private const int MaxValueLength = 3_800;
+
+    private const int TypicalHeaderLength = 256;
 
     private const string FlowPrefix = Prefix + "flow-";
     private const string SignedOutName = Prefix + "signed-out";
@@ -45,15 +48,17 @@ internal readonly struct SignInCookies(Exchange exchange)
         var text = header.Count == 1 ? header[0]! : string.Join("; ", (IEnumerable<string?>)header);
         if (!text.Contains(Prefix, StringComparison.Ordinal))
             return header;
-        List<string>? others = null;
+        var others = new DefaultInterpolatedStringHandler(0, 0, provider: null, stackalloc char[TypicalHeaderLength]);
         foreach (var range in text.AsSpan().Split(';'))
         {
             var cookie = text.AsSpan(range).Trim(' ');
-            if (!cookie.IsEmpty && !cookie.StartsWith(Prefix))
-                (others ??= []).Add(cookie.ToString());
+            if (cookie.IsEmpty || cookie.StartsWith(Prefix))
+                continue;
+            others.AppendLiteral(others.Text.IsEmpty ? "" : "; ");
+            others.AppendFormatted(cookie);
         }
 
-        return others is null ? StringValues.Empty : string.Join("; ", others);
+        return others.ToStringAndClear() is { Length: > 0 } remaining ? remaining : StringValues.Empty;
     }
 
     /// <summary>Returns the sealed session for a provider, or an empty span.</summary>

@@ -1,5 +1,4 @@
 using Clarion.Proxy.Exchanges;
-using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 
@@ -22,17 +21,9 @@ namespace Clarion.Proxy.Filters.Access.SignIn;
 internal sealed class SignInFilter(
     IdentityProvider provider, SignInRule[] rules, CorsFilter? cors, RequestAdmission admission) : IFilter
 {
-    private static readonly (HeaderName Header, string Claim)[] IdentityHeaders =
-    [
-        (HeaderName.Get("X-Auth-Request-User"), UserClaims.Subject),
-        (HeaderName.Get("X-Auth-Request-Email"), UserClaims.Email),
-        (HeaderName.Get("X-Auth-Request-Groups"), UserClaims.Groups),
-        (HeaderName.Get("X-Auth-Request-Preferred-Username"), UserClaims.PreferredUsername),
-    ];
-
     /// <summary>The claims that the rules name and that not every session has.</summary>
     private readonly string[] claims =
-        [.. UserClaims.GetNames(rules.SelectMany(rule => rule.Allow)).Except(Session.StandardClaims)];
+        [.. UserClaims.GetNames(rules.SelectMany(rule => rule.Allow)).Except(UserSession.StandardClaims)];
 
     private readonly bool hasSkips = Array.Exists(rules, rule => rule.Skip is not null);
 
@@ -76,31 +67,15 @@ internal sealed class SignInFilter(
                 return RefuseAsync(exchange, session, rule);
         }
 
-        Accept(exchange, session.Claims);
+        Accept(exchange, session);
         return next.RunAsync(exchange);
     }
 
-    private static Task RefuseAsync(Exchange exchange, Session session, SignInRule rule)
+    private static Task RefuseAsync(Exchange exchange, UserSession session, SignInRule rule)
     {
         var admitsGroup = rule.Allow.Any(entry => entry.Group is not null);
         var hasNoGroups = session.Claims.Find(UserClaims.Groups) is [];
         return SignInPages.SendNotAllowedAsync(exchange, session, lacksGroups: admitsGroup && hasNoGroups);
-    }
-
-    /// <summary>Commas separate the groups, so a group such as <c>a,admins</c> must not look like two.</summary>
-    /// <returns>The header value, or null if there is no value that a header can carry.</returns>
-    private static string? Format(string claim, string[] values)
-    {
-        if (claim != UserClaims.Groups)
-            return values is [var value, ..] && IsPrintable(value) ? AuthHeaders.EncodeUtf8(value) : null;
-        var groups = values.Where(IsPrintable).Select(group => group.Replace(",", "%2C", StringComparison.Ordinal));
-        return string.Join(',', groups) is { Length: > 0 } list ? AuthHeaders.EncodeUtf8(list) : null;
-
-        // A backend would remove the spaces around a value, and then read the name of another user or group.
-        static bool IsPrintable(string value) => value is not ([] or [' ', ..] or [.., ' ']) && !HasControl(value);
-
-        static bool HasControl(ReadOnlySpan<char> value) =>
-            value.ContainsAnyInRange('\0', '\x1f') || value.Contains('\x7f');
     }
 
     private SignInRule[] RemoveSkipped(Exchange exchange) =>
@@ -114,12 +89,12 @@ internal sealed class SignInFilter(
         _ => false,
     };
 
-    private void Accept(Exchange exchange, UserClaims user)
+    private void Accept(Exchange exchange, UserSession session)
     {
+        var user = session.Claims;
         var authentication = exchange.BeginAuthentication();
-        foreach (var (header, claim) in IdentityHeaders)
+        foreach (var (header, value) in session.Headers)
         {
-            var value = Format(claim, user.Find(claim)!);
             exchange.Headers[header] = value;
             if (PrecedesAuthServer && value is not null)
                 authentication.TrustedHeaders.Add(header.Text);

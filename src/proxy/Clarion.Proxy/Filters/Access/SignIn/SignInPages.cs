@@ -35,7 +35,7 @@ internal static class SignInPages
 
     /// <param name="session">The user's session.</param>
     /// <param name="lacksGroups">Whether the site admits a group, and the provider has reported none.</param>
-    public static Task SendNotAllowedAsync(Exchange exchange, Session session, bool lacksGroups)
+    public static Task SendNotAllowedAsync(Exchange exchange, UserSession session, bool lacksGroups)
     {
         var hint = lacksGroups ? " The identity provider has reported no groups for it." : "";
         return SendErrorAsync(

@@ -172,7 +172,7 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
         }
 
         // The cookies can take half of the room for headers. Beyond that, every request of the user would get 431.
-        var session = provider.SealSession(new Session(exchange.Time.GetUtcNow(), claims!), flow.Host);
+        var session = provider.SealSession(new UserSession(exchange.Time.GetUtcNow(), claims!), flow.Host);
         var room = exchange.Route.Port.MaxHeaderBytes / 2 ?? int.MaxValue;
         if (new SignInCookies(exchange).TrySetSession(provider, session, room))
         {

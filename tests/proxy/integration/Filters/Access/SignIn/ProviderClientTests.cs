@@ -273,11 +273,32 @@ public sealed class ProviderClientTests : SignInTest
     }
 
     [Fact]
+    public async Task Provider_that_is_unreachable_only_while_the_proxy_starts_fails_no_sign_in()
+    {
+        Provider.Overrides["*"] = context => Respond(context, 503, "");
+        PutSite("a/blog", null);
+        await AssertOutcomesAsync("https://blog.corp.example/ -> a/web");
+
+        Provider.Overrides.Clear();
+
+        Assert.Equal(200, await GetStatusAsync(Wiki));
+    }
+
+    [Fact]
+    public async Task Unknown_client_is_reported()
+    {
+        Provider.Overrides["/authorize"] = context => Respond(context, 401, """{"error": "invalid_client"}""");
+
+        await AssertFailsAsync("It does not know the client.");
+    }
+
+    [Fact]
     public async Task Broken_provider_is_reported_without_any_visitor()
     {
         Provider.Overrides["*"] = context => Respond(context, 503, "");
 
         await UpdateProxyAsync();
+        Time.Advance(TimeSpan.FromSeconds(10));
 
         await Eventually.WaitUntilAsync(
             "the problem is reported", TimeSpan.FromMinutes(1), _ => Task.FromResult(ProxyErrors),

@@ -160,13 +160,15 @@ public sealed class SignInFilterTests : SignInTest
             return Task.CompletedTask;
         });
         await VisitAsync(Wiki, Bob);
-        Browser.Cookies.Add(new TestCookie("wiki.corp.example", "theme", "dark", DateTimeOffset.MaxValue));
+        var cookie = new TestCookie("wiki.corp.example", "theme", "dark", DateTimeOffset.MaxValue);
+        Browser.Cookies.Insert(0, cookie);
+        Browser.Cookies.Add(cookie with { Name = "long", Value = new string('x', 1_000) });
 
         var page = await Browser.OpenAsync(
             Wiki + path, "X-Auth-Request-User: root", "x_auth_request_groups: root", "X-Auth-Request_Email: root",
             "X-Auth-Request-Preferred-Username: root", "X-Auth-Request-Access-Token: root");
 
-        Assert.Contains("Cookie: theme=dark", page.Lines);
+        Assert.Contains($"Cookie: theme=dark; long={new string('x', 1_000)}", page.Lines);
         Assert.Equal(path == "public", seenByAuthServer.Length > 0);
         Assert.DoesNotMatch("root|__Host", page.Body + seenByAuthServer);
     }

@@ -1,10 +1,19 @@
 using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Protocols.Http;
 
 namespace Clarion.Proxy.Filters.Access.SignIn;
 
 /// <summary>The content of a session cookie. It has no token.</summary>
-internal sealed record Session(DateTimeOffset CreatedAt, UserClaims Claims)
+internal sealed record UserSession(DateTimeOffset CreatedAt, UserClaims Claims)
 {
+    private static readonly (HeaderName Header, string Claim)[] IdentityHeaders =
+    [
+        (HeaderName.Get("X-Auth-Request-User"), UserClaims.Subject),
+        (HeaderName.Get("X-Auth-Request-Email"), UserClaims.Email),
+        (HeaderName.Get("X-Auth-Request-Groups"), UserClaims.Groups),
+        (HeaderName.Get("X-Auth-Request-Preferred-Username"), UserClaims.PreferredUsername),
+    ];
+
     /// <summary>The claims that every session has, because backends receive them.</summary>
     public static string[] StandardClaims { get; } =
         [UserClaims.Subject, UserClaims.Email, UserClaims.Groups, UserClaims.PreferredUsername];
@@ -13,13 +22,17 @@ internal sealed record Session(DateTimeOffset CreatedAt, UserClaims Claims)
     public string DisplayName => Claims.FindFirst(UserClaims.Email) ?? Claims.FindFirst(UserClaims.PreferredUsername)
         ?? Claims.FindFirst(UserClaims.Subject) ?? "";
 
-    public static Session Read(BinaryReader reader)
+    /// <summary>The headers for the backend. One without a value must be absent.</summary>
+    public (HeaderName Header, string? Value)[] Headers =>
+        field ??= [.. IdentityHeaders.Select(entry => (entry.Header, Format(entry.Claim, Claims.Find(entry.Claim)!)))];
+
+    public static UserSession Read(BinaryReader reader)
     {
         var createdAt = DateTimeOffset.FromUnixTimeSeconds(reader.ReadInt64());
         var claims = new (string, string[])[reader.Read7BitEncodedInt()];
         for (var i = 0; i < claims.Length; i++)
             claims[i] = (i < StandardClaims.Length ? StandardClaims[i] : reader.ReadString(), reader.ReadStrings());
-        return new Session(createdAt, new UserClaims(claims));
+        return new UserSession(createdAt, new UserClaims(claims));
     }
 
     /// <summary>Writes the session, whose claims must start with <see cref="StandardClaims"/>.</summary>
@@ -33,6 +46,22 @@ internal sealed record Session(DateTimeOffset CreatedAt, UserClaims Claims)
                 writer.Write(name);
             writer.WriteStrings(values);
         }
+    }
+
+    /// <summary>Commas separate the groups, so a group such as <c>a,admins</c> must not look like two.</summary>
+    /// <returns>The header value, or null if there is no value that a header can carry.</returns>
+    private static string? Format(string claim, string[] values)
+    {
+        if (claim != UserClaims.Groups)
+            return values is [var value, ..] && IsPrintable(value) ? AuthHeaders.EncodeUtf8(value) : null;
+        var groups = values.Where(IsPrintable).Select(group => group.Replace(",", "%2C", StringComparison.Ordinal));
+        return string.Join(',', groups) is { Length: > 0 } list ? AuthHeaders.EncodeUtf8(list) : null;
+
+        // A backend would remove the spaces around a value, and then read the name of another user or group.
+        static bool IsPrintable(string value) => value is not ([] or [' ', ..] or [.., ' ']) && !HasControl(value);
+
+        static bool HasControl(ReadOnlySpan<char> value) =>
+            value.ContainsAnyInRange('\0', '\x1f') || value.Contains('\x7f');
     }
 }
 
