@@ -28,19 +28,19 @@ internal sealed class Authentication
     /// Counts a refused request against the rate limits that follow the logins, and returns whether it has rejected the
     /// request. It is null if there are no such limits, or if they have counted the request.
     /// </summary>
-    public Func<Exchange, bool>? RefusalLimit { get; set; }
+    public Func<Exchange, bool>? RejectionLimit { get; set; }
 
     /// <param name="policy">The key of the login's policy.</param>
     /// <param name="name">The name of the user. Null and an empty name identify no user.</param>
     public void AddUser(string policy, string? name) =>
         User ??= string.IsNullOrEmpty(name) ? null : new VerifiedUser(policy, name);
 
-    /// <summary>Runs <see cref="RefusalLimit"/>. A login calls this method before it sends a response body.</summary>
+    /// <summary>Runs <see cref="RejectionLimit"/>. A login calls this method before it sends a response body.</summary>
     /// <returns>True if the reply of a rate limit replaces the refusal.</returns>
-    public bool TryLimitRefusal(Exchange exchange)
+    public bool TryLimitRejection(Exchange exchange)
     {
-        var limit = RefusalLimit;
-        RefusalLimit = null;
+        var limit = RejectionLimit;
+        RejectionLimit = null;
         return limit?.Invoke(exchange) == true;
     }
 }

@@ -85,6 +85,7 @@ internal sealed class FilterPipeline : IDisposable
         var userRateLimit = RateLimitFilter.Create(policy, route.Rule, access, LimitStage.AfterLogin);
         IFilter?[] userLimits =
             [userRateLimit, ConnectionLimitFilter.Create(policy, route.Rule, access, LimitStage.AfterLogin)];
+        IFilter?[] routeAuthWithLimits = routeAuth is null ? [] : [routeAuth, .. userLimits];
         return FilterChain.Create(
         [
             .. first,
@@ -94,7 +95,7 @@ internal sealed class FilterPipeline : IDisposable
             RegexRedirectFilter.Create(policy, route, matchQueue),
             .. route.Rule is null
                 ? CreateNoRouteFilters(route, policy)
-                : CreateRuleFilters(route, policy, routeAuth is null ? [] : [routeAuth, .. userLimits]),
+                : CreateRuleFilters(route, policy, routeAuthWithLimits),
         ]);
     }
 
@@ -134,7 +135,7 @@ internal sealed class FilterPipeline : IDisposable
         return
         [
             cors,
-            userRateLimit is null ? null : new RefusedRequestFilter(userRateLimit),
+            userRateLimit is null ? null : new RejectedRequestFilter(userRateLimit),
             BasicAuthFilter.Create(policy, access, admission),
             JwtFilter.Create(policy, access, admission),
             .. SignInFilter.Create(route, policy, access.Providers, cors, admission),

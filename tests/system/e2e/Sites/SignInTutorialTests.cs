@@ -98,7 +98,7 @@ public sealed class SignInTutorialTests(ClusterFixture fixture) : HttpsTutorialT
         Assert.Equal($"{user}@example.com", GetHeader(page, "X-Auth-Request-Email"));
     }
 
-    private static void AssertRefusalPage(BrowserPage page, string email, int passwordPrompts)
+    private static void AssertDeniedPage(BrowserPage page, string email, int passwordPrompts)
     {
         Assert.True(page.Status == 403 && page.PasswordPrompts == passwordPrompts, $"{page}");
         Assert.Contains(email, page.Text, StringComparison.Ordinal);
@@ -147,12 +147,12 @@ public sealed class SignInTutorialTests(ClusterFixture fixture) : HttpsTutorialT
         Assert.NotEqual(GetHeader(annPage, "X-Auth-Request-User"), GetHeader(bobPage, "X-Auth-Request-User"));
 
         var eve = new Browser(SocketPath, "eve");
-        AssertRefusalPage(await eve.OpenAsync(FirstSite), "eve@example.net", passwordPrompts: 1);
+        AssertDeniedPage(await eve.OpenAsync(FirstSite), "eve@example.net", passwordPrompts: 1);
     }
 
     private static async Task AssertRefusedUserCanChangeAccountAsync(Browser bob)
     {
-        AssertRefusalPage(await bob.OpenAsync(SecondSite), "bob@example.com", passwordPrompts: 0);
+        AssertDeniedPage(await bob.OpenAsync(SecondSite), "bob@example.com", passwordPrompts: 0);
         await bob.SaveScreenshotAsync($"{SourceTree.Root}/artifacts/test/sign-in-refused.png");
         await bob.ClickAsync("sign out");
         AssertApplicationPage(await bob.OpenAsync(SecondSite, user: "ann"), SecondSite, "ann", passwordPrompts: 1);

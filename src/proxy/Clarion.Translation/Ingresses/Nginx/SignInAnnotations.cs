@@ -52,7 +52,7 @@ internal static class SignInAnnotations
         }
     }
 
-    /// <summary>With <c>satisfy: any</c>, the allow list rejects no client. Its clients skip the login.</summary>
+    /// <summary>Turns the allow list into the ranges that skip the login, for <c>satisfy: any</c>.</summary>
     private static NginxSettings ReadSatisfy(AnnotationReader reader, NginxSettings settings)
     {
         if (reader.Take(Satisfy) is null or "" or "all")

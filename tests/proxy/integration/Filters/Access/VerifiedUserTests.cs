@@ -49,7 +49,7 @@ public sealed class VerifiedUserTests : SignInTest
     [InlineData("signIn", ByHeader)]
     [InlineData("externalAuth", ByUser)]
     [InlineData("externalAuth", ByHeader)]
-    public async Task User_escapes_a_limit_neither_by_a_header_nor_by_an_address_and_shares_it_with_nobody(
+    public async Task Each_user_has_one_counter_whatever_the_headers_and_the_address_are(
         string login, string limit)
     {
         var (ann, bob) = (await GetCredentialsAsync(login, "ann"), await GetCredentialsAsync(login, "bob"));

@@ -1,5 +1,6 @@
 using Clarion.Api.Meta;
 using Clarion.Primitives;
+using Clarion.Routing.Snapshots;
 using Clarion.Tests.Integration.Proxy.Filters.Access.SignIn;
 using static Clarion.Tests.Integration.Proxy.Support.IngressCluster;
 
@@ -180,12 +181,8 @@ public sealed class SignInPolicyTests : SignInTest
     [Fact]
     public async Task Route_uses_the_provider_of_its_Gateway_and_fails_closed_with_the_annotation_of_an_Ingress()
     {
-        const string Target = "targetRefs: [{group: gateway.networking.k8s.io, kind";
         PutGateway();
-        Cluster.Put(Cluster.Informers.TrafficPolicies, $$"""
-            metadata: {namespace: edge, name: provider}
-            spec: { {{Target}}: Gateway, name: front}], {{Declare(Provider, $"redirectURL: '{RedirectUrl}'")}} }
-            """);
+        PutGatewayPolicy(Declare(Provider, $"redirectURL: '{RedirectUrl}'"));
         PutRoute("");
         await AssertOutcomesAsync($"{Blog} -> a/web");
 
@@ -195,10 +192,7 @@ public sealed class SignInPolicyTests : SignInTest
         AssertContains("TrafficPolicy for the HTTPRoute", DiagnosticText.Format(Assert.Single(report.Diagnostics)));
 
         PutRoute("");
-        Cluster.Put(Cluster.Informers.TrafficPolicies, $$"""
-            metadata: {namespace: a, name: login}
-            spec: { {{Target}}: HTTPRoute, name: blog}], signIn: {allow: [{group: admins}]} }
-            """);
+        PutRoutingPolicy("a", "kind: HTTPRoute, name: blog", "signIn: {allow: [{group: admins}]}");
         Assert.Equal((200, 403), (await GetStatusAsync(Blog, Ann), await GetStatusAsync(Blog, Bob)));
     }
 
@@ -208,15 +202,42 @@ public sealed class SignInPolicyTests : SignInTest
         AllowsProxyErrors = true;
         PutGateway();
 
-        Cluster.Put(Cluster.Informers.TrafficPolicies, $$"""
-            metadata: {namespace: edge, name: provider}
-            spec:
-              targetRefs: [{group: gateway.networking.k8s.io, kind: Gateway, name: front}]
-              {{Declare(Provider, "redirectURL: 'https://login.other.example/'")}}
-            """);
+        PutGatewayPolicy(Declare(Provider, "redirectURL: 'https://login.other.example/'"));
         await UpdateProxyAsync();
 
         AssertContains("which no HTTPS listener serves", ProxyErrors);
+    }
+
+    [Fact]
+    public void Sign_in_on_a_whole_Gateway_closes_its_other_listeners()
+    {
+        PutGateway(", {name: tcp, port: 25, protocol: TCP}");
+        Cluster.FindProxyPort = (_, port) => port;
+
+        PutGatewayPolicy($"{Declare(Provider)}, signIn: {{allow: [{{anyUser: true}}]}}");
+
+        var snapshot = Cluster.Translate().Snapshot;
+        var closed = snapshot.Ports.Where(port => port.Listeners.All(
+            listener => EffectivePolicy.Create(snapshot.Policies, port, listener, null).DeniesAll));
+        Assert.Equal([25], closed.Select(port => port.Port));
+    }
+
+    [Fact]
+    public async Task Only_a_solver_of_ACME_challenges_skips_the_sign_in_and_that_of_the_class_needs_consent()
+    {
+        const string Path = "/.well-known/acme-challenge";
+        const string Url = $"http://blog.corp.example{Path}";
+        const string SignIn = "signIn: {allow: [{anyUser: true}]}";
+        await StartServiceAsync("a/cm-acme-http-solver-x");
+        var rule = Rule("blog.corp.example", $"Exact {Path}/a cm-acme-http-solver-x", $"Exact {Path}/b web");
+        Cluster.PutIngress("a/blog", $"rules: [{rule}]", "clarion-lb.dev/signin: anyUser");
+        await AssertOutcomesAsync($"{Url}/a -> a/cm-acme-http-solver-x", $"{Url}/b -> 401");
+
+        PutDefaults(others: SignIn);
+        await AssertOutcomesAsync($"{Url}/a -> 401");
+
+        PutDefaults(others: $"{SignIn}, ingressOverrides: {{acmeChallenges: true}}");
+        await AssertOutcomesAsync($"{Url}/a -> a/cm-acme-http-solver-x", $"{Url}/b -> 401");
     }
 
     [Fact]
@@ -241,26 +262,30 @@ public sealed class SignInPolicyTests : SignInTest
     }
 
     /// <summary>Replaces the class with a Gateway.</summary>
-    private void PutGateway()
+    /// <param name="listeners">Further listeners in YAML flow style, each after a comma.</param>
+    private void PutGateway(string listeners = "")
     {
         Delete(Cluster.Informers.Ingress.Classes, "/clarion");
         Delete(Cluster.Informers.TrafficPolicies, "edge/defaults");
         Cluster.Put(
             Cluster.Informers.Classes, "metadata: {name: own}\nspec: {controllerName: clarion-lb.dev/gateway}");
-        Cluster.Put(Cluster.Informers.Gateways, """
+        Cluster.Put(Cluster.Informers.Gateways, $$"""
             metadata: {namespace: edge, name: front}
             spec:
               gatewayClassName: own
-              listeners:
-              - {name: http, port: 80, protocol: HTTP}
-              - name: https
-                hostname: "*.corp.example"
-                port: 443
-                protocol: HTTPS
-                tls: {certificateRefs: [{name: cert}]}
-                allowedRoutes: {namespaces: {from: All}}
+              listeners: [
+                {name: http, port: 80, protocol: HTTP},
+                {name: https, hostname: "*.corp.example", port: 443, protocol: HTTPS,
+                 tls: {certificateRefs: [{name: cert}]}, allowedRoutes: {namespaces: {from: All} } }{{listeners}}]
             """);
     }
+
+    private void PutGatewayPolicy(string fields) => PutRoutingPolicy("edge", "kind: Gateway, name: front", fields);
+
+    private void PutRoutingPolicy(string ns, string target, string fields) => Cluster.Put(
+        Cluster.Informers.TrafficPolicies,
+        $"metadata: {{namespace: {ns}, name: login}}\n"
+            + $"spec: {{targetRefs: [{{group: gateway.networking.k8s.io, {target}}}], {fields}}}");
 
     private void PutRoute(string annotations) => Cluster.Put(Cluster.Informers.HttpRoutes, $$"""
         metadata: {namespace: a, name: blog, annotations: { {{annotations}} } }

@@ -35,7 +35,7 @@ function findAccount(_context, name) {
   return { accountId: name, claims: () => claims };
 }
 
-// Skips the consent page, as providers do for the applications of their own organization.
+// Skips the consent page, as providers do for internal applications.
 async function grantRequestedScopes({ oidc }) {
   const grant = new provider.Grant({ clientId: oidc.client.clientId, accountId: oidc.session.accountId });
   grant.addOIDCScope(oidc.params.scope);

@@ -55,7 +55,7 @@ internal sealed class GrpcAuth : IAuthProtocol
             var cookies = verdict.Headers
                 .Where(header => header.Name.Equals("Set-Cookie", StringComparison.OrdinalIgnoreCase))
                 .Select(header => header.Value);
-            if (exchange.Authentication!.TryLimitRefusal(exchange)
+            if (exchange.Authentication!.TryLimitRejection(exchange)
                 || SignInRedirect.TrySend(exchange, server, verdict.Status, cookies))
                 return false;
             context.Response.StatusCode = verdict.Status;

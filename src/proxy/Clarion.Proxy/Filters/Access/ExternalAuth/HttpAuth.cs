@@ -121,7 +121,7 @@ internal sealed class HttpAuth : IAuthProtocol
             return true;
         }
 
-        if (exchange.Authentication!.TryLimitRefusal(exchange)
+        if (exchange.Authentication!.TryLimitRejection(exchange)
             || SignInRedirect.TrySend(exchange, server, status, GetValues(response, "Set-Cookie")))
             return false;
         if (server.Subrequest is null)

@@ -26,14 +26,14 @@ internal sealed class RateLimitFilter(List<(LimitSubject Subject, TokenBuckets B
 
     public Task InvokeAsync(Exchange exchange, FilterChain next)
     {
-        exchange.Authentication?.RefusalLimit = null;
+        exchange.Authentication?.RejectionLimit = null;
         return FindExceeded(exchange, isRefused: false) is var (key, retryAfter)
             ? RetryAfter.RejectAsync(exchange, Failure.RateLimited, retryAfter, key.StatusCode)
             : next.RunAsync(exchange);
     }
 
-    /// <inheritdoc cref="Authentication.RefusalLimit"/>
-    public bool TryRejectRefused(Exchange exchange)
+    /// <inheritdoc cref="Authentication.RejectionLimit"/>
+    public bool TryLimitRejected(Exchange exchange)
     {
         if (FindExceeded(exchange, isRefused: true) is not var (key, retryAfter))
             return false;

@@ -54,10 +54,11 @@ internal sealed partial class ProviderDiscovery(IdentityProviderRule rule, Provi
     /// <summary>Ensures that a sign-in can start. <see cref="Metadata"/> is then set.</summary>
     /// <param name="redirectUri">The URI to test, or null if a client could have chosen it.</param>
     /// <returns>The problem that prevents a sign-in, or else a warning about the URI. Each has its fix.</returns>
-    public async Task<(string? Problem, string? Warning)> PrepareAsync(string? redirectUri) =>
-        await Download(MaxAge) is { } problem
-            ? (problem, null)
-            : (null, redirectUri is null ? null : await TestRedirectUri(redirectUri));
+    public async Task<(string? Problem, string? Warning)> PrepareAsync(string? redirectUri)
+    {
+        var problem = await Download(MaxAge);
+        return (problem, problem is null && redirectUri is not null ? await TestRedirectUri(redirectUri) : null);
+    }
 
     /// <summary>Overrules the test of a redirect URI with which a user has signed in.</summary>
     public void Confirm(string redirectUri)

@@ -95,7 +95,7 @@ internal static class SignInPages
     private static Task SendErrorAsync(
         Exchange exchange, Failure failure, string title, string text, (string Text, string Url)? link)
     {
-        if (exchange.Authentication?.TryLimitRefusal(exchange) == true)
+        if (exchange.Authentication?.TryLimitRejection(exchange) == true)
             return Task.CompletedTask;
         SetPrivateHeaders(exchange);
         exchange.Fail(failure);

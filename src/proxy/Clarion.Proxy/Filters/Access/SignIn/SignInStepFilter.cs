@@ -33,7 +33,7 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
         if (owner is null && path != SignInPaths.Callback)
             return exchange.FailAsync(Failure.NoRoute);
 
-        // A redirectURL accepts only the states of its own provider, which prevents a mix-up (RFC 9700, section 4.4).
+        // A redirectURL rejects the states of other providers, which prevents a mix-up (RFC 9700, section 4.4).
         var query = QueryHelpers.ParseQuery(exchange.RawTarget.Split('?', 2).ElementAtOrDefault(1));
         var state = Find(query, "state") ?? "";
         var provider = owner ?? providers.FindByState(state);

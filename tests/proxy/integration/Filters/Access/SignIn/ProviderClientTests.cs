@@ -32,7 +32,8 @@ public sealed class ProviderClientTests : SignInTest
     [InlineData("{}", """{"kid": "other"}""")]
     public async Task Invalid_ID_token_gives_no_session(string claims, string header)
     {
-        (Provider.TokenChanges, Provider.TokenHeaderChanges) = (claims, header);
+        Provider.TokenChanges = claims;
+        Provider.TokenHeaderChanges = header;
 
         await AssertFailsAsync("ID token");
     }
@@ -40,7 +41,8 @@ public sealed class ProviderClientTests : SignInTest
     [Fact]
     public async Task ID_token_with_the_signature_of_another_key_gives_no_session()
     {
-        (Provider.PublishedKey, Provider.SigningKey) = (TestIssuer.Ecdsa, TestIssuer.CreateEcdsa("ec"));
+        Provider.PublishedKey = TestIssuer.Ecdsa;
+        Provider.SigningKey = TestIssuer.CreateEcdsa("ec");
 
         await AssertFailsAsync("ID token is invalid");
     }
@@ -99,7 +101,8 @@ public sealed class ProviderClientTests : SignInTest
     [Fact]
     public async Task UserInfo_of_another_subject_gives_no_session()
     {
-        (Provider.TokenChanges, Provider.UserInfoChanges) = ("""{"groups": null}""", """{"sub": "u2"}""");
+        Provider.TokenChanges = """{"groups": null}""";
+        Provider.UserInfoChanges = """{"sub": "u2"}""";
 
         await AssertFailsAsync("another subject");
     }

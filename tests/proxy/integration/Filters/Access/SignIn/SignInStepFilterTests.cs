@@ -97,7 +97,7 @@ public sealed class SignInStepFilterTests : SignInTest
     }
 
     [Fact]
-    public async Task Redirect_URL_accepts_only_the_states_of_its_own_provider()
+    public async Task Redirect_URL_rejects_the_state_of_another_provider()
     {
         var hostile = await StartProviderAsync("evil.test", "b");
         PutSite("b/evil", "anyUser");

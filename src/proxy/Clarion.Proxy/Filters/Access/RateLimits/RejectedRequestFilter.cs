@@ -5,16 +5,16 @@ namespace Clarion.Proxy.Filters.Access.RateLimits;
 /// <summary>
 /// Precedes the logins, and counts the requests that they refuse by address, against the rate limits that follow them.
 /// </summary>
-internal sealed class RefusedRequestFilter(RateLimitFilter limits) : IFilter
+internal sealed class RejectedRequestFilter(RateLimitFilter limits) : IFilter
 {
-    private readonly Func<Exchange, bool> limit = limits.TryRejectRefused;
+    private readonly Func<Exchange, bool> limit = limits.TryLimitRejected;
 
     public async Task InvokeAsync(Exchange exchange, FilterChain next)
     {
         var authentication = exchange.BeginAuthentication();
-        authentication.RefusalLimit = limit;
+        authentication.RejectionLimit = limit;
         await next.RunAsync(exchange);
         if (!exchange.IsResponseCommitted && !exchange.IsAborted)
-            authentication.TryLimitRefusal(exchange);
+            authentication.TryLimitRejection(exchange);
     }
 }
