@@ -20,8 +20,8 @@ internal static class SignInProviders
         {
             return RoutingReason.PolicyNotEnforceable.ToDiagnostic(
                 $"{Effect} has no identity provider.",
-                "Set identityProvider in the default policy of the class, or in a policy for the same target as the "
-                    + "sign-in or for a less specific one.");
+                "Set identityProvider in the sign-in's policy, or in the default policy of its IngressClass (Helm "
+                    + "value ingress.defaultPolicy) or GatewayClass (spec.parametersRef).");
         }
 
         var name = new QualifiedName(signIn.ProviderName);

@@ -44,6 +44,7 @@ internal sealed class LoginIndex(HashSet<string> policies)
                     ? new QualifiedName(name).ToObjectId("TrafficPolicy")
                     : default,
                 Issuer = signIn?.Provider?.Issuer,
+                RedirectHost = signIn?.Provider?.RedirectUrl is { } url ? new Uri(url).Host : null,
             });
         }
 

@@ -182,6 +182,9 @@ public sealed record ServedLogin(string Kind, IReadOnlyList<string>? Allow, IRea
     /// <summary>The issuer of that provider, or null.</summary>
     public string? Issuer { get; init; }
 
+    /// <summary>The host of that provider's <c>redirectURL</c>, or null.</summary>
+    public string? RedirectHost { get; init; }
+
     [JsonIgnore]
     public bool IsSignIn => !Provider.IsEmpty;
 }

@@ -32,6 +32,9 @@ internal sealed class ScriptedProvider(string host, TimeProvider time) : IAsyncD
     /// <summary>The path of each request so far.</summary>
     public ConcurrentQueue<string> Requests { get; } = [];
 
+    /// <summary>The codes of <see cref="Authorize"/> that a client has presented.</summary>
+    public ConcurrentQueue<string> PresentedCodes { get; } = [];
+
     /// <summary>The handlers that replace those of the provider, by path. The key * matches every path.</summary>
     public ConcurrentDictionary<string, RequestDelegate> Overrides { get; } = [];
 
@@ -145,12 +148,14 @@ internal sealed class ScriptedProvider(string host, TimeProvider time) : IAsyncD
     private async Task RedeemAsync(HttpContext context)
     {
         var form = await context.Request.ReadFormAsync(context.RequestAborted);
+        if (form["code"].ToString() is var code && code.StartsWith("code-", StringComparison.Ordinal))
+            PresentedCodes.Enqueue(code);
         var challenge = Base64Url.EncodeToString(SHA256.HashData(Encoding.ASCII.GetBytes($"{form["code_verifier"]}")));
         if (ReadClient(context.Request, form) != (ClientId, ClientSecret))
         {
             await SendAsync(context, 401, """{"error":"invalid_client"}""");
         }
-        else if (!codes.TryRemove($"{form["code"]}", out var grant) || form["grant_type"] != "authorization_code"
+        else if (!codes.TryRemove(code, out var grant) || form["grant_type"] != "authorization_code"
             || form["redirect_uri"] != grant.Query["redirect_uri"] || challenge != grant.Query["code_challenge"])
         {
             await SendAsync(context, 400, """{"error":"invalid_grant"}""");

@@ -58,13 +58,16 @@ internal static class SiteReport
         if (view.ReadErrors is [var readError, ..])
             return (null, CommandOutcome.Failed(CommandOutcome.ToSentence(readError), ExitCode.Unreachable));
 
+        var logins = view.Served.GetLogins(view.Served.Rules);
+        var cause = logins.FirstOrDefault(login => login.RedirectHost == argument.Host) is { } signIn
+            ? $"Host {argument.Host} serves only the redirectURL of {signIn.Provider}, and needs no Ingress or route."
+            : $"No Ingress or route has a rule for host {argument.Host}.";
         return (null, CommandOutcome.Failed(
-            $"No Ingress or route has a rule for host {argument.Host}. Run \"clarion status\" to list the sites.",
-            ExitCode.ProblemFound));
+            $"{cause} Run \"clarion status\" to list the sites.", ExitCode.ProblemFound));
     }
 
     /// <summary>Returns the path of a site, starting with the DNS lookup of the argument's host.</summary>
-    public static Task<TrafficPath> FollowAsync(
+    public static async Task<TrafficPath> FollowAsync(
         ClusterSession session,
         ClusterView cluster,
         GatewayView view,
@@ -83,7 +86,8 @@ internal static class SiteReport
             path = path with { Steps = [step with { Findings = [finding, .. step.Findings] }] };
         }
 
-        return DnsStep.AddAsync(
+        path = await DnsStep.AddAsync(
             path, argument.Host, site.GetAddresses(view), cluster.Snapshot, session.Time, cancellationToken);
+        return await DnsStep.AddRedirectHostsAsync(path, site, view, session.Time, cancellationToken);
     }
 }

@@ -45,7 +45,7 @@ internal sealed class SignInValidator(
         }
     }
 
-    /// <summary>Weakens the error for a sign-in without a provider if the cluster can have one.</summary>
+    /// <summary>Omits the error for a sign-in without a provider if the cluster can have one.</summary>
     /// <returns>The diagnostic to report, or null if the provider is listed as not checked.</returns>
     public Diagnostic? Judge(ManifestObject manifest, Diagnostic diagnostic)
     {
@@ -55,8 +55,6 @@ internal sealed class SignInValidator(
         var owners = OwnersByRoute[diagnostic.Subject].Distinct().ToList();
         if (owners.TrueForAll(HasKnownDefaults))
             return diagnostic;
-        if (owners.TrueForAll(owner => owner.Kind == Kinds.Gateway.Kind && IsInFiles(owner)))
-            return diagnostic with { Severity = DiagnosticSeverity.Warning };
         notChecked.Add("Identity provider", $"for {manifest.Title}");
         return null;
     }

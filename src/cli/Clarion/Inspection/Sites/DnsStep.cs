@@ -26,6 +26,25 @@ internal static class DnsStep
         return path with { Steps = [step, .. path.Steps], ResolvedAddresses = addresses };
     }
 
+    /// <summary>Returns a copy of a path whose DNS step names the unresolvable hosts of the site's sign-ins.</summary>
+    public static async Task<TrafficPath> AddRedirectHostsAsync(
+        TrafficPath path, Site site, GatewayView view, TimeProvider time, CancellationToken cancellationToken)
+    {
+        if (path.Steps is not [{ Stage: PathStage.Dns } step, ..])
+            return path;
+        var logins = view.Served.GetLogins(site.Rules);
+        foreach (var host in logins.Select(login => login.RedirectHost).OfType<string>().Distinct())
+        {
+            if (await ResolveAsync(host, time, cancellationToken) is not (_, { } error))
+                continue;
+            var line = $"the sign-in needs {host}, which does not resolve on this machine ({error}). Point that name "
+                + $"to {string.Join(" and ", site.GetAddresses(view))}.";
+            step = step with { State = StepState.Unverified, Lines = [.. step.Lines, line] };
+        }
+
+        return path with { Steps = [step, .. path.Steps.Skip(1)] };
+    }
+
     /// <returns>The sorted addresses, or none and the resolver's error.</returns>
     public static async Task<(IpAddress[] Addresses, string? Error)> ResolveAsync(
         string host, TimeProvider time, CancellationToken cancellationToken)

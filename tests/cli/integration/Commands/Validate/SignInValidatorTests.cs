@@ -54,7 +54,7 @@ public sealed class SignInValidatorTests
 
     [Theory]
     [InlineData("", "", SignIn, $"(?s)Identity provider: for HTTPRoute/a.*{Valid}")]
-    [InlineData(Gateway, "", SignIn, "(?s)warning: HTTPRoute/a.*has no identity provider.*0 errors")]
+    [InlineData(Gateway, "", SignIn, $"(?s)Identity provider: for HTTPRoute/a.*{Valid}")]
     [InlineData(Gateway, GatewayClass, SignIn, "error: HTTPRoute/a.*has no identity provider")]
     [InlineData(Gateway, GatewayClass, $"{SignIn}, {Provider}", Valid)]
     public async Task Route_needs_a_provider_if_the_files_have_its_Gateway_and_class(

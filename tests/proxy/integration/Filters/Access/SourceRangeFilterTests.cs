@@ -75,7 +75,8 @@ public sealed class SourceRangeFilterTests : AccessFilterTest
         {
             SourceRanges = new SourceRangeRule(ParseRanges($"{First}/32")),
             RateLimits = [new RateLimitRule(1, TimeSpan.FromHours(1), 3, new LimitKey("X-Key"))],
-            ExternalAuth = new AuthServer("dead", new HttpExternalAuth("HTTP", new BackendReference(""))),
+            ExternalAuth = new AuthServer("dead", new HttpExternalAuth(
+                "HTTP", new BackendReference(""), new ExternalAuthSettings(AllowedResponseHeaders: ["X-User"]))),
         };
         var cors = new HttpRouteFilter("CORS", Cors: new HttpCorsFilter(["*"]));
         await ServeAsync(policy, CreateRule() with { Filters = [cors] });

@@ -17,6 +17,7 @@ public sealed class VerifiedUserTests : SignInTest
         ["jwt"] = $"jwt: {{{JwtFields}, claimsToHeaders: [{{claim: sub, header: X-Auth-Request-User}}]}}",
         ["signIn"] = "signIn: {allow: [{anyUser: true}]}",
         ["externalAuth"] = "externalAuth: {backendRef: {name: auth, port: 80}, responseHeaders: [X-Auth-Request-User]}",
+        ["unlisted headers"] = "externalAuth: {backendRef: {name: auth, port: 80}}",
     };
 
     private readonly List<string> authRequests = [];
@@ -49,6 +50,7 @@ public sealed class VerifiedUserTests : SignInTest
     [InlineData("signIn", ByHeader)]
     [InlineData("externalAuth", ByUser)]
     [InlineData("externalAuth", ByHeader)]
+    [InlineData("unlisted headers", ByHeader)]
     public async Task Each_user_has_one_counter_whatever_the_headers_and_the_address_are(
         string login, string limit)
     {

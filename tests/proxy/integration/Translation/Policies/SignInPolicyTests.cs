@@ -1,6 +1,5 @@
 using Clarion.Api.Meta;
 using Clarion.Primitives;
-using Clarion.Routing.Snapshots;
 using Clarion.Tests.Integration.Proxy.Filters.Access.SignIn;
 using static Clarion.Tests.Integration.Proxy.Support.IngressCluster;
 
@@ -37,7 +36,7 @@ public sealed class SignInPolicyTests : SignInTest
         PutSite("b/blog", "anyUser");
         Cluster.PutPolicy("b/provider", "blog", Declare(tenant));
         Assert.Equal(200, (await VisitAsync(Blog)).Status);
-        Assert.DoesNotContain("/token", Provider.Requests);
+        Assert.Empty(Provider.PresentedCodes);
 
         PutDefaults(others: "signIn: {allow: [{group: admins}]}");
 
@@ -213,13 +212,13 @@ public sealed class SignInPolicyTests : SignInTest
     {
         PutGateway(", {name: tcp, port: 25, protocol: TCP}");
         Cluster.FindProxyPort = (_, port) => port;
+        Assert.Equal([25, 80, 443], GetPorts());
 
         PutGatewayPolicy($"{Declare(Provider)}, signIn: {{allow: [{{anyUser: true}}]}}");
 
-        var snapshot = Cluster.Translate().Snapshot;
-        var closed = snapshot.Ports.Where(port => port.Listeners.All(
-            listener => EffectivePolicy.Create(snapshot.Policies, port, listener, null).DeniesAll));
-        Assert.Equal([25], closed.Select(port => port.Port));
+        Assert.Equal([80, 443], GetPorts());
+
+        IEnumerable<int> GetPorts() => Cluster.Translate().Snapshot.Ports.Select(port => port.Port).Order();
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Clarion.Api.Vocabulary;
 using Clarion.Inspection.Findings;
 
 namespace Clarion.Commands.Check.Sites;
@@ -160,6 +161,7 @@ internal static class VisitText
     private static string DescribeResult(SiteResponse response) => response switch
     {
         { Error: { } error } => $"failed: {error}",
+        { Reason: LocalReplyReason.SignIn, Status: 302 } => "was sent to the sign-in",
         { Reason: { } reason, Status: >= 400 } => $"returned {response.Status} ({reason})",
         _ => $"returned {response.Status}",
     };

@@ -27,7 +27,7 @@ internal sealed class RateLimitFilter(List<(LimitSubject Subject, TokenBuckets B
     public Task InvokeAsync(Exchange exchange, FilterChain next)
     {
         exchange.Authentication?.RejectionLimit = null;
-        return FindExceeded(exchange, isRefused: false) is var (key, retryAfter)
+        return FindExceeded(exchange, isRejected: false) is var (key, retryAfter)
             ? RetryAfter.RejectAsync(exchange, Failure.RateLimited, retryAfter, key.StatusCode)
             : next.RunAsync(exchange);
     }
@@ -35,7 +35,7 @@ internal sealed class RateLimitFilter(List<(LimitSubject Subject, TokenBuckets B
     /// <inheritdoc cref="Authentication.RejectionLimit"/>
     public bool TryLimitRejected(Exchange exchange)
     {
-        if (FindExceeded(exchange, isRefused: true) is not var (key, retryAfter))
+        if (FindExceeded(exchange, isRejected: true) is not var (key, retryAfter))
             return false;
         exchange.Context.Response.Clear();
         _ = RetryAfter.RejectAsync(exchange, Failure.RateLimited, retryAfter, key.StatusCode);
@@ -43,7 +43,7 @@ internal sealed class RateLimitFilter(List<(LimitSubject Subject, TokenBuckets B
     }
 
     /// <summary>Takes the tokens for a request, or returns the first limit that has none.</summary>
-    private (LimitKey Key, TimeSpan RetryAfter)? FindExceeded(Exchange exchange, bool isRefused)
+    private (LimitKey Key, TimeSpan RetryAfter)? FindExceeded(Exchange exchange, bool isRejected)
     {
         for (var i = 0; i < limits.Count; i++)
         {
@@ -61,6 +61,7 @@ internal sealed class RateLimitFilter(List<(LimitSubject Subject, TokenBuckets B
 
         return null;
 
-        LimitedClient? Identify(LimitSubject subject) => subject.Identify(exchange.Client, isRefused ? null : exchange);
+        LimitedClient? Identify(LimitSubject subject) =>
+            subject.Identify(exchange.Client, isRejected ? null : exchange);
     }
 }

@@ -1,5 +1,4 @@
 using System.Net.Http.Headers;
-using System.Text;
 using System.Text.Json;
 using Clarion.Api.Views;
 using Clarion.Proxy.Exchanges;
@@ -88,7 +87,8 @@ internal sealed class ProviderClient : IDisposable
             return (null, Failure.TooManyFailedLogins);
         try
         {
-            var response = await RequestTokensAsync(metadata, grant);
+            var response =
+                await TokenEndpoint.SendAsync(http, rule, metadata, grant.Code, grant.RedirectUri, grant.Verifier);
             if (FindRejection(response, grant) is { } rejection)
                 return (null, rejection);
             var tokens = response.ReadObject("See the provider's log.");
@@ -136,54 +136,19 @@ internal sealed class ProviderClient : IDisposable
             lastFailure = problem is null ? null : (problem, state.Time.GetTimestamp());
     }
 
-    private Task<ProviderResponse> RequestTokensAsync(ProviderMetadata metadata, CodeGrant grant)
-    {
-        var form = new Dictionary<string, string>
-        {
-            ["grant_type"] = "authorization_code",
-            ["code"] = grant.Code,
-            ["redirect_uri"] = grant.RedirectUri,
-            ["code_verifier"] = grant.Verifier,
-        };
-        var request = new HttpRequestMessage(HttpMethod.Post, metadata.TokenEndpoint);
-        if (metadata.AcceptsBasicAuth)
-        {
-            // RFC 6749, section 2.3.1.
-            var pair = $"{Uri.EscapeDataString(rule.ClientId)}:{Uri.EscapeDataString(rule.ClientSecret)}";
-            request.Headers.Authorization =
-                new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.ASCII.GetBytes(pair)));
-        }
-        else
-        {
-            form["client_id"] = rule.ClientId;
-            form["client_secret"] = rule.ClientSecret;
-        }
-
-        request.Content = new FormUrlEncodedContent(form);
-        return http.SendAsync("token endpoint", request);
-    }
-
     /// <summary>A forged code can provoke an error, so only wrong credentials raise an alarm.</summary>
     /// <exception cref="ProviderException">The provider rejects the proxy's credentials.</exception>
     private Failure? FindRejection(ProviderResponse response, CodeGrant grant)
     {
         if (response.Status == 200)
             return null;
-        var error = ProviderResponse.ToErrorCode(response.FindObject()?.FindString("error"));
-        var rejectsClient = error is "invalid_client" or "unauthorized_client"
-            || (response.Status == 401 && error != "invalid_grant");
 
-        // authentik gives the same error for an unknown redirect URI.
-        if (rejectsClient && grant.Flow.HasFixedRedirectUri)
-        {
-            throw new ProviderException(
-                "It rejects the client. Correct client-id and client-secret in the Secret of clientRef, and allow the "
-                + "authorization code flow with client_secret_basic.");
-        }
-
+        // authentik also rejects the client for an unknown redirect URI.
+        if (grant.Flow.HasFixedRedirectUri)
+            TokenEndpoint.CheckClient(response);
         return Failure.SignInRejected.WithDetail(
             $"The token endpoint of the identity provider of TrafficPolicy {Policy} responded with status "
-            + $"{response.Status} and the error {error}. If that affects all users, see the provider's log.");
+            + $"{response.Status} and the error {response.ErrorCode}. If this persists, see the provider's log.");
     }
 
     /// <summary>Validates the ID token (OpenID Connect Core, section 3.1.3.7).</summary>

@@ -18,7 +18,7 @@ internal sealed partial class ProviderDiscovery(IdentityProviderRule rule, Provi
     internal static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);
 
     /// <summary>The interval of the checks without any sign-in, while the provider works.</summary>
-    internal static readonly TimeSpan RefreshInterval = TimeSpan.FromMinutes(5);
+    internal static readonly TimeSpan RefreshInterval = TimeSpan.FromMinutes(1);
 
     /// <summary>The limit on the tested redirect URIs. Further ones count as accepted.</summary>
     private const int MaxRedirectUris = 4_096;
@@ -102,7 +102,7 @@ internal sealed partial class ProviderDiscovery(IdentityProviderRule rule, Provi
 
     /// <summary>Only a visitor tests a site's URI again, so the problem expires in case it has been fixed.</summary>
     private static string? FindRecentProblem(Attempts test) =>
-        test.Age < 2 * RefreshInterval ? test.Problem : null;
+        test.Age < ProviderClient.FailureLifetime ? test.Problem : null;
 
     private async Task RefreshAsync()
     {
@@ -142,22 +142,31 @@ internal sealed partial class ProviderDiscovery(IdentityProviderRule rule, Provi
     /// </summary>
     private async Task TestRedirectUriAsync(string uri)
     {
-        var url = CreateAuthorizationUrl(uri, "redirect-uri-test", SignInFlow.CreateVerifier(), prompt: "none");
-        ProviderResponse response;
-        try
-        {
-            response = await http.SendAsync("authorization endpoint", new HttpRequestMessage(HttpMethod.Get, url));
-        }
-        catch (ProviderException)
-        {
-            // Only browsers need to reach this endpoint.
-            return;
-        }
-
-        if (response.Status is 400 or 401 && response.Body.Contains("invalid_client", StringComparison.Ordinal))
+        const string Label = "clarion-test";
+        var verifier = SignInFlow.CreateVerifier();
+        var request = new HttpRequestMessage(HttpMethod.Get, CreateAuthorizationUrl(uri, Label, verifier, "none"));
+        var response = await TrySendAsync(http.SendAsync("authorization endpoint", request));
+        if (response?.Status is 400 or 401 && response.Body.Contains("invalid_client", StringComparison.Ordinal))
             throw new ProviderException("It does not know the client. Correct client-id in the Secret of clientRef.");
-        if (response.Status == 400 && MentionsRedirectUri().IsMatch(response.Body))
+        if (response?.Status == 400 && MentionsRedirectUri().IsMatch(response.Body))
             throw new ProviderException($"It rejects the redirect URI {uri}. Register that URI for the client.");
+
+        // A provider authenticates the client before it looks at the code, so an invented one tests the secret.
+        if (await TrySendAsync(TokenEndpoint.SendAsync(http, rule, metadata!, Label, uri, verifier)) is { } tokens)
+            TokenEndpoint.CheckClient(tokens);
+
+        static async Task<ProviderResponse?> TrySendAsync(Task<ProviderResponse> sending)
+        {
+            try
+            {
+                return await sending;
+            }
+            catch (ProviderException)
+            {
+                // Only browsers must reach the authorization endpoint, and a sign-in reports any other outage.
+                return null;
+            }
+        }
     }
 
     /// <summary>Shares the latest run of an action among its callers. The owner synchronizes the calls.</summary>

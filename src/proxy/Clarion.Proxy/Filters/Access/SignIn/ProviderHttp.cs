@@ -49,6 +49,9 @@ internal sealed record ProviderResponse(string Endpoint, int Status, string Body
 {
     private const int MaxErrorLength = 40;
 
+    /// <summary>The error of a token response, in a form that is safe to show.</summary>
+    public string ErrorCode => ToErrorCode(FindObject()?.FindString("error"));
+
     /// <summary>Returns the value of the parameter <c>error</c> if it is safe to show, or else "unknown".</summary>
     public static string ToErrorCode(string? error) =>
         error is { Length: <= MaxErrorLength } && error.All(character => character is '_' or (>= 'a' and <= 'z'))

@@ -15,7 +15,7 @@ namespace Clarion.Proxy.Filters.Access.SignIn;
 internal static class SignInPages
 {
     private const string ProviderFault =
-        "The identity provider did not sign you in. If this happens again, give the request ID to the administrator.";
+        "The identity provider cannot sign you in. If this persists, give the request ID to the administrator.";
 
     private const string Style =
         ":root{color-scheme:light dark}body{font:1rem/1.5 system-ui,sans-serif;max-width:36rem;margin:4rem auto;"

@@ -149,6 +149,17 @@ public sealed class SiteCheckTests
         Assert.True(exitCode == run.ExitCode, run.ToString());
     }
 
+    [Theory]
+    [InlineData("app.example", "(?s)sign-in needs login.invalid, which does not resolve.*was sent to the sign-in")]
+    [InlineData("login.invalid", "serves only the redirectURL of TrafficPolicy/shop/id")]
+    public async Task Host_of_the_redirect_URL_needs_a_DNS_record_but_no_route(string host, string pattern)
+    {
+        var (run, _) = await CheckAsync(host, ToProvider, "request: {reason: SignIn}", api => AddSignIn(api)
+            .Set("TrafficPolicy/id/spec/identityProvider/redirectURL", "https://login.invalid/"));
+
+        Assert.Matches(pattern, run.ToString());
+    }
+
     [Fact]
     public async Task Route_whose_provider_lacks_its_Secret_fails_with_that_cause()
     {

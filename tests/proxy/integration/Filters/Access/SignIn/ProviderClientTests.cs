@@ -119,12 +119,23 @@ public sealed class ProviderClientTests : SignInTest
     public async Task Wrong_secret_is_reported_until_it_is_corrected_even_in_a_file_from_an_editor()
     {
         PutClient("edge", "wrong");
+        Assert.Equal(503, (await Browser.OpenAsync(Wiki)).Status);
         await AssertFailsAsync("Correct client-id and client-secret");
 
         PutClient("edge", $"\uFEFF{ScriptedProvider.ClientSecret}\r\n");
 
         Assert.Equal(200, await GetStatusAsync(Wiki));
         Assert.Equal("", ProxyErrors);
+    }
+
+    [Fact]
+    public async Task Secret_that_the_provider_revokes_later_is_reported_by_the_next_sign_in()
+    {
+        Assert.Equal(200, await GetStatusAsync(Wiki));
+
+        Provider.Overrides["/token"] = context => Respond(context, 401, """{"error": "invalid_client"}""");
+
+        await AssertFailsAsync("Correct client-id and client-secret");
     }
 
     [Theory]
@@ -186,7 +197,7 @@ public sealed class ProviderClientTests : SignInTest
 
         var page = await VisitAsync(response.Replace(url, Wiki, StringComparison.Ordinal));
 
-        AssertContains("provider did not sign you in", page.Body);
+        AssertContains("provider cannot sign you in", page.Body);
         Assert.Equal("", ProxyErrors);
         await Eventually.WaitUntilAsync(
             "the cause is logged", TimeSpan.FromMinutes(1), _ => Task.FromResult(string.Join('\n', Logs.Lines)),

@@ -82,7 +82,7 @@ public sealed class SignInStepFilterTests : SignInTest
         await AssertRejectedAsync(stolen.Replace("//evil.", "//wiki.", StringComparison.Ordinal));
         var own = await GetCallbackAsync(Wiki, Bob);
         await AssertRejectedAsync(SetParameter(own, "sealed_code", GetParameters(stolen)["sealed_code"]));
-        Assert.DoesNotContain("/token", Provider.Requests);
+        Assert.Empty(Provider.PresentedCodes);
     }
 
     [Fact]
@@ -107,7 +107,7 @@ public sealed class SignInStepFilterTests : SignInTest
         var page = await Browser.OpenAsync(SetParameter(await LogInAsync(Wiki), "state", hostileState));
 
         Assert.Equal(400, page.Status);
-        Assert.DoesNotContain("/token", hostile.Requests);
+        Assert.Empty(hostile.PresentedCodes);
     }
 
     [Fact]
