@@ -1,6 +1,5 @@
 using Clarion.Api.MetalLb;
 using Clarion.Health.Facts;
-using Clarion.Model.Pools;
 
 namespace Clarion.Health.Bgp;
 
@@ -22,7 +21,7 @@ internal sealed class BgpLayoutRules : HealthRules
         var subnets = GetSubnets(cluster).Distinct().ToList();
         return
             from pool in pools
-            let overlapped = subnets.FindAll(subnet => Overlaps(pool, subnet))
+            let overlapped = subnets.FindAll(pool.Overlaps)
             where overlapped.Count > 0
             select BgpHealthReason.BgpPoolOnLink.ToFinding(DiagnosticEffect.None, CauseRank.Configuration,
                 $"Pool {pool.Name} overlaps the node subnet {NameList.Format(overlapped)} but is advertised only over "
@@ -33,9 +32,6 @@ internal sealed class BgpLayoutRules : HealthRules
                     pool.Contains(address.Address) && overlapped.Exists(subnet => subnet.Contains(address.Address)),
             };
     }
-
-    private static bool Overlaps(AddressPool pool, Prefix subnet) => pool.Ranges.Any(
-        range => range.Family == subnet.Network.Family && range.First <= subnet.Last && subnet.Network <= range.Last);
 
     /// <summary>Returns the subnets in which clients use ARP or NDP to reach the nodes.</summary>
     private static IEnumerable<Prefix> GetSubnets(ObservedCluster cluster)

@@ -72,19 +72,22 @@ internal sealed class MembershipRules : HealthRules
                 ? link
                 : link with { Suspect = link.Other, Other = link.Suspect });
         foreach (var (first, second, _) in undecided.Distinct())
-        {
-            var finding = MembershipHealthReason.ServedNetworkUnreachable.ToFinding(
-                DiagnosticEffect.Degraded, CauseRank.Membership,
-                $"Interfaces {first} and {second} have a carrier but have lost contact, so clients may not reach the "
-                + "IPs on one of them");
-            yield return finding with { Affects = address => first.Serves(address) || second.Serves(address) };
-        }
+            yield return ReportPair(first, second, "have a carrier but have lost contact");
+    }
+
+    private static HealthFinding ReportPair(LinkEnd first, LinkEnd second, string predicate)
+    {
+        var finding = MembershipHealthReason.ServedNetworkUnreachable.ToFinding(
+            DiagnosticEffect.Degraded, CauseRank.Membership,
+            $"Interfaces {first} and {second} {predicate}, so clients may not reach the IPs on one of them");
+        return finding with { Affects = address => first.Serves(address) || second.Serves(address) };
     }
 
     /// <summary>
     /// Reports each interface that has never had contact with the other nodes in its subnet, although they have contact
     /// with each other. A firewall on a node lets its beacons out or makes it report none, and a switch that filters
-    /// all beacons leaves no nodes that have contact.
+    /// all beacons leaves no nodes that have contact. The only two nodes in a pool's subnet are reported together, if
+    /// their beacons pass on another network.
     /// </summary>
     private static IEnumerable<HealthFinding> CheckSegments(ObservedCluster cluster)
     {
@@ -99,6 +102,11 @@ internal sealed class MembershipRules : HealthRules
         HashSet<LinkEnd> reported = [];
         foreach (var subnet in subnets)
         {
+            if (subnet.ToList() is [{ Senders: [] } first, { Senders: [] } second]
+                && ExchangeBeacons(first.End.Node, second.End.Node, cluster)
+                && cluster.Configuration.Pools.Any(pool => pool.Overlaps(subnet.Key)) && reported.Add(first.End))
+                yield return ReportPair(first.End, second.End, $"are in subnet {subnet.Key} but have no contact");
+
             var received = subnet.SelectMany(member => member.Senders).ToHashSet();
             var connected = subnet.Where(member => member.Senders.Count > 0).ToList();
             foreach (var (suspect, senders, _) in subnet)
@@ -116,6 +124,14 @@ internal sealed class MembershipRules : HealthRules
                 yield return finding with { Node = suspect.Node, Affects = suspect.Serves };
             }
         }
+    }
+
+    private static bool ExchangeBeacons(NodeName first, NodeName second, ObservedCluster cluster)
+    {
+        return Receives(first, second) && Receives(second, first);
+
+        bool Receives(NodeName node, NodeName peer) => FindReport(node, cluster) is { } report
+            && Monitors(report, peer) && report.Membership.Beacons.Any(item => item.Senders.Contains(peer.Value));
     }
 
     /// <summary>Returns whether a speaker would list the beacons of a peer if they arrived.</summary>

@@ -38,6 +38,9 @@ public sealed record AddressPool(PoolName Name, ImmutableArray<IpRange> Ranges)
     /// </summary>
     public bool Contains(IpAddress address) => Ranges.Any(range => range.Contains(address));
 
+    public bool Overlaps(Prefix subnet) => Ranges.Any(
+        range => range.Family == subnet.Network.Family && range.First <= subnet.Last && subnet.Network <= range.Last);
+
     /// <summary>Returns whether <see cref="AvoidBuggyIps"/> excludes an address.</summary>
     public bool Avoids(IpAddress address) => AvoidBuggyIps && IsBuggy(address);
 

@@ -144,6 +144,34 @@ public sealed class MembershipRuleTests
         Assert.Equal(expected, cluster.Summarize(Ip));
     }
 
+    /// <summary>The nodes share eth0. Only 203.0.113.0/24 has a pool, and the others can be local bridges.</summary>
+    [Theory]
+    [InlineData("203.0.113", true, false, true)]
+    [InlineData("203.0.113", true, true, false)]
+    [InlineData("203.0.113", false, false, false)]
+    [InlineData("172.17.0", true, false, false)]
+    public void Only_two_nodes_in_the_subnet_of_a_pool_are_reported_if_their_beacons_pass_only_elsewhere(
+        string network, bool passesOnEth0, bool passesOnEth1, bool isReported)
+    {
+        var cluster = CreateCluster("a", "b");
+        foreach (var (node, peer, host) in new[] { ("a", "b", 1), ("b", "a", 2) })
+        {
+            var eth1 = new HostInterface { Name = "eth1", HasCarrier = true, Addresses = [$"{network}.{host}/24"] };
+            cluster.ReportPeer(node, CreatePeer(peer, "Present", "Reachable", "Reachable"));
+            HostInterface[] links = [.. cluster.Reports[node].Host.Interfaces, eth1];
+            cluster.ChangeReport(node, report => report with { Host = report.Host with { Interfaces = links } });
+            MembershipBeacons[] beacons =
+            [
+                new() { Interface = "eth0", Senders = passesOnEth0 ? [peer] : [] },
+                new() { Interface = "eth1", Senders = passesOnEth1 ? [peer] : [] },
+            ];
+            Change(cluster, node, section => section with { Beacons = beacons });
+        }
+
+        var codes = cluster.Evaluate().ClusterFindings.Select(finding => finding.Code);
+        Assert.Equal(isReported, codes.Contains("ServedNetworkUnreachable"));
+    }
+
     [Fact]
     public void Silent_link_without_a_third_node_names_both_ends_and_does_not_advise_a_drain()
     {
