@@ -46,7 +46,11 @@ public sealed class SignInStepFilterTests : SignInTest
 
         Time.Advance(SignInFlow.Lifetime);
 
-        AssertContains($"href=\"{Wiki}\"", (await AssertRejectedAsync(response)).Body);
+        // The jump of the clock can also expire a check of the provider, so its errors are not examined.
+        var page = await VisitAsync(response);
+        Assert.Equal(400, page.Status);
+        AssertContains($"href=\"{Wiki}\"", page.Body);
+        Assert.Empty(Provider.PresentedCodes);
     }
 
     [Fact]
