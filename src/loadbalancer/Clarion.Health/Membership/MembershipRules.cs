@@ -86,8 +86,8 @@ internal sealed class MembershipRules : HealthRules
     /// <summary>
     /// Reports each interface that has never had contact with the other nodes in its subnet, although they have contact
     /// with each other. A firewall on a node lets its beacons out or makes it report none, and a switch that filters
-    /// all beacons leaves no nodes that have contact. The only two nodes in a pool's subnet are reported together, if
-    /// their beacons pass on another network.
+    /// all beacons leaves no nodes that have contact. The only two nodes in a pool's subnet have no witness, so
+    /// they are reported together.
     /// </summary>
     private static IEnumerable<HealthFinding> CheckSegments(ObservedCluster cluster)
     {
@@ -103,7 +103,7 @@ internal sealed class MembershipRules : HealthRules
         foreach (var subnet in subnets)
         {
             if (subnet.ToList() is [{ Senders: [] } first, { Senders: [] } second]
-                && ExchangeBeacons(first.End.Node, second.End.Node, cluster)
+                && Monitors(first.Report, second.End.Node) && Monitors(second.Report, first.End.Node)
                 && cluster.Configuration.Pools.Any(pool => pool.Overlaps(subnet.Key)) && reported.Add(first.End))
                 yield return ReportPair(first.End, second.End, $"are in subnet {subnet.Key} but have no contact");
 
@@ -124,14 +124,6 @@ internal sealed class MembershipRules : HealthRules
                 yield return finding with { Node = suspect.Node, Affects = suspect.Serves };
             }
         }
-    }
-
-    private static bool ExchangeBeacons(NodeName first, NodeName second, ObservedCluster cluster)
-    {
-        return Receives(first, second) && Receives(second, first);
-
-        bool Receives(NodeName node, NodeName peer) => FindReport(node, cluster) is { } report
-            && Monitors(report, peer) && report.Membership.Beacons.Any(item => item.Senders.Contains(peer.Value));
     }
 
     /// <summary>Returns whether a speaker would list the beacons of a peer if they arrived.</summary>

@@ -146,12 +146,12 @@ public sealed class MembershipRuleTests
 
     /// <summary>The nodes share eth0. Only 203.0.113.0/24 has a pool, and the others can be local bridges.</summary>
     [Theory]
-    [InlineData("203.0.113", true, false, true)]
-    [InlineData("203.0.113", true, true, false)]
-    [InlineData("203.0.113", false, false, false)]
-    [InlineData("172.17.0", true, false, false)]
-    public void Only_two_nodes_in_the_subnet_of_a_pool_are_reported_if_their_beacons_pass_only_elsewhere(
-        string network, bool passesOnEth0, bool passesOnEth1, bool isReported)
+    [InlineData("203.0.113", "lost", true)]
+    [InlineData("203.0.113", "received", false)]
+    [InlineData("203.0.113", "dropped by a firewall", false)]
+    [InlineData("172.17.0", "lost", false)]
+    public void Only_two_nodes_in_the_subnet_of_a_pool_are_reported_if_their_beacons_are_lost(
+        string network, string fate, bool isReported)
     {
         var cluster = CreateCluster("a", "b");
         foreach (var (node, peer, host) in new[] { ("a", "b", 1), ("b", "a", 2) })
@@ -160,12 +160,9 @@ public sealed class MembershipRuleTests
             cluster.ReportPeer(node, CreatePeer(peer, "Present", "Reachable", "Reachable"));
             HostInterface[] links = [.. cluster.Reports[node].Host.Interfaces, eth1];
             cluster.ChangeReport(node, report => report with { Host = report.Host with { Interfaces = links } });
-            MembershipBeacons[] beacons =
-            [
-                new() { Interface = "eth0", Senders = passesOnEth0 ? [peer] : [] },
-                new() { Interface = "eth1", Senders = passesOnEth1 ? [peer] : [] },
-            ];
-            Change(cluster, node, section => section with { Beacons = beacons });
+            var beacons = new MembershipBeacons { Interface = "eth1", Senders = fate == "received" ? [peer] : [] };
+            if (fate != "dropped by a firewall")
+                Change(cluster, node, section => section with { Beacons = [beacons] });
         }
 
         var codes = cluster.Evaluate().ClusterFindings.Select(finding => finding.Code);
