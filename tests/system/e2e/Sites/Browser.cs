@@ -17,7 +17,7 @@ internal sealed class Browser(string socketPath, string person)
     /// <summary>Follows the link that contains a text.</summary>
     public async Task<BrowserPage> ClickAsync(string linkText) => ToPage(await SendAsync("click", linkText));
 
-    /// <summary>Sends "hello" through a WebSocket of the current page, and returns the reply or "failed".</summary>
+    /// <summary>Sends "hello" through a WebSocket of the current page, and returns the reply or the failure.</summary>
     public async Task<string?> EchoAsync(string url) => (string?)await SendAsync("echo", url);
 
     public Task SaveScreenshotAsync(string path) => SendAsync("screenshot", path);

@@ -83,13 +83,19 @@ async function completeProviderPages(page, user) {
   return passwordPrompts;
 }
 
-// Opens a WebSocket from the current page. Returns the reply to the message "hello", or "failed".
+// Opens a WebSocket from the current page. Returns the reply to the message "hello", "failed" or "timed out".
 function echo(page, url) {
   return page.evaluate(target => new Promise(resolve => {
     const socket = new WebSocket(target);
     socket.onopen = () => socket.send("hello");
     socket.onmessage = async ({ data }) => resolve(await new Response(data).text());
     socket.onerror = socket.onclose = () => resolve("failed");
+
+    // Chromium would wait minutes for a connection that the node has sent to a deleted pod.
+    setTimeout(() => {
+      resolve("timed out");
+      socket.close();
+    }, 10_000);
   }), url);
 }
 

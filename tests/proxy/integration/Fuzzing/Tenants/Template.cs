@@ -19,6 +19,7 @@ internal sealed record Template(string Name, string Path, SchemaNode Schema)
     /// <summary>
     /// The text of a scalar, or null. <c>@</c> stands for the position in the innermost list, and <c>#</c> for a number
     /// that also depends on the outer lists. A part in angle brackets is repeated, and counts as a list.
+    /// <c>(at)</c> stands for the character itself.
     /// </summary>
     public string? Text { get; init; }
 
@@ -74,7 +75,7 @@ internal sealed record Template(string Name, string Path, SchemaNode Schema)
             text = builder.Append(suffix).ToString();
         }
 
-        return Substitute(Substitute(text, "@", position), "#", number);
+        return Substitute(Substitute(text, "@", position), "#", number).Replace("(at)", "@", StringComparison.Ordinal);
     }
 
     /// <summary>Formats the template for the report of a finding.</summary>

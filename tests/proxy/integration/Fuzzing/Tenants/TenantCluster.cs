@@ -160,6 +160,8 @@ internal sealed class TenantCluster
         {
             ["auth"] = string.Join('\n', numbers.Select(i => $"u{i}:$apr1$salt$0123456789012345678901")),
             ["ca.crt"] = string.Join('\n', Enumerable.Repeat(authority.CertificatePem, 1 + (count / 25))),
+            ["client-id"] = "app",
+            ["client-secret"] = "secret",
             ["content"] = $$"""
                 {"keys": [{"kty": "EC", "crv": "P-256",
                   "x": "{{Base64Url.EncodeToString(point.X)}}", "y": "{{Base64Url.EncodeToString(point.Y)}}"}]}

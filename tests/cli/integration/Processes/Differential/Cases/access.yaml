@@ -58,11 +58,7 @@
       expect: {status: 200}
       traefik: {status: 401}
       because: [ignored-annotation]
-    - send: GET http://satisfy.example/
-      from: 192.0.2.101
-      expect: {status: 401}
-      traefik: {status: 403}
-      because: [ignored-annotation]
+    - {send: GET http://satisfy.example/, from: 192.0.2.101, expect: {status: 401}}
 
 - name: external authorization
   ingresses:
