@@ -40,6 +40,7 @@ internal static class HttpClientForwarder
         try
         {
             using var response = await attempt.Upstream.Http.SendAsync(message, deadlineToken);
+            attempt.EndWait((int)response.StatusCode);
             if (attempt.RetriableStatusCodes?.Contains((int)response.StatusCode) == true
                 && (body is null || body.TryReserveReplay()))
                 return AttemptResult.RetriableStatus;
