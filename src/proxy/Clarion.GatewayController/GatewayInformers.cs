@@ -157,7 +157,8 @@ internal sealed class GatewayInformers
     /// <summary>
     /// The informers that have not completed their initial sync. A resource whose CRD is not installed counts as empty,
     /// because older Gateway API releases and the standard channel lack some CRDs. GatewayClass and Gateway are
-    /// required unless Ingress is enabled.
+    /// required unless Ingress is enabled. The ClusterRole of an earlier release forbids listing Nodes, which only
+    /// keeps clients from skipping logins.
     /// </summary>
     public IEnumerable<IInformer> Unsynced
     {
@@ -165,6 +166,7 @@ internal sealed class GatewayInformers
         {
             var required = All.Except(UnsupportedPolicies).Except(ForeignPolicies.All).Where(informer =>
                 !informer.IsSynced
+                && !(informer == Nodes && Nodes.Error?.Reason == ApiErrorReason.Forbidden)
                 && !(informer.IsCrdMissing && (Ingress.IsEnabled || (informer != Classes && informer != Gateways))))
                 .ToList();
             return required.Count > 0 ? required : ForeignPolicies.GetUnsynced();

@@ -49,7 +49,10 @@ public sealed record SessionKey(DateTimeOffset NotBefore, string Secret)
 public sealed record SignInRule(IReadOnlyList<AllowedUser> Allow, LoginSkip? Skip = null);
 
 /// <summary>The clients that skip a login.</summary>
-/// <param name="Nodes">The nodes' addresses, which never skip it, because any client can be behind them.</param>
+/// <param name="Nodes">
+/// The nodes' addresses, which never skip it, because any client can be behind them. While the list is empty, the nodes
+/// are unknown, and no client skips the login.
+/// </param>
 public sealed record LoginSkip(IReadOnlyList<Prefix> Ranges, IReadOnlyList<Prefix> Nodes);
 
 /// <summary>A sign-in with the provider that applies to it.</summary>

@@ -151,21 +151,4 @@ public sealed class ForeignPolicyControllerTests : IAsyncLifetime
 
     private Task<string> RunKubectlAsync(string arguments, string? input = null) =>
         server.RunKubectlAsync(arguments, input, Cancellation);
-
-    /// <summary>Runs loops until it is disposed.</summary>
-    private sealed class BackgroundTasks : IAsyncDisposable
-    {
-        private readonly CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
-        private readonly List<Task> tasks = [];
-
-        public void Start(Func<CancellationToken, Task> run) => tasks.Add(run(stop.Token));
-
-        public async ValueTask DisposeAsync()
-        {
-            await stop.CancelAsync();
-            await Task.WhenAll(tasks).ConfigureAwait(
-                ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-            stop.Dispose();
-        }
-    }
 }

@@ -44,6 +44,7 @@ internal sealed class IngressCluster : IAsyncDisposable
         source = new InformerSource(Informers, () => { });
         loader = new InputLoader(source, OpenSslCertificateReader.Parser, "edge");
         PutClass("clarion", "ingressclass.kubernetes.io/is-default-class: 'true'");
+        Put(Informers.Nodes, "{metadata: {name: node-0}, status: {addresses: [{address: 198.51.100.250}]}}");
     }
 
     public GatewayInformers Informers { get; }

@@ -38,6 +38,8 @@ internal static class LoginSkips
     {
         if (port.LoginSkipObstacle is { } obstacle)
             return obstacle;
+        if (skip.Nodes.Count == 0)
+            return "the gateway controller knows no node's address. Allow it to list and watch Nodes";
         var client = exchange.Client.Value;
         var peer = exchange.Downstream.Peer;
         if (SourceRanges.IsAllowed(skip.Nodes, peer.Value) || SourceRanges.IsAllowed(skip.Nodes, client))

@@ -115,6 +115,14 @@ public sealed class LoginSkipsTests : SignInTest
         AssertContains("externalTrafficPolicy Cluster", Assert.Single(records).Detail);
     }
 
+    [Fact]
+    public async Task No_client_skips_the_login_while_the_nodes_are_unknown()
+    {
+        Delete(Cluster.Informers.Nodes, "/node-0");
+
+        Assert.Equal(401, (await GetAsync(Lan)).Status);
+    }
+
     [Theory]
     [InlineData("127.1.0.7", 401)]
     [InlineData("127.1.9.1", 401)]

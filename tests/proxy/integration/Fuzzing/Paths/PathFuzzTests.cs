@@ -115,7 +115,8 @@ public sealed class PathFuzzTests : ProxyTest
 
         string[] AddBasicAuth(string network)
         {
-            var skip = new LoginSkip([Prefix.Create(IpAddress.ParseOrThrow(network), 8)], []);
+            var node = Prefix.Create(IpAddress.ParseOrThrow("198.51.100.250"), 32);
+            var skip = new LoginSkip([Prefix.Create(IpAddress.ParseOrThrow(network), 8)], [node]);
             var login = new BasicAuthRule("Site", new Dictionary<string, string>()) { Skip = skip };
             return AddPolicy(new ProxyPolicy { BasicAuth = login }, $"a/{network}");
         }
