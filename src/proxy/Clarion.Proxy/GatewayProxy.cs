@@ -60,6 +60,7 @@ public sealed partial class GatewayProxy(
         new FailuresEndpoint(statistics, credentialsDirectory, () => activeServer?.DnsBackends.FindUnresolved())
         {
             FindProviderProblems = () => activeServer?.FindProviderProblems(),
+            FindContactedProviders = () => activeServer?.FindContactedProviders(),
         }.HandleAsync;
 
     public void Dispose() => statistics.Dispose();

@@ -116,6 +116,9 @@ internal sealed class ProxyServer : IAsyncDisposable
     /// <summary>Returns the problems of the identity providers. Any thread can call this method.</summary>
     public List<ProviderProblemView> FindProviderProblems() => [.. access.Providers.FindProblems(GetSnapshot())];
 
+    /// <inheritdoc cref="ProxyFailuresView.ContactedProviders"/>
+    public List<string> FindContactedProviders() => [.. access.Providers.FindContacted()];
+
     /// <summary>Activates a snapshot for all new requests and connections.</summary>
     public async Task ApplySnapshotAsync(RoutingSnapshot snapshot)
     {

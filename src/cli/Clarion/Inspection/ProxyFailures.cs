@@ -25,6 +25,9 @@ internal sealed record ProxyFailures(
     /// <inheritdoc cref="ProxyFailuresView.ProviderProblems"/>
     public IReadOnlyList<ProviderProblemView> ProviderProblems { get; init; } = [];
 
+    /// <inheritdoc cref="ProxyFailuresView.ContactedProviders"/>
+    public IReadOnlyList<string> ContactedProviders { get; private init; } = [];
+
     /// <summary>The site to which <see cref="FindReports"/> is restricted, or null.</summary>
     public string? Site { get; init; }
 
@@ -158,6 +161,7 @@ internal sealed record ProxyFailures(
             DroppedHeaders = [.. views.SelectMany(view => view.DroppedHeaders ?? [])],
             UnskippedLogins = [.. views.SelectMany(view => view.UnskippedLogins ?? [])],
             ProviderProblems = [.. views.SelectMany(view => view.ProviderProblems ?? []).Distinct()],
+            ContactedProviders = [.. views.SelectMany(view => view.ContactedProviders ?? [])],
             Traffic = [.. views.SelectMany(view => view.Traffic ?? [])],
             CheckRequests = [.. views.SelectMany(view => view.CheckRequests ?? [])],
             UnresolvedBackends = unresolved,

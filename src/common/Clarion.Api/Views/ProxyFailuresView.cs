@@ -53,6 +53,9 @@ public sealed record ProxyFailuresView(IReadOnlyList<ProxyFailureView>? Failures
     /// <summary>The current problems of all identity providers, whichever objects the query selects.</summary>
     public IReadOnlyList<ProviderProblemView>? ProviderProblems { get; init; }
 
+    /// <summary>The NAMESPACE/NAME of each TrafficPolicy whose provider has sent valid metadata.</summary>
+    public IReadOnlyList<string>? ContactedProviders { get; init; }
+
     /// <summary>Whether <see cref="FailingRoutes"/> is complete.</summary>
     public bool TracksAllRoutes { get; init; }
 

@@ -16,6 +16,8 @@ internal sealed class FailuresEndpoint(
 {
     public Func<List<ProviderProblemView>?> FindProviderProblems { get; init; } = () => null;
 
+    public Func<List<string>?> FindContactedProviders { get; init; } = () => null;
+
     public async Task HandleAsync(HttpContext context)
     {
         byte[] expectedHash;
@@ -46,6 +48,7 @@ internal sealed class FailuresEndpoint(
             ConsecutiveFailures = statistics.Sites.GetConsecutiveFailures(),
             UnresolvedBackends = findUnresolvedBackends(),
             ProviderProblems = FindProviderProblems(),
+            ContactedProviders = FindContactedProviders(),
             TracksAllRoutes = statistics.FailingRoutes.IsComplete,
             Traffic = context.Request.Query.ContainsKey(ProxyFailuresView.TrafficParameter)
                 ? statistics.Sites.GetHistories()

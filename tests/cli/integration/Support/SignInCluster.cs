@@ -16,6 +16,7 @@ internal static class SignInCluster
         {
             api.ServesAllProxyQueries = true;
             api.Add(ClientSecret)
+                .Set("ProxyFailuresView/n2/contactedProviders", "[shop/defaults]")
                 .Add("""
                     {kind: TrafficPolicy, metadata: {name: defaults, namespace: shop},
                      spec: {identityProvider: {issuer: "https://id.example", clientRef: {name: client}}}}

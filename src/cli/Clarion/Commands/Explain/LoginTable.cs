@@ -53,7 +53,7 @@ internal static class LoginTable
             .SelectMany(route => SignInFindings.FindForRoute(view, route));
         if (findings.Any(finding => finding.Related == login.Provider))
             return ((Cell)"failing").WithTone(Tone.Bad);
-        return view.Failures.RespondingProxies > 0
+        return view.Failures.ContactedProviders.Contains($"{login.Provider.Namespace}/{login.Provider.Name}")
             ? ((Cell)"ok").WithTone(Tone.Good)
             : ((Cell)"not checked").WithTone(Tone.Warning);
     }

@@ -86,8 +86,7 @@ internal static class SiteReport
             path = path with { Steps = [step with { Findings = [finding, .. step.Findings] }] };
         }
 
-        path = await DnsStep.AddAsync(
-            path, argument.Host, site.GetAddresses(view), cluster.Snapshot, session.Time, cancellationToken);
-        return await DnsStep.AddRedirectHostsAsync(path, site, view, session.Time, cancellationToken);
+        return await DnsStep.AddAsync(
+            path, argument.Host, site, cluster.Snapshot, view, session.Time, cancellationToken);
     }
 }

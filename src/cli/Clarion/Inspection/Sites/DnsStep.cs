@@ -9,11 +9,13 @@ internal static class DnsStep
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
 
     /// <summary>Returns a copy of a path that starts with the DNS step. A wildcard or an IP has no such step.</summary>
+    /// <param name="host">The name under which clients request the site.</param>
     public static async Task<TrafficPath> AddAsync(
-        TrafficPath path, string host, IReadOnlyList<IpAddress> siteAddresses, ClusterSnapshot snapshot,
-        TimeProvider time, CancellationToken cancellationToken)
+        TrafficPath path, string host, Site site, ClusterSnapshot snapshot, GatewayView view, TimeProvider time,
+        CancellationToken cancellationToken)
     {
-        if (host.StartsWith('*') || IPAddress.TryParse(host, out _) || siteAddresses.Count == 0)
+        var siteAddresses = site.GetAddresses(view);
+        if (host.StartsWith('*') || IPAddress.TryParse(host, out _) || siteAddresses.IsEmpty)
             return path;
 
         var (addresses, error) = await ResolveAsync(host, time, cancellationToken);
@@ -23,26 +25,17 @@ internal static class DnsStep
                 StepState.Unverified,
                 $"does not resolve on this machine ({error}). Point the name to "
                     + $"{string.Join(" and ", siteAddresses)}.");
-        return path with { Steps = [step, .. path.Steps], ResolvedAddresses = addresses };
-    }
-
-    /// <summary>Returns a copy of a path whose DNS step names the unresolvable hosts of the site's sign-ins.</summary>
-    public static async Task<TrafficPath> AddRedirectHostsAsync(
-        TrafficPath path, Site site, GatewayView view, TimeProvider time, CancellationToken cancellationToken)
-    {
-        if (path.Steps is not [{ Stage: PathStage.Dns } step, ..])
-            return path;
         var logins = view.Served.GetLogins(site.Rules);
-        foreach (var host in logins.Select(login => login.RedirectHost).OfType<string>().Distinct())
+        foreach (var name in logins.Select(login => login.RedirectHost).OfType<string>().Distinct())
         {
-            if (await ResolveAsync(host, time, cancellationToken) is not (_, { } error))
+            if (await ResolveAsync(name, time, cancellationToken) is not (_, { } cause))
                 continue;
-            var line = $"the sign-in needs {host}, which does not resolve on this machine ({error}). Point that name "
-                + $"to {string.Join(" and ", site.GetAddresses(view))}.";
+            var line = $"the sign-in needs {name}, which does not resolve on this machine ({cause}). Point that name "
+                + $"to {string.Join(" and ", siteAddresses)}.";
             step = step with { State = StepState.Unverified, Lines = [.. step.Lines, line] };
         }
 
-        return path with { Steps = [step, .. path.Steps.Skip(1)] };
+        return path with { Steps = [step, .. path.Steps], ResolvedAddresses = addresses };
     }
 
     /// <returns>The sorted addresses, or none and the resolver's error.</returns>

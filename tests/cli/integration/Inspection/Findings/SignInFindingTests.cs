@@ -162,6 +162,17 @@ public sealed class SignInFindingTests
     }
 
     [Fact]
+    public async Task Provider_that_no_proxy_has_contacted_is_not_checked()
+    {
+        await using var api =
+            await SignInCluster.StartAsync(api => api.Set("ProxyFailuresView/n2/contactedProviders", "[]"));
+
+        var run = await RecordedCli.RunAsync(api, "explain ingress/www");
+
+        Assert.Matches("https://id.example +not checked", run.Output);
+    }
+
+    [Fact]
     public async Task Satisfy_any_appears_as_skipped_ranges_and_not_as_an_allow_list()
     {
         await using var api = await SignInCluster.StartAsync(api => api.Set("Ingress/blog/metadata/annotations", """

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Clarion.Proxy.Backends.Dns;
 using Clarion.Routing.Addresses;
 using Clarion.Testing.Network;
@@ -61,6 +62,21 @@ public sealed class AddressResolverTests
         dns.Records["loop.test"] = ("loop.test", 60);
 
         Assert.Equal(expected, await DescribeAsync(dns.Settings, host));
+    }
+
+    [Fact]
+    public async Task Silent_name_server_gives_the_same_message_each_time()
+    {
+        using var silent = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
+        var settings = new DnsSettings([(IPEndPoint)silent.Client.LocalEndPoint!], null)
+        {
+            QueryTimeout = TimeSpan.FromMilliseconds(20),
+            ResolutionTimeout = TimeSpan.FromMinutes(1),
+        };
+
+        var result = await new AddressResolver(settings, TimeProvider.System).ResolveAsync("web.test");
+
+        Assert.Contains("no response arrived from the name servers", result.Failure!.Detail, StringComparison.Ordinal);
     }
 
     [Fact]

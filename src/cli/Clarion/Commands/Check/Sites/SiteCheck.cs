@@ -86,9 +86,13 @@ internal sealed class SiteCheck
             select rules.Count == 0
                 ? site with { NamedRoute = id }
                 : site with { Rules = rules, Routes = [(id, match)] }).ToList();
-        var paths = await Task.WhenAll(sites.Select((site, index) => DnsStep.AddAsync(
-            TrafficPath.ForSite(cluster, view, site), site.Host, index < MaxSites ? site.GetAddresses(view) : [],
-            cluster.Snapshot, session.Time, cancellationToken)));
+        var paths = await Task.WhenAll(sites.Select((site, index) =>
+        {
+            var path = TrafficPath.ForSite(cluster, view, site);
+            return index < MaxSites
+                ? DnsStep.AddAsync(path, site.Host, site, cluster.Snapshot, view, session.Time, cancellationToken)
+                : Task.FromResult(path);
+        }));
         return sites.Count > 0
             ? (new SiteCheck(cluster, view, [.. sites.Zip(paths)], argument: null), null)
             : (null, CommandOutcome.Failed(
@@ -205,6 +209,11 @@ internal sealed class SiteCheck
     {
         if (sites.Exists(entry => entry.Path.Steps[0] is { Stage: PathStage.Dns, State: not StepState.Ok }))
             yield return "Access by name was not tested, because the name does not resolve to the site's IPs.";
+
+        // The report of an Ingress or a route shows no steps. Further lines of this one are about a sign-in.
+        var dnsSteps = sites.Select(entry => entry.Path.Steps[0]).Where(step => step.Stage == PathStage.Dns);
+        foreach (var line in argument is null ? dnsSteps.SelectMany(step => step.Lines.Skip(1)).Distinct() : [])
+            yield return $"Signing in was not tested: {line}";
         if (argument is { Scheme: null, Port: null } && sites[0].Site.Rules is [_, ..] rules
             && rules.All(rule => rule.Protocol == ServedProtocol.Https))
             yield return $"No rule serves http://{argument}, so visitors must start at https://.";

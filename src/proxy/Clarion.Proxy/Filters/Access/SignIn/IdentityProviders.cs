@@ -73,6 +73,12 @@ internal sealed class IdentityProviders(AccessState state) : IDisposable
             ? [new ProviderProblemView(provider.Client.Policy, problem)]
             : provider.Client.FindProblems());
 
+    /// <summary>Returns the policies of the providers that have responded to this proxy.</summary>
+    public IEnumerable<string> FindContacted() =>
+        from provider in lookups.ByName.Values
+        where provider.Client.Discovery.Metadata is not null
+        select provider.Client.Policy;
+
     /// <summary>Refreshes the metadata and the signing keys that are due, and removes expired entries.</summary>
     public void Sweep()
     {

@@ -6,8 +6,8 @@ using Microsoft.AspNetCore.WebUtilities;
 namespace Clarion.Proxy.Filters.Access.SignIn;
 
 /// <summary>
-/// Finds out whether a provider can sign users in: it loads the metadata, and tests the redirect URIs. Clients can
-/// trigger both, so each has a minimum interval. It is thread-safe.
+/// Finds out whether a provider can sign users in: it loads the metadata, and tests the client's registration for
+/// each redirect URI. Visitors can trigger both, so each has a minimum interval. It is thread-safe.
 /// </summary>
 internal sealed partial class ProviderDiscovery(IdentityProviderRule rule, ProviderHttp http, TimeProvider time)
 {
@@ -20,11 +20,14 @@ internal sealed partial class ProviderDiscovery(IdentityProviderRule rule, Provi
     /// <summary>The interval of the checks without any sign-in, while the provider works.</summary>
     internal static readonly TimeSpan RefreshInterval = TimeSpan.FromMinutes(1);
 
-    /// <summary>The limit on the tested redirect URIs. Further ones count as accepted.</summary>
+    /// <summary>The limit on the tested redirect URIs. Further ones are not tested.</summary>
     private const int MaxRedirectUris = 4_096;
 
     /// <summary>The limit on the rejected redirect URIs that are reported.</summary>
     private const int MaxReportedUris = 16;
+
+    /// <summary>The state and the code of a test, as they appear in the provider's log.</summary>
+    private const string TestLabel = "clarion-test";
 
     private readonly Lock gate = new();
     private readonly long createdAt = time.GetTimestamp();
@@ -57,7 +60,7 @@ internal sealed partial class ProviderDiscovery(IdentityProviderRule rule, Provi
     public async Task<(string? Problem, string? Warning)> PrepareAsync(string? redirectUri)
     {
         var problem = await Download(MaxAge);
-        return (problem, problem is null && redirectUri is not null ? await TestRedirectUri(redirectUri) : null);
+        return (problem, problem is null && redirectUri is not null ? await TestRegistration(redirectUri) : null);
     }
 
     /// <summary>Overrules the test of a redirect URI with which a user has signed in.</summary>
@@ -65,10 +68,8 @@ internal sealed partial class ProviderDiscovery(IdentityProviderRule rule, Provi
     {
         lock (gate)
         {
-            if (redirectTests.GetValueOrDefault(redirectUri)?.Problem is null)
-                return;
-            redirectTests[redirectUri] = new Attempts(time);
-            _ = redirectTests[redirectUri].Run(TimeSpan.MaxValue, () => Task.CompletedTask);
+            if (redirectTests.GetValueOrDefault(redirectUri)?.Problem is not null)
+                redirectTests[redirectUri] = Attempts.CreateSucceeded(time);
         }
     }
 
@@ -107,7 +108,7 @@ internal sealed partial class ProviderDiscovery(IdentityProviderRule rule, Provi
     private async Task RefreshAsync()
     {
         if (await Download(RefreshInterval) is null && rule.RedirectUrl is { } redirectUri)
-            await TestRedirectUri(redirectUri);
+            await TestRegistration(redirectUri);
     }
 
     private Task<string?> Download(TimeSpan maxAge)
@@ -117,13 +118,13 @@ internal sealed partial class ProviderDiscovery(IdentityProviderRule rule, Provi
     }
 
     /// <summary>An accepted URI is never tested again, because each test can appear in the provider's log.</summary>
-    private Task<string?> TestRedirectUri(string uri)
+    private Task<string?> TestRegistration(string uri)
     {
         lock (gate)
         {
             if (redirectTests.Count < MaxRedirectUris)
                 redirectTests.TryAdd(uri, new Attempts(time));
-            return redirectTests.GetValueOrDefault(uri)?.Run(TimeSpan.MaxValue, () => TestRedirectUriAsync(uri))
+            return redirectTests.GetValueOrDefault(uri)?.Run(TimeSpan.MaxValue, () => TestRegistrationAsync(uri))
                 ?? Task.FromResult<string?>(null);
         }
     }
@@ -136,37 +137,38 @@ internal sealed partial class ProviderDiscovery(IdentityProviderRule rule, Provi
         metadata = ProviderMetadata.Read(document, rule.Issuer);
     }
 
-    /// <summary>
-    /// A provider never sends a user back to an unknown URI, so the proxy can learn about the mistake only by asking.
-    /// Any result other than an explicit rejection counts as accepted.
-    /// </summary>
-    private async Task TestRedirectUriAsync(string uri)
+    /// <summary>Tests the client ID, the redirect URI and the secret.</summary>
+    private async Task TestRegistrationAsync(string uri)
     {
-        const string Label = "clarion-test";
         var verifier = SignInFlow.CreateVerifier();
-        var request = new HttpRequestMessage(HttpMethod.Get, CreateAuthorizationUrl(uri, Label, verifier, "none"));
-        var response = await TrySendAsync(http.SendAsync("authorization endpoint", request));
-        if (response?.Status is 400 or 401 && response.Body.Contains("invalid_client", StringComparison.Ordinal))
-            throw new ProviderException("It does not know the client. Correct client-id in the Secret of clientRef.");
-        if (response?.Status == 400 && MentionsRedirectUri().IsMatch(response.Body))
-            throw new ProviderException($"It rejects the redirect URI {uri}. Register that URI for the client.");
+        await TestAuthorizationAsync(uri, verifier);
 
         // A provider authenticates the client before it looks at the code, so an invented one tests the secret.
-        if (await TrySendAsync(TokenEndpoint.SendAsync(http, rule, metadata!, Label, uri, verifier)) is { } tokens)
-            TokenEndpoint.CheckClient(tokens);
+        TokenEndpoint.CheckClient(await TokenEndpoint.SendAsync(http, rule, metadata!, TestLabel, uri, verifier));
+    }
 
-        static async Task<ProviderResponse?> TrySendAsync(Task<ProviderResponse> sending)
+    /// <summary>
+    /// A provider never sends a user back to an unknown URI, so the proxy can detect the mistake only with a request.
+    /// Any result other than an explicit rejection counts as accepted.
+    /// </summary>
+    private async Task TestAuthorizationAsync(string uri, string verifier)
+    {
+        var request = new HttpRequestMessage(HttpMethod.Get, CreateAuthorizationUrl(uri, TestLabel, verifier, "none"));
+        ProviderResponse response;
+        try
         {
-            try
-            {
-                return await sending;
-            }
-            catch (ProviderException)
-            {
-                // Only browsers must reach the authorization endpoint, and a sign-in reports any other outage.
-                return null;
-            }
+            response = await http.SendAsync("authorization endpoint", request);
         }
+        catch (ProviderException)
+        {
+            // Only browsers must reach this endpoint, so it is no fault if the proxy cannot.
+            return;
+        }
+
+        if (response.Status is 400 or 401 && response.Body.Contains("invalid_client", StringComparison.Ordinal))
+            throw new ProviderException("It does not know the client. Correct client-id in the Secret of clientRef.");
+        if (response.Status == 400 && MentionsRedirectUri().IsMatch(response.Body))
+            throw new ProviderException($"It rejects the redirect URI {uri}. Register that URI for the client.");
     }
 
     /// <summary>Shares the latest run of an action among its callers. The owner synchronizes the calls.</summary>
@@ -181,6 +183,9 @@ internal sealed partial class ProviderDiscovery(IdentityProviderRule rule, Provi
 
         /// <summary>The time since the last run was completed.</summary>
         public TimeSpan Age => time.GetElapsedTime(Volatile.Read(ref endedAt));
+
+        public static Attempts CreateSucceeded(TimeProvider time) =>
+            new(time) { latest = Task.FromResult<string?>(null), endedAt = time.GetTimestamp() };
 
         /// <param name="maxAge">How long a success stays valid.</param>
         /// <returns>The problem, or null after a success. The task never fails.</returns>

@@ -4,8 +4,8 @@ using System.Security.Cryptography;
 namespace Clarion.Proxy.Filters.Access.SignIn;
 
 /// <summary>
-/// Remembers recently opened sessions, because decrypting one costs a tenth of a small request. A new session replaces
-/// the one in its slot. It is thread-safe.
+/// Remembers recently opened sessions, so that most requests need no decryption. A new session replaces the one in its
+/// slot. It is thread-safe.
 /// </summary>
 internal sealed class SessionCache
 {

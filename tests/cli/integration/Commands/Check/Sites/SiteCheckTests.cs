@@ -151,6 +151,7 @@ public sealed class SiteCheckTests
 
     [Theory]
     [InlineData("app.example", "(?s)sign-in needs login.invalid, which does not resolve.*was sent to the sign-in")]
+    [InlineData("httproute/shop/app", @"sign-in\s+needs\s+login.invalid")]
     [InlineData("login.invalid", "serves only the redirectURL of TrafficPolicy/shop/id")]
     public async Task Host_of_the_redirect_URL_needs_a_DNS_record_but_no_route(string host, string pattern)
     {

@@ -298,6 +298,37 @@ public sealed class ProviderClientTests : SignInTest
         Assert.Equal(200, await GetStatusAsync(Wiki));
     }
 
+    [Theory]
+    [InlineData("/authorize", false)]
+    [InlineData("/token", true)]
+    public async Task Test_of_the_client_needs_only_the_token_endpoint_and_is_repeated(string path, bool isProblem)
+    {
+        Provider.Overrides[path] = context =>
+        {
+            context.Abort();
+            return Task.CompletedTask;
+        };
+        Assert.Equal(isProblem ? 503 : 302, (await Browser.OpenAsync(Wiki)).Status);
+        Assert.Equal(isProblem, ProxyErrors.Contains("token endpoint is unreachable", StringComparison.Ordinal));
+
+        Provider.Overrides.Clear();
+        Time.Advance(ProviderDiscovery.RetryInterval);
+
+        Assert.Equal(302, (await Browser.OpenAsync(Wiki)).Status);
+        Assert.Equal("", ProxyErrors);
+    }
+
+    [Fact]
+    public async Task Provider_counts_as_contacted_only_after_it_has_responded()
+    {
+        await UpdateProxyAsync();
+        Assert.Empty(Proxy.FindContactedProviders());
+
+        await Browser.OpenAsync(Wiki);
+
+        Assert.Equal(["edge/defaults"], Proxy.FindContactedProviders());
+    }
+
     [Fact]
     public async Task Unknown_client_is_reported()
     {
