@@ -8,6 +8,7 @@ internal enum FindingReason
     NoSpeakers,
     NoNodeCanAnnounce,
     SpeakerNotReady,
+    NodeDown,
     VersionMismatch,
     CiliumPoolExists,
     PoolExhausted,
@@ -87,6 +88,9 @@ internal static class FindingReasons
 
     private static (string Sentence, string Remedy) GetEnvironmentText(FindingReason reason) => reason switch
     {
+        FindingReason.NodeDown => (
+            "A node with Clarion's pods does not respond to the other speakers, or its kubelet has stopped reporting.",
+            "Check the power and the network connection of the node."),
         FindingReason.NoNodeSelected => (
             "The advertisement's nodeSelectors match no node, so it has no effect.",
             "Correct spec.nodeSelectors or the node labels (kubectl get nodes --show-labels)."),

@@ -31,23 +31,8 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
     public TrafficPath Create()
     {
         var routeFindings = FindInRoutes().Select(cluster.Snapshot.WithNamespace).ToList();
-        if (view.Served.View is null)
-        {
-            var path = CreateRuleOnly(StepState.Unverified, ["not checked"], routeFindings);
-            var nodes = TrafficStep.Create(
-                PathStage.Nodes, StepState.Unverified, ["not checked"], GatewayFindings.CheckPods(view));
-            return path with { Steps = [nodes, .. path.Steps] };
-        }
-
         if (site.Rules.Count == 0)
-        {
-            var isOwn = site.Routes.Any(route => view.Served.Find(route.Id) is not null);
-            var state = isOwn || routeFindings.Exists(finding => finding.IsError)
-                ? StepState.Down
-                : StepState.Unverified;
-            var lines = site.Routes.Select(route => $"no rule of {route.Id} applies");
-            return CreateRuleOnly(state, lines, routeFindings);
-        }
+            return CreateWithoutRules(routeFindings);
 
         var services = owners.Select(owner => view.FindService(cluster, owner)).OfType<ServiceView>().ToList();
         var findings = FindInOwners().Concat(routeFindings).Where(AffectsSite)
@@ -87,8 +72,27 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
         return $"{rule.Match ?? "TLS"} to {target} ({rule.Route})";
     }
 
-    private TrafficPath CreateRuleOnly(StepState state, IEnumerable<string> lines, IEnumerable<Diagnostic> findings) =>
-        new(site.Host, [TrafficStep.Create(PathStage.Rule, state, lines, findings)], []);
+    private TrafficPath CreateWithoutRules(List<Diagnostic> findings)
+    {
+        var controller = site.FindController(new ServingControllers(cluster, view, site.Routes));
+        if (view.Served.View is null && controller != ServedBy.None)
+        {
+            // The proxies keep serving their last configuration while no gateway controller runs.
+            var isDown = controller == ServedBy.Clarion && view.LacksProxies;
+            var nodes = new TrafficStep(
+                PathStage.Nodes, isDown ? StepState.Down : StepState.Unverified, [DescribeProxies() ?? "not checked"],
+                [.. GatewayFindings.CheckPods(view)]);
+            var rule = TrafficStep.Create(PathStage.Rule, StepState.Unverified, ["not checked"], findings);
+            return new TrafficPath(site.Host, [nodes, rule], []);
+        }
+
+        var isUnserved = controller == ServedBy.Clarion
+            || (controller == ServedBy.None && findings.Exists(finding => finding.IsError));
+        var step = TrafficStep.Create(
+            PathStage.Rule, isUnserved ? StepState.Down : StepState.Unverified,
+            site.Routes.Select(route => $"no rule of {route.Id} applies"), findings);
+        return new TrafficPath(site.Host, [step], []);
+    }
 
     private PathStage GetStage(Diagnostic finding) => finding.Code switch
     {
@@ -212,10 +216,15 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
     {
         var state = services.Count > 0 ? ServicePath.GetState(services) : StepState.Unverified;
         var lines = services.Count > 0 ? ServicePath.DescribeNodes(services) : ["not announced by Clarion"];
-        if (view.Pods?.Where(pod => pod.Component == "gateway-proxy").ToList() is { } proxies)
-            lines = lines.Append($"{proxies.Count(pod => pod.IsReady)} of {proxies.Count} proxies ready");
+        if (DescribeProxies() is { } proxies)
+            lines = lines.Append(proxies);
         return TrafficStep.Create(PathStage.Nodes, view.LacksProxies ? StepState.Down : state, lines, findings);
     }
+
+    private string? DescribeProxies() =>
+        view.Pods?.Where(pod => pod.Component == "gateway-proxy").ToList() is { } proxies
+            ? $"{proxies.Count(pod => pod.IsReady)} of {proxies.Count} proxies ready"
+            : null;
 
     /// <summary>Returns whether a finding is about an invalid Secret whose last valid certificate is served.</summary>
     private bool IsAboutKeptCertificate(Diagnostic finding) =>

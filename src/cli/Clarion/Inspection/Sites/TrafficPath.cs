@@ -44,6 +44,9 @@ internal sealed record TrafficPath(string Name, IReadOnlyList<TrafficStep> Steps
 internal sealed record TrafficStep(
     PathStage Stage, StepState State, IReadOnlyList<string> Lines, IReadOnlyList<Diagnostic> Findings)
 {
+    /// <summary>Whether a fault that Clarion cannot observe is common, so that the step is not shown as good.</summary>
+    public bool IsUntested { get; init; }
+
     public string Label => Stage switch
     {
         PathStage.Dns => "DNS",
@@ -53,7 +56,7 @@ internal sealed record TrafficStep(
 
     public Tone Tone => State switch
     {
-        StepState.Ok => Tone.Good,
+        StepState.Ok => IsUntested ? Tone.Plain : Tone.Good,
         StepState.Idle => Tone.Faint,
         StepState.Notice or StepState.Unverified => Tone.Warning,
         _ => Tone.Bad,
