@@ -48,6 +48,10 @@ internal sealed record GatewayView(DateTimeOffset Now, IReadOnlyList<IngressClas
     /// <summary>The backends' workloads, or null if they are unknown or all backends have endpoints.</summary>
     public ServicePods? BackendPods { get; init; }
 
+    /// <summary>The certificates that cert-manager has yet to issue, by the Secret that an object needs.</summary>
+    public IReadOnlyDictionary<ObjectId, PendingCertificate> PendingCertificates { get; init; } =
+        ImmutableDictionary<ObjectId, PendingCertificate>.Empty;
+
     /// <summary>Whether the components must run because of a GatewayClass, in a view that has no Gateways.</summary>
     public bool ExpectsComponents { get; init; }
 

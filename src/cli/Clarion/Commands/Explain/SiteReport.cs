@@ -22,7 +22,8 @@ internal static class SiteReport
                 session, view, site.Routes.Select(route => route.Id), cancellationToken),
         };
         var path = await FollowAsync(session, cluster, view, site, argument, cancellationToken);
-        Diagnostic[] findings = [.. path.Findings];
+        var (findings, gaps) = await new SilentPods(session, cluster.Snapshot, view, cancellationToken)
+            .AddBarrierAsync(path.Findings, view.Served.GetBackends(site.Rules).Select(entry => entry.Name));
         var hasProblem = path.State >= StepState.Degraded || findings.Any(finding => finding.IsError);
         var notes = await TargetPortNotes.ReadAsync(session, cluster, site, cancellationToken);
         if (!findings.Any(finding => finding.Effect == DiagnosticEffect.FailsClosed))
@@ -43,7 +44,7 @@ internal static class SiteReport
             ],
             [
                 new TextSection("notes", [.. notes.Select(note => (Cell)note)]) { Title = "Notes" },
-                cluster.CreateNotCheckedSection([.. cluster.Health.Unchecked, .. view.ReadErrors]),
+                cluster.CreateNotCheckedSection([.. cluster.Health.Unchecked, .. view.ReadErrors, .. gaps]),
                 ClusterView.CreateUntestedPathSection(hasProblem),
             ],
             hasProblem);

@@ -40,6 +40,7 @@ internal enum FindingReason
     EndpointRedirectLoop,
     RedirectUnreachable,
     CertificateRejected,
+    CertificatePending,
     BackendUsesTls,
     BackendOnLocalhost,
     NameLeadsElsewhere,
@@ -207,6 +208,9 @@ internal static class FindingReasons
         FindingReason.CertificateRejected => (
             "Clients reject the certificate chain that the site serves.",
             "Put a valid certificate for the hostname in the site's TLS Secret, followed by its intermediates."),
+        FindingReason.CertificatePending => (
+            "A site's TLS Secret has no usable certificate, because cert-manager has not issued it yet.",
+            "Run kubectl describe certificates,challenges in the Secret's namespace."),
         FindingReason.BackendUsesTls => (
             "The pods expect TLS on the Service's targetPort, but the proxy sends cleartext HTTP.",
             "Use the pods' HTTP port. Otherwise, annotate the Ingress with "

@@ -75,11 +75,13 @@ internal static class TrafficFindings
         else if (newest.Cause == FailureCause.ConnectionRefused)
             origin = FindOnlyBackend(view, subject);
         var isMisconfigured = newest.Cause is FailureCause.InvalidBackend or LocalReplyReason.InvalidPolicy;
+        var port = newest.Cause == FailureCause.ConnectionRefused ? $". {newest.Detail}" : "";
         yield return finding with
         {
             Cause = newest.Outage is null
-                ? $"Many of the latest {unit}s failed ({newest.Cause})"
-                : $"The last {unit} failed ({newest.Cause})",
+                ? $"Many of the latest {unit}s failed ({newest.Cause}){port}"
+                : $"The last {unit} failed ({newest.Cause}){port}",
+            Fix = SilentPods.IsSilence(newest.Cause) ? SilentPods.Fix : null,
             Related = origin,
             Effect = isMisconfigured || CheckAuthServers(view, subject).Any()
                 ? DiagnosticEffect.Rejected

@@ -25,11 +25,15 @@ internal sealed record Site(
     public IReadOnlyList<string> Namespaces =>
         [.. Routes.Select(route => route.Id.Namespace).Distinct().Order(StringComparer.Ordinal)];
 
-    /// <summary>The rules that do more than redirect or respond, or all rules if there is no such rule.</summary>
-    public IReadOnlyList<ServedRule> MainRules =>
-        Rules.Where(rule => rule.Action is not (RuleAction.Redirect or RuleAction.Respond)).ToList() is [_, ..] rules
-            ? rules
-            : Rules;
+    /// <summary>The rules that do more than redirect or respond, or all if none leads to an application.</summary>
+    public IReadOnlyList<ServedRule> MainRules
+    {
+        get
+        {
+            var rules = Rules.Where(rule => rule.Action is not (RuleAction.Redirect or RuleAction.Respond)).ToList();
+            return rules.TrueForAll(rule => rule.ServesChallenges) ? Rules : rules;
+        }
+    }
 
     /// <summary>The certificate that a client gets for the host, or null if the proxies present none.</summary>
     public CertificateSummary? Certificate

@@ -64,12 +64,13 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
     {
         var target = rule.Action switch
         {
-            RuleAction.Redirect => "a redirect",
-            RuleAction.Respond => "a fixed response",
+            RuleAction.Redirect => rule.RedirectsSomePaths ? "no backend" : "a redirect",
+            RuleAction.Respond => rule.FixedStatus is { } status ? $"a fixed {status} response" : "a fixed response",
             _ => string.Join(", ", rule.Backends.Select(share => share.Name?.Text ?? "an invalid backend")
                 .DefaultIfEmpty("no backend")),
         };
-        return $"{rule.Match ?? "TLS"} to {target} ({rule.Route})";
+        var exception = rule.RedirectsSomePaths ? ", or a redirect for some paths" : "";
+        return $"{rule.Match ?? "TLS"} to {target}{exception} ({rule.Route})";
     }
 
     private TrafficPath CreateWithoutRules(List<Diagnostic> findings)
@@ -152,6 +153,7 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
     private IEnumerable<Diagnostic> FindInOwners() =>
     [
         .. GatewayFindings.CheckPods(view),
+        .. CertificateFindings.CheckChain(certificate),
         .. owners.SelectMany(owner => UnmanagedServiceFindings.FindForOwner(cluster, view, owner)),
         .. from gateway in view.Gateways
            let id = gateway.Metadata.Key.ToObjectId("Gateway")
@@ -248,6 +250,10 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
                 source = $"earlier certificate of Secret {certificate.Secret}";
             var names = certificate.Covers(site.Host) ? "" : $", only for {Cell.FormatList(certificate.Names)}";
             line = $"{source}, valid until {certificate.NotAfter.UtcDateTime:yyyy-MM-dd}{names}";
+
+            // A private root cannot be distinguished from an unknown intermediate.
+            if (certificate is { UnsentIssuer: { } issuer, LacksIntermediate: false })
+                line += $", for clients that trust \"{issuer}\"";
         }
         else if (rules.Any(rule => rule.Protocol == ServedProtocol.Tls))
         {
