@@ -122,7 +122,8 @@ def _compare_products(recorder, commands, core):
     for load in clients.LOADS:
         for product in _alternate(commands, core, rounds):
             _measure_load(recorder, product, load)
-    logging = {"without": commands["Clarion"], "with": [*commands["Clarion"], "--access-log"]}
+    default_log = [argument for argument in commands["Clarion"] if argument != products.NO_ACCESS_LOG]
+    logging = {"without": commands["Clarion"], "with": default_log}
     for ratio in _measure_ratios(logging, core, 2 * rounds, clients.SMALL_LOAD):
         recorder.add(f"{clients.SMALL_LOAD}: added by the access log", "Clarion", (ratio - 1) * 100, "%")
     two_cores = f"{max(os.sched_getaffinity(0))},{core}"

@@ -50,6 +50,8 @@ internal sealed record ProxyFailures(
     /// <summary>Each proxy's entries of <see cref="ProxyFailuresView.ConsecutiveFailures"/>.</summary>
     private IReadOnlyList<IReadOnlyDictionary<string, int>> ConsecutiveFailures { get; init; } = [];
 
+    private IReadOnlyList<string> Messages { get; init; } = [];
+
     /// <summary>Queries only what concerns all objects. It sends no request if nothing is served.</summary>
     /// <param name="query">A parameter of <see cref="ProxyFailuresView"/> that requests more, or nothing.</param>
     public static Task<ProxyFailures> QueryFailingRoutesAsync(
@@ -57,6 +59,11 @@ internal sealed record ProxyFailures(
         !view.IsInUse || view.LacksProxies
             ? Task.FromResult(None)
             : QueryAsync(session, view.Pods, query, cancellationToken);
+
+    /// <summary>Returns a proxy's <see cref="ProxyFailuresView.Messages"/>, or none if the query fails.</summary>
+    public static async Task<IReadOnlyList<string>> QueryMessagesAsync(
+        ClusterSession session, ComponentPod pod, CancellationToken cancellationToken) =>
+        (await QueryAsync(session, [pod], ProxyFailuresView.MessagesParameter, cancellationToken)).Messages;
 
     /// <summary>Also queries the recent failures of some Gateways, routes or Ingresses.</summary>
     public static Task<ProxyFailures> QueryAsync(
@@ -164,6 +171,7 @@ internal sealed record ProxyFailures(
             ContactedProviders = [.. views.SelectMany(view => view.ContactedProviders ?? [])],
             Traffic = [.. views.SelectMany(view => view.Traffic ?? [])],
             CheckRequests = [.. views.SelectMany(view => view.CheckRequests ?? [])],
+            Messages = [.. views.SelectMany(view => view.Messages ?? [])],
             UnresolvedBackends = unresolved,
         };
     }

@@ -16,6 +16,9 @@ public sealed record ProxyFailuresView(IReadOnlyList<ProxyFailureView>? Failures
     /// <summary>The query parameter that requests <see cref="CheckRequests"/>.</summary>
     public const string ChecksParameter = "checks";
 
+    /// <summary>The query parameter that requests <see cref="Messages"/>.</summary>
+    public const string MessagesParameter = "messages";
+
     /// <summary>The Secret in the proxies' namespace that contains the token for the query.</summary>
     public const string TokenSecret = "clarion-gateway-viewer";
 
@@ -55,6 +58,9 @@ public sealed record ProxyFailuresView(IReadOnlyList<ProxyFailureView>? Failures
 
     /// <summary>The NAMESPACE/NAME of each TrafficPolicy whose provider has sent valid metadata.</summary>
     public IReadOnlyList<string>? ContactedProviders { get; init; }
+
+    /// <summary>The proxy's last log messages, oldest first, or null if they were not requested.</summary>
+    public IReadOnlyList<string>? Messages { get; init; }
 
     /// <summary>Whether <see cref="FailingRoutes"/> is complete.</summary>
     public bool TracksAllRoutes { get; init; }

@@ -29,9 +29,11 @@ public sealed class RawObjectReader(KubernetesClient client)
 
     /// <summary>Reads up to 8 MiB of a container's log.</summary>
     /// <param name="previous">Whether to read the log of the previous container instance.</param>
-    /// <param name="tailLines">The number of lines to read from the end of the log.</param>
+    /// <param name="tailLines">The number of lines to return from the end of the log.</param>
+    /// <param name="filter">Selects the lines that count, or null for all lines.</param>
     public Task<ApiResult<string>> GetLogAsync(
-        ObjectKey pod, string container, bool previous, int tailLines, CancellationToken cancellationToken)
+        ObjectKey pod, string container, bool previous, int tailLines, Func<string, bool>? filter,
+        CancellationToken cancellationToken)
     {
         var request = new ApiRequest(ApiOperation.Create("get", Kinds.Pod, pod, "log"))
         {
@@ -39,14 +41,14 @@ public sealed class RawObjectReader(KubernetesClient client)
             [
                 ("container", container),
                 ("previous", previous ? "true" : null),
-                ("tailLines", $"{tailLines}"),
-                ("limitBytes", $"{ClientLimits.MaxLogBytes}"),
+                ("tailLines", $"{(filter is null ? tailLines : ClientLimits.MaxFilteredLogLines)}"),
+                ("limitBytes", filter is null ? $"{ClientLimits.MaxLogBytes}" : null),
             ],
         };
         return client.RequestSender.SendAsync(
             request,
-            static (response, token) => response.Content.ReadAsStringAsync(token),
-            ClientLimits.ReadTimeout,
+            (response, token) => ReadLastLinesAsync(response, tailLines, filter, token),
+            filter is null ? ClientLimits.ReadTimeout : ClientLimits.ListTimeout,
             cancellationToken);
     }
 
@@ -72,6 +74,25 @@ public sealed class RawObjectReader(KubernetesClient client)
             Path = $"/apis/{name}".TrimEnd('/'),
         };
         return client.RequestSender.SendAsync(request, ReadAsync, ClientLimits.ReadTimeout, cancellationToken);
+    }
+
+    private static async Task<string> ReadLastLinesAsync(
+        HttpResponseMessage response, int count, Func<string, bool>? filter, CancellationToken cancellationToken)
+    {
+        using var reader = new StreamReader(await response.Content.ReadAsStreamAsync(cancellationToken));
+        var lines = new Queue<string>();
+        var length = 0L;
+        while (await reader.ReadLineAsync(cancellationToken) is { } line)
+        {
+            if (filter?.Invoke(line) == false)
+                continue;
+            lines.Enqueue(line);
+            length += line.Length;
+            while (lines.Count > count || length > ClientLimits.MaxLogBytes)
+                length -= lines.Dequeue().Length;
+        }
+
+        return string.Concat(lines.Select(line => $"{line}\n"));
     }
 
     private static async Task<JsonNode> ReadAsync(HttpResponseMessage response, CancellationToken cancellationToken) =>

@@ -29,6 +29,15 @@ internal sealed class ClientTransfer(TimeProvider time, long startTimestamp)
     /// <summary>The longest time for which the request may be blocked. The default is that of nginx.</summary>
     public TimeSpan SendTimeout { get; set; } = TimeSpan.FromSeconds(60);
 
+    /// <summary>The bytes of the response body or of a relay that have been written, before any compression.</summary>
+    public long ResponseBytes { get; set; }
+
+    /// <summary>The number of bytes by which compression has reduced <see cref="ResponseBytes"/>.</summary>
+    public long CompressionSavings { get; set; }
+
+    /// <summary>The bytes from the client that a relay has passed on.</summary>
+    public long RelayedUploadBytes { get; set; }
+
     public TimeSpan IdleTime => time.GetElapsedTime(LastActivity);
 
     /// <summary>

@@ -225,6 +225,9 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// <summary>Whether <see cref="Abort"/> has been called. Kestrel cancels its token only later.</summary>
     public bool IsAborted { get; private set; }
 
+    /// <summary>The failure that was passed to <see cref="Abort"/>, or null.</summary>
+    public Failure? AbortFailure { get; private set; }
+
     /// <summary>Whether the response is a <see cref="LocalError"/>.</summary>
     public bool IsLocalError { get; private set; }
 
@@ -313,6 +316,7 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     public void Abort(Failure? failure = null)
     {
         LocalReply = failure ?? LocalReply;
+        AbortFailure ??= failure;
         IsAborted = true;
         Context.Abort();
     }

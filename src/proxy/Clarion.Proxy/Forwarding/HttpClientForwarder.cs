@@ -199,6 +199,7 @@ internal static class HttpClientForwarder
                 break;
             output.Advance(bytesRead);
             exchange.HasResponseBody = true;
+            exchange.Transfer.ResponseBytes += bytesRead;
             await exchange.Transfer.FlushAsync(output, deadlineToken);
         }
 

@@ -2,6 +2,7 @@ using Clarion.Api.Views;
 using Clarion.Api.Vocabulary;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Telemetry;
+using Clarion.Proxy.Telemetry.AccessLogs;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -10,7 +11,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Clarion.Proxy.Requests;
 
 /// <summary>Records a completed request in the metrics, the failure log and the access log.</summary>
-internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logger, LogBuffer? accessLog)
+internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logger, AccessLog? accessLog)
 {
     /// <summary>The length limit for the name of a dropped header, which the client chooses.</summary>
     private const int MaxHeaderNameLength = 64;
@@ -28,7 +29,7 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
         if (exchange is { Authentication.SkipObstacle: { } obstacle, Rule: { } rule })
             statistics.UnskippedLogins.Record(NullLogger.Instance, CreateKey(rule), endpoint: null, obstacle);
         if (accessLog is not null && exchange.Rule is not { IsUnlogged: true })
-            AccessLog.Write(accessLog, exchange);
+            RequestLog.Write(accessLog, exchange);
     }
 
     /// <summary>A request has no rule yet if the authorization server of the Gateway fails.</summary>

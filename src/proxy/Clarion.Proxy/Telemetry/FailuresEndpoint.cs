@@ -18,6 +18,8 @@ internal sealed class FailuresEndpoint(
 
     public Func<List<string>?> FindContactedProviders { get; init; } = () => null;
 
+    public Func<List<string>?> GetMessages { get; init; } = () => null;
+
     public async Task HandleAsync(HttpContext context)
     {
         byte[] expectedHash;
@@ -49,6 +51,7 @@ internal sealed class FailuresEndpoint(
             UnresolvedBackends = findUnresolvedBackends(),
             ProviderProblems = FindProviderProblems(),
             ContactedProviders = FindContactedProviders(),
+            Messages = context.Request.Query.ContainsKey(ProxyFailuresView.MessagesParameter) ? GetMessages() : null,
             TracksAllRoutes = statistics.FailingRoutes.IsComplete,
             Traffic = context.Request.Query.ContainsKey(ProxyFailuresView.TrafficParameter)
                 ? statistics.Sites.GetHistories()

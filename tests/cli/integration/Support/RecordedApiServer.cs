@@ -52,6 +52,9 @@ internal sealed class RecordedApiServer : IAsyncDisposable
     /// <summary>Whether the proxies also respond to queries for their traffic and for any object.</summary>
     public bool ServesAllProxyQueries { get; set; }
 
+    /// <summary>The lines of each pod's log, by the name of the pod.</summary>
+    public Dictionary<string, string[]> LogLines { get; } = [];
+
     /// <summary>Starts a server with the items from <c>Recorded/NAME.yaml</c>.</summary>
     public static async Task<RecordedApiServer> StartAsync(string name)
     {
@@ -199,6 +202,12 @@ internal sealed class RecordedApiServer : IAsyncDisposable
             return HandleControllerRequestAsync(context, requestPath);
         if (requestPath.Resource == "pods/proxy")
             return HandleSpeakerRequestAsync(context, requestPath);
+        if (requestPath.Resource == "pods/log" && LogLines.TryGetValue(requestPath.Name!, out var lines))
+        {
+            var count = int.TryParse(context.Request.Query["tailLines"], out var tail) ? tail : lines.Length;
+            return context.Response.WriteAsync(string.Join('\n', lines.TakeLast(count)), context.RequestAborted);
+        }
+
         var matchingObjects = objects.Where(item => requestPath.Matches(item)).ToList();
         if (requestPath.Name is null)
         {
