@@ -3,7 +3,7 @@ using Clarion.Testing.Sources;
 
 namespace Clarion.Tests.Network.Lab;
 
-/// <summary>Tests a copy of the <c>./clarion</c> script with a fake .NET SDK and a fake micromamba.</summary>
+/// <summary>Tests a copy of the <c>./clarion</c> script with a fake .NET SDK and a fake curl.</summary>
 public sealed class LauncherTests : IAsyncLifetime
 {
     /// <summary>
@@ -24,7 +24,7 @@ public sealed class LauncherTests : IAsyncLifetime
         """;
 
     private const string Tools = "bash cat chmod cut dirname env find flock getent grep id ln mkdir mktemp readlink "
-        + "rm sed setpriv sort tail touch tr cp";
+        + "rm sed setpriv sort tail touch tr cp sha512sum tar gzip";
 
     private readonly string home = Directory.CreateTempSubdirectory("clarion-launcher-").FullName;
 
@@ -47,8 +47,8 @@ public sealed class LauncherTests : IAsyncLifetime
             cat >template <<'END'
             {{FakeSdk}}
             END
-            sed s/VERSION/10.0.100/ template >sdk/dotnet
-            sed s/VERSION/8.0.100/ template >old/dotnet
+            sed s/VERSION/11.0.100/ template >sdk/dotnet
+            sed s/VERSION/10.0.100/ template >old/dotnet
             chmod +x sdk/dotnet old/dotnet
             chown -hR {{UnprivilegedUser.Id}} .
             """);
@@ -77,21 +77,25 @@ public sealed class LauncherTests : IAsyncLifetime
     public async Task An_SDK_of_another_major_version_counts_as_missing_and_is_installed_once()
     {
         await RunAsync($$"""
-            cat >old/micromamba <<'END'
-            #!/bin/sh
-            mkdir -p .dotnet/lib/dotnet && cp {{home}}/sdk/dotnet .dotnet/lib/dotnet
-            END
-            chmod +x old/micromamba
+            tar -czf sdk.tar.gz -C sdk dotnet
+            printf '#!/bin/sh\nwhile [ "$1" != --output ]; do shift; done\ncp {{home}}/sdk.tar.gz "$2"' >old/curl
+            chmod +x old/curl
             """);
         var launch = $"{RunAsUserPrefix} PATH={home}/old:{home}/bin clone/clarion lab 2>&1";
 
+        var rejection = await RunAsync($"! {launch}");
+        await RunAsync("""
+            sed -i -E "s/(_checksum)=[0-9a-f]+$/\1=$(sha512sum sdk.tar.gz | cut -c-128)/; /_checksum\+=/d" \
+                clone/build/sdk.sh
+            """);
         var firstOutput = await RunAsync(launch);
         var secondOutput = await RunAsync($"rm -r clone/artifacts; {launch}");
 
-        Assert.Matches(@"Installing version 10\.0\.\d+ from conda-forge into .*/clone/\.dotnet\n", firstOutput);
+        Assert.Contains("does not have the checksum", rejection, StringComparison.Ordinal);
+        Assert.Matches(@"Installing version 11\.0\.\d+ from Microsoft into .*/clone/\.dotnet\n", firstOutput);
         Assert.DoesNotContain("Installing", secondOutput, StringComparison.Ordinal);
         Assert.All([firstOutput, secondOutput], output =>
-            Assert.EndsWith($"{home}/clone/.dotnet/lib/dotnet lab", output, StringComparison.Ordinal));
+            Assert.EndsWith($"{home}/clone/.dotnet lab", output, StringComparison.Ordinal));
     }
 
     private Task<string> RunAsync(string script) => (Command.Bash($"set -e\n{script}") with { WorkingDirectory = home })
