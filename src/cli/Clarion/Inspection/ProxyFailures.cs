@@ -34,8 +34,12 @@ internal sealed record ProxyFailures(
     /// <inheritdoc cref="ProxyFailuresView.UnresolvedBackends"/>
     public Dictionary<BackendId, string> UnresolvedBackends { get; init; } = [];
 
-    /// <summary>The reports of all proxies about the traffic of their sites, if these were requested.</summary>
-    public IReadOnlyList<SiteTrafficView> Traffic { get; private init; } = [];
+    /// <summary>The reports of all proxies about the traffic of each site, if these were requested.</summary>
+    public ILookup<string, SiteTrafficView> Traffic { get; private init; } =
+        Array.Empty<SiteTrafficView>().ToLookup(report => report.Site);
+
+    /// <summary>The pods of the backends that have failed.</summary>
+    public EndpointPods Pods { get; private init; } = EndpointPods.None;
 
     /// <summary>The last requests of <c>clarion check</c> on all proxies, if these were requested.</summary>
     public IReadOnlyList<CheckRequestView> CheckRequests { get; private init; } = [];
@@ -66,14 +70,18 @@ internal sealed record ProxyFailures(
         (await QueryAsync(session, [pod], ProxyFailuresView.MessagesParameter, cancellationToken)).Messages;
 
     /// <summary>Also queries the recent failures of some Gateways, routes or Ingresses.</summary>
+    /// <param name="site">The site whose traffic is also queried, or null.</param>
     public static Task<ProxyFailures> QueryAsync(
-        ClusterSession session, GatewayView view, IEnumerable<ObjectId> objects, CancellationToken cancellationToken)
+        ClusterSession session, GatewayView view, IEnumerable<ObjectId> objects, CancellationToken cancellationToken,
+        string? site = null)
     {
         // The callback of a sign-in has no rule, so its failures belong to the Gateway or IngressClass.
         var owners = objects.SelectMany(id => view.Served.RulesByRoute[id]).Where(rule => view.Served.HasSignIn(rule))
             .Select(rule => GetReportedOwner(view, rule.Owner));
         var parameters = objects.Select(ReportedRouteId.ForObject).Union(owners)
             .Select(id => $"{ProxyFailuresView.ObjectParameter}={Uri.EscapeDataString(id.ToString())}");
+        if (site is not null)
+            parameters = parameters.Append($"{ProxyFailuresView.TrafficParameter}={Uri.EscapeDataString(site)}");
         return view.IsInUse
             ? QueryAsync(session, view.Pods, string.Join('&', parameters), cancellationToken)
             : Task.FromResult(None);
@@ -125,7 +133,21 @@ internal sealed record ProxyFailures(
         var results = await Task.WhenAll(pods.Select(pod => session.Client.GetFromPodAsync(
             (pod.Object.Metadata.Key, pod.StatusPort), $"{ProxyFailuresView.Path}?{query}", headers,
             ViewJson.Default.ProxyFailuresView, QueryTimeout, cancellationToken)));
-        return Combine(pods, results);
+        var failures = Combine(pods, results);
+        return failures with
+        {
+            Pods = await EndpointPods.ReadAsync(session, failures.FindFailedBackends(), cancellationToken),
+        };
+    }
+
+    private IEnumerable<BackendId> FindFailedBackends()
+    {
+        var ofRoutes = FailingRoutes.Concat(QuietOutages).SelectMany(reports => reports)
+            .Select(report => report.Route.Backend);
+        var ofSites = Traffic.SelectMany(reports => reports).SelectMany(site => site.Backends ?? [])
+            .Where(report => FailingRouteView.IsFailing(report.Failures, report.Requests))
+            .Select(report => report.Backend);
+        return ofRoutes.OfType<BackendId>().Concat(ofSites);
     }
 
     private static ProxyFailures Combine(List<ComponentPod> pods, ApiResult<ProxyFailuresView>[] results)
@@ -169,7 +191,7 @@ internal sealed record ProxyFailures(
             UnskippedLogins = [.. views.SelectMany(view => view.UnskippedLogins ?? [])],
             ProviderProblems = [.. views.SelectMany(view => view.ProviderProblems ?? []).Distinct()],
             ContactedProviders = [.. views.SelectMany(view => view.ContactedProviders ?? [])],
-            Traffic = [.. views.SelectMany(view => view.Traffic ?? [])],
+            Traffic = views.SelectMany(view => view.Traffic ?? []).ToLookup(report => report.Site),
             CheckRequests = [.. views.SelectMany(view => view.CheckRequests ?? [])],
             Messages = [.. views.SelectMany(view => view.Messages ?? [])],
             UnresolvedBackends = unresolved,

@@ -10,7 +10,7 @@ public sealed record ProxyFailuresView(IReadOnlyList<ProxyFailureView>? Failures
     /// <summary>The query parameter that selects a <see cref="ReportedRouteId"/>. It can repeat.</summary>
     public const string ObjectParameter = "object";
 
-    /// <summary>The query parameter that requests <see cref="Traffic"/>.</summary>
+    /// <summary>The query parameter that requests <see cref="Traffic"/>. A value selects one site.</summary>
     public const string TrafficParameter = "traffic";
 
     /// <summary>The query parameter that requests <see cref="CheckRequests"/>.</summary>
@@ -86,14 +86,39 @@ public sealed record ProviderProblemView(string Policy, string Detail, string? S
 public sealed record FailingRouteView(
     ReportedRouteId Route, int Failures, int Total, long AgeSeconds, string Cause, string Detail)
 {
+    /// <summary>Requests count as failing if at least one of this many fails.</summary>
+    public const int MaxRequestsPerFailure = 8;
+
+    /// <summary>The number of failures from which requests count as failing.</summary>
+    public const int MinFailures = 3;
+
+    /// <summary>
+    /// How long after their last failure partly failing requests are reported. It is long enough for a monitor that
+    /// sends one request per minute.
+    /// </summary>
+    public static TimeSpan ReportDuration { get; } = TimeSpan.FromSeconds(70);
+
     /// <summary>The site of the requests, or null for the connections of a stream route.</summary>
     public string? Site { get; init; }
 
     /// <summary>The <see cref="RequestView.Reason"/> of the last failure, or null.</summary>
     public string? Reason { get; init; }
 
+    /// <summary>The backend of the last failure, or null if none was selected.</summary>
+    public BackendId? Backend { get; init; }
+
+    /// <summary>The IP and port of the last endpoint that failed, or null.</summary>
+    public string? Endpoint { get; init; }
+
+    /// <summary>The number of requests that have succeeded since the last failure.</summary>
+    public int Successes { get; init; }
+
     /// <summary>The details if all of the latest requests failed, or null if only some did.</summary>
     public OutageView? Outage { get; init; }
+
+    /// <summary>Returns whether enough of some requests have failed for a report.</summary>
+    public static bool IsFailing(int failures, int total) =>
+        failures >= MinFailures && failures * (long)MaxRequestsPerFailure >= total;
 }
 
 /// <summary>The consecutive failures at the end of a route's requests on one proxy.</summary>

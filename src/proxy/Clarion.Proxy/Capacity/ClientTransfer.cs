@@ -38,6 +38,9 @@ internal sealed class ClientTransfer(TimeProvider time, long startTimestamp)
     /// <summary>The bytes from the client that a relay has passed on.</summary>
     public long RelayedUploadBytes { get; set; }
 
+    /// <summary>The time that response data has waited for the client in the completed flushes.</summary>
+    public TimeSpan BlockedTime { get; private set; }
+
     public TimeSpan IdleTime => time.GetElapsedTime(LastActivity);
 
     /// <summary>
@@ -71,9 +74,11 @@ internal sealed class ClientTransfer(TimeProvider time, long startTimestamp)
     {
         var bytes = output.CanGetUnflushedBytes ? output.UnflushedBytes : int.MaxValue;
         OnBlocked();
+        var blockedAt = LastActivity;
         var result = await output.FlushAsync(cancellationToken);
         IsBlocked = false;
         OnTransferred(bytes);
+        BlockedTime += time.GetElapsedTime(blockedAt, LastActivity);
         HasClientLeft = result.IsCompleted;
         if (HasClientLeft)
             throw new OperationCanceledException("The client disconnected.");

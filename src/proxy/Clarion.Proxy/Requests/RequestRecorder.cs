@@ -18,8 +18,9 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
 
     public void Record(Exchange exchange)
     {
-        statistics.RecordRequest(
-            exchange.Rule?.Route.Text ?? "", exchange.Context.Response.StatusCode, exchange.Elapsed);
+        statistics.Requests.Record(
+            exchange.Rule?.Route.Text ?? "", exchange.Backend?.Name.Text ?? "", exchange.Context.Response.StatusCode,
+            exchange.Elapsed);
         RecordFailures(exchange);
         var failure = RequestOutcomes.FindFailure(exchange);
         if (exchange.IsRouted)
@@ -77,10 +78,12 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
     /// </summary>
     private void RecordResult(Exchange exchange, string site, Failure? failure)
     {
-        // The duration of an upgraded connection, such as a WebSocket, is not a latency.
-        var figures = statistics.Sites.Find(site);
+        var figures = exchange.Rule is null ? statistics.Sites.Find(site) : statistics.Sites.FindOrAdd(site);
         var status = RequestOutcomes.GetStatus(exchange);
-        figures?.Count(status, exchange.Upgrade is null ? exchange.Elapsed : null);
+        var times = RequestLatency.Measure(exchange);
+        figures?.Count(status, times?.Total);
+        var backend = exchange.Backend?.Name;
+        var backendFigures = backend is null ? null : figures?.FindOrAddBackend(backend);
         if (failure is not null || status >= StatusCodes.Status500InternalServerError)
             figures?.AddFailedRequest(RequestOutcomes.Describe(exchange, failure ?? exchange.Failure));
 
@@ -95,13 +98,16 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
 
         if (failure is not null)
         {
-            routes.RecordFailure(key, failure, RequestOutcomes.GetReason(exchange, failure), site);
+            routes.RecordFailure(
+                key, failure, RequestOutcomes.GetReason(exchange, failure), site, backend, exchange.EndpointAddress);
             figures?.RecordResult(isFailure: true);
+            backendFigures?.CountFailure(failure, exchange.EndpointAddress);
         }
         else if (exchange.HasEndpointResponse && (exchange.Failure is null || exchange.Upgrade is not null))
         {
             routes.RecordSuccess(key);
             figures?.RecordResult(isFailure: false);
+            backendFigures?.CountSuccess(times);
             figures?.LastSuccess.Record(exchange.StartTimestamp);
         }
     }

@@ -21,12 +21,6 @@ internal sealed class FailingRoutes(TimeProvider time)
     /// <summary>The number of consecutive successes after which a route has recovered.</summary>
     public const int RecoverySuccesses = 32;
 
-    /// <summary>A route is reported if at least one of this many requests fails.</summary>
-    public const int MaxRequestsPerFailure = 8;
-
-    /// <summary>The number of failures from which a route is reported.</summary>
-    public const int MinFailures = 3;
-
     /// <summary>The limit on tracked routes.</summary>
     public const int MaxRoutes = 10_000;
 
@@ -35,12 +29,6 @@ internal sealed class FailingRoutes(TimeProvider time)
 
     /// <summary>How long after its last failure a route without an outage is no longer tracked.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(10);
-
-    /// <summary>
-    /// How long after its last failure a partly failing route is reported. It is long enough for a monitor that
-    /// sends one request per minute.
-    /// </summary>
-    public static readonly TimeSpan ReportDuration = TimeSpan.FromSeconds(70);
 
     private readonly Lock gate = new();
 
@@ -77,7 +65,9 @@ internal sealed class FailingRoutes(TimeProvider time)
 
     /// <param name="reason">The <see cref="LocalReplyReason"/>, or null if there is none.</param>
     /// <param name="site">The site of a request whose key has none, because it failed before it matched a rule.</param>
-    public void RecordFailure(SiteRoute key, Failure failure, string? reason = null, string? site = null)
+    public void RecordFailure(
+        SiteRoute key, Failure failure, string? reason = null, string? site = null, BackendId? backend = null,
+        string? endpoint = null)
     {
         var detail = FailureLog.ToPrintable(failure.Detail);
         lock (gate)
@@ -103,12 +93,14 @@ internal sealed class FailingRoutes(TimeProvider time)
             history.Cause = failure.Cause;
             history.Detail = detail;
             history.Reason = reason;
+            history.Backend = backend;
+            history.Endpoint = endpoint;
         }
     }
 
     /// <summary>Returns the value of <see cref="ProxyFailuresView.FailingRoutes"/>.</summary>
-    public List<FailingRouteView> Find() => Find(history => IsRecent(history)
-        && history.Failures >= MinFailures && history.Failures * MaxRequestsPerFailure >= history.Length);
+    public List<FailingRouteView> Find() =>
+        Find(history => IsRecent(history) && FailingRouteView.IsFailing(history.Failures, history.Length));
 
     /// <summary>Returns the value of <see cref="ProxyFailuresView.QuietOutages"/>.</summary>
     public List<FailingRouteView> FindQuietOutages() => Find(history => history.IsDown && !IsRecent(history));
@@ -149,6 +141,9 @@ internal sealed class FailingRoutes(TimeProvider time)
                    {
                        Site = entry.Key.Site,
                        Reason = history.Reason,
+                       Backend = history.Backend,
+                       Endpoint = history.Endpoint,
+                       Successes = history.Successes,
                        Outage = history.IsDown ? DescribeOutage(history) : null,
                    },
             ];
@@ -164,7 +159,8 @@ internal sealed class FailingRoutes(TimeProvider time)
 
     private bool IsExpired(History history) => !history.IsDown && IsExpired(history.LastFailureAt);
 
-    private bool IsRecent(History history) => time.GetElapsedTime(history.LastFailureAt) < ReportDuration;
+    private bool IsRecent(History history) =>
+        time.GetElapsedTime(history.LastFailureAt) < FailingRouteView.ReportDuration;
 
     private void RemoveExpired()
     {
@@ -210,10 +206,13 @@ internal sealed class FailingRoutes(TimeProvider time)
 
         public int Failures => BitOperations.PopCount(results);
 
-        public bool HasRecovered => BitOperations.TrailingZeroCount(results) >= RecoverySuccesses;
+        public int Successes => BitOperations.TrailingZeroCount(results);
+
+        public bool HasRecovered => Successes >= RecoverySuccesses;
 
         /// <summary>Whether the route has only failed, or has failed often enough since its last success.</summary>
-        public bool IsDown => Length >= MinFailures && BitOperations.TrailingZeroCount(~results) >= OutageLength;
+        public bool IsDown =>
+            Length >= FailingRouteView.MinFailures && BitOperations.TrailingZeroCount(~results) >= OutageLength;
 
         public long OutageStartedAt => failedAt[OutageLength - 1];
 
@@ -229,6 +228,10 @@ internal sealed class FailingRoutes(TimeProvider time)
         public string Detail { get; set; } = "";
 
         public string? Reason { get; set; }
+
+        public BackendId? Backend { get; set; }
+
+        public string? Endpoint { get; set; }
 
         private int OutageLength => Math.Min(Length, OutageView.MinFailures);
 

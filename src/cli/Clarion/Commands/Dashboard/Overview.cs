@@ -36,7 +36,7 @@ internal sealed class Overview
             .. polled.Vips.Unchecked,
         ]);
         var findCauses = Finding.CreateCauseFinder(cluster, gateways);
-        var traffic = gateways.Failures.Traffic.ToLookup(report => report.Site);
+        var traffic = gateways.Failures.Traffic;
         sites.AddRange(
             from site in Site.FindAll(cluster, gateways)
             select new SitePage(site, Trace(TrafficPath.ForSite(cluster, gateways, site)), [.. traffic[site.Host]])

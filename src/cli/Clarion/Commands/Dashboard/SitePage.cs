@@ -59,6 +59,7 @@ internal sealed record SitePage(Site Site, TrafficPath Path, IReadOnlyList<SiteT
         });
         return PathCells.CreateContent(
             Path, snapshot.Timestamp, new FactsSection("tiles", TrafficCells.Create(Reports).ToFacts()),
+            BackendTable.Create(Reports),
             new TableSection("failures", FailureColumns, [.. failures]) { Title = "Last failed requests" },
             new TableSection("rules", RuleColumns, [.. rules]) { Title = "Rules" });
     }

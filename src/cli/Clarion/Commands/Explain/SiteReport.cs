@@ -19,7 +19,7 @@ internal static class SiteReport
         view = view with
         {
             Failures = await ProxyFailures.QueryAsync(
-                session, view, site.Routes.Select(route => route.Id), cancellationToken),
+                session, view, site.Routes.Select(route => route.Id), cancellationToken, site.Host),
         };
         var path = await FollowAsync(session, cluster, view, site, argument, cancellationToken);
         var (findings, gaps) = await new SilentPods(session, cluster.Snapshot, view, cancellationToken)
@@ -32,8 +32,9 @@ internal static class SiteReport
             notes = [.. notes, .. advice.Distinct().Select(text => $"The auth-url is resolved with DNS. {text}")];
         }
 
+        var title = site.Host == argument.Host ? $"{argument}" : $"{argument} (as {site.Host})";
         return ExplainCommand.CreateOutcome(
-            PathSections.Create(site.Host == argument.Host ? $"{argument}" : $"{argument} (as {site.Host})", path),
+            [.. PathSections.Create(title, path), BackendTable.Create(view.Failures.Traffic[site.Host])],
             RouteReport.GetAdvice(cluster, view, findings, view.Failures),
             [
                 HealthCells.CreateTable(path.Services.SelectMany(service => service.Health.Addresses)),

@@ -30,6 +30,10 @@ internal enum FindingReason
     ClassNotFound,
     RolloutStuck,
     RequestsFailing,
+    RequestsRecovered,
+    SlowBackend,
+    SlowLogin,
+    SlowClients,
     AuthFailing,
     OpenLogin,
     LoginSkipOff,
@@ -181,6 +185,18 @@ internal static class FindingReasons
                 + "many TCP connections reached no endpoint. If all of them failed, the finding lasts until a "
                 + "request succeeds or the site changes. Otherwise, it ends 70 seconds after the last failure.",
             "Check the backend's targetPort, protocol and log."),
+        FindingReason.RequestsRecovered => (
+            "The recent requests succeeded, after earlier ones had failed.",
+            "No action is needed. This notice ends about a minute after the last failure."),
+        FindingReason.SlowBackend => (
+            "A quarter or more of a backend's recent requests took over 1 s, mostly because of the backend.",
+            "Check the load and the CPU limits of its pods, and what they wait for, such as a database."),
+        FindingReason.SlowLogin => (
+            "A quarter or more of a backend's recent requests took over 1 s, mostly because of the login server.",
+            "Check the load of the external authorization server, which every request waits for."),
+        FindingReason.SlowClients => (
+            "A quarter or more of a backend's recent requests took over 1 s, mostly because of their clients.",
+            "This is normal for large uploads and downloads. Otherwise, check the clients' connections."),
         FindingReason.AuthFailing => (
             "Requests fail before they reach the application, because its login cannot be verified.",
             "Check the host, port and path in auth-url or externalAuth, or the JWKS URL, and that server's log."),

@@ -35,7 +35,8 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
             return CreateWithoutRules(routeFindings);
 
         var services = owners.Select(owner => view.FindService(cluster, owner)).OfType<ServiceView>().ToList();
-        var findings = FindInOwners().Concat(routeFindings).Where(AffectsSite)
+        var findings = FindInOwners().Concat(routeFindings).Concat(BackendFindings.Find(view, site.Host, rules))
+            .Where(AffectsSite)
             .Select(finding => (Stage: GetStage(finding), Finding: finding))
             .Concat(
                 from finding in services.SelectMany(ServiceFindings.Find)
@@ -110,7 +111,9 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
         nameof(RoutingReason.BackendNotFound) when finding.Effect == DiagnosticEffect.Ignored => PathStage.Rule,
         nameof(FindingReason.BackendUnavailable) or nameof(RoutingReason.BackendNotFound) => PathStage.Pods,
         nameof(RoutingReason.TargetNotFound) when finding.Effect == DiagnosticEffect.Degraded => PathStage.Protection,
-        nameof(FindingReason.LoginSkipOff) => PathStage.Protection,
+        nameof(FindingReason.LoginSkipOff) or nameof(FindingReason.SlowLogin) => PathStage.Protection,
+        nameof(FindingReason.SlowBackend) or nameof(FindingReason.SlowClients)
+            or nameof(FindingReason.RequestsRecovered) => PathStage.Pods,
         _ when finding.Effect == DiagnosticEffect.FailsClosed => PathStage.Protection,
         _ when finding.Subject.Kind == "TrafficPolicy" && HasClosedRule => PathStage.Protection,
         _ => PathStage.Rule,

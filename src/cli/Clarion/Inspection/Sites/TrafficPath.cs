@@ -1,3 +1,5 @@
+using Clarion.Inspection.Findings;
+
 namespace Clarion.Inspection.Sites;
 
 /// <summary>The way from a client to the pods of a site or a Service, with the findings of each step.</summary>
@@ -24,6 +26,10 @@ internal sealed record TrafficPath(string Name, IReadOnlyList<TrafficStep> Steps
         StepState.Idle => "Scaled to zero",
         _ => State.ToString(),
     };
+
+    /// <summary>The verdict for a title, which also shows if a working site is slow.</summary>
+    public string Summary =>
+        State < StepState.Degraded && Findings.Any(BackendFindings.IsAboutLatency) ? $"{Verdict}, slow" : Verdict;
 
     /// <summary>The findings in the order of the steps. A caller can replace them with their causes.</summary>
     public IReadOnlyList<Diagnostic> Findings
