@@ -84,6 +84,18 @@ public abstract class BrowserTest(Chromium chromium, string dashboardUrl) : IAsy
         await Tab.ClickAsync(PauseButton);
     }
 
+    /// <summary>Checks that the page is accessible and fits a phone, and saves a screenshot in both widths.</summary>
+    protected async Task AssertPresentable(string name)
+    {
+        await AssertAccessible();
+        await SaveScreenshot(name);
+        var viewport = Tab.Viewport;
+        await Tab.SetViewportAsync(new ViewPortOptions() { Width = 360, Height = 700 });
+        await SaveScreenshot($"narrow-{name}");
+        Assert.Equal(360, await Tab.EvaluateExpressionAsync<int>("document.documentElement.scrollWidth"));
+        await Tab.SetViewportAsync(viewport);
+    }
+
     protected Task SetColorScheme(string scheme) =>
         Tab.EmulateMediaFeaturesAsync(
             [new MediaFeatureValue() { MediaFeature = MediaFeature.PrefersColorScheme, Value = scheme }]);

@@ -38,7 +38,7 @@ internal static class SiteManifests
     /// <param name="annotation">One more annotation of ingress-nginx, without its prefix.</param>
     public static string Ingress(
         string ns, string name, string[] hosts, string? secret = null, (string Path, string Service)? extraPath = null,
-        (string Name, string Value)? annotation = null)
+        (string Name, string Value)? annotation = null, string className = "clarion")
     {
         const string Prefix = "nginx.ingress.kubernetes.io/";
         var annotations = new Dictionary<string, string> { [Prefix + "ssl-redirect"] = "false" };
@@ -58,7 +58,7 @@ internal static class SiteManifests
             metadata = new { name, @namespace = ns, annotations },
             spec = new
             {
-                ingressClassName = "clarion",
+                ingressClassName = className,
                 tls = secret is null ? null : new[] { new { hosts, secretName = secret } },
                 rules = hosts.Select(host => new { host, http = new { paths } }),
             },

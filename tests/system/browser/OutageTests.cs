@@ -1,0 +1,185 @@
+using Clarion.Testing.Network;
+using static Clarion.Tests.Browser.SiteManifests;
+
+namespace Clarion.Tests.Browser;
+
+/// <summary>Tests the dashboard during outages and after mistakes. Each test starts with one working site.</summary>
+public sealed class OutageTests(Chromium chromium, IngressFixture cluster)
+    : BrowserTest(chromium, cluster.DashboardUrl), IClassFixture<IngressFixture>
+{
+    private const int ClosedPort = 1;
+
+    private static readonly string SharedObjects =
+        Namespace("shop") + Backend("shop", "web") + Ingress("shop", "shop", ["shop.example.com"]);
+
+    private string testObjects = "";
+
+    public override async ValueTask InitializeAsync()
+    {
+        await cluster.RunKubectlAsync("apply", SharedObjects);
+        await base.InitializeAsync();
+        await WaitForText("#tiles", @"SITES\s+1 up");
+        await WaitForText("h1", "No problems found");
+    }
+
+    public override async ValueTask DisposeAsync()
+    {
+        if (testObjects.Length > 0)
+            await cluster.RunKubectlAsync("delete --wait=false", testObjects);
+        await base.DisposeAsync();
+    }
+
+    [Theory]
+    [InlineData("", "stale")]
+    [InlineData("explain?subject=Ingress/shop/shop", "stale-explanation")]
+    public async Task Page_is_marked_as_stale_while_the_packets_to_the_API_server_are_dropped(
+        string page, string screenshot)
+    {
+        await using var path = TcpProxy.Start(cluster.ApiServerPort);
+        await using var dashboard = await cluster.StartDashboardAsync(path.Port);
+        await Tab.GoToAsync(dashboard.Link + page);
+        await WaitForText("#sites", @"shop.example.com\s+Up");
+
+        path.Traffic.Pause();
+
+        var age = (await WaitForText("#stale", @"this page is (\d+s) old")).Groups[1].Value;
+        await WaitForText("#stale", $@"this page is (?!{age})\d+s old");
+        await WaitForText("#sites", @"shop.example.com\s+Up");
+        Assert.StartsWith("Stale", await Tab.GetTitleAsync(), StringComparison.Ordinal);
+        await AssertPresentable(screenshot);
+
+        // The requests now fail with errors, which do not replace the content either.
+        await WaitForText("#stale", "Cannot ");
+        await WaitForText("#sites", @"shop.example.com\s+Up");
+
+        path.Traffic.Resume();
+
+        await WaitForText("main", "^(?!Stale)");
+    }
+
+    [Fact]
+    public async Task Sites_are_unverified_while_no_gateway_controller_runs()
+    {
+        await cluster.StopGatewayControllerAsync();
+        try
+        {
+            await WaitForText("#sites tbody", @"^shop.example.com\s+Unverified");
+            await WaitForText("#verdict", @"1 problem\s+Deployment/gateway-controller");
+            Assert.Equal(200, await cluster.SendAsync("shop.example.com"));
+            await AssertPresentable("no-controller");
+            await Follow("#sites tbody a");
+            await WaitForText("#path", "1 of 1 proxies ready");
+            Assert.Null(await Tab.QuerySelectorAsync("#path .Bad"));
+            await AssertPresentable("no-controller-site");
+        }
+        finally
+        {
+            await cluster.StartGatewayControllerAsync();
+        }
+
+        await WaitForText("#verdict", @"shop.example.com\s+Up");
+    }
+
+    [Fact]
+    public async Task Finding_of_a_site_links_to_the_Service_with_the_selector_typo()
+    {
+        await Create("""
+            apiVersion: v1
+            kind: Service
+            metadata: {name: cart, namespace: shop}
+            spec: {selector: {app: crat}, ports: [{port: 80}]}
+
+            """ + Ingress("shop", "cart", ["cart.example.com"], extraPath: ("/cart", "cart")));
+        await WaitForText("#warnings", "Service/shop/cart");
+        Assert.NotNull(await Tab.QuerySelectorAsync("#warnings [href$=cart]"));
+        await Follow("#sites [href$=\"cart.example.com\"]");
+
+        await Follow("#warnings [href$=cart]");
+
+        await WaitForText("#verdict.Bad", "shop/cart");
+        await WaitForText("#whatToDo", "selector app=crat matches no running pod. Correct spec.selector");
+        Assert.DoesNotContain("Set spec.type", await Tab.GetContentAsync(), StringComparison.Ordinal);
+        await AssertPresentable("selector-typo");
+    }
+
+    [Fact]
+    public async Task Service_with_a_wrong_target_port_shows_how_to_test_the_port()
+    {
+        await Create(Backend("shop", "database", "LoadBalancer", ClosedPort));
+        await WaitForText("#services", @"database\s+Announced");
+
+        await Follow("#services [href$=database]");
+
+        await WaitForText("#verdict", "targetPort 1 was not tested. To test it, run clarion check shop/database");
+        await WaitForText("#path li:last-child", "targetPort 1 not tested");
+        Assert.Null(await Tab.QuerySelectorAsync("#verdict.Good, #path li:last-child.Good"));
+        await AssertPresentable("target-port");
+    }
+
+    [Fact]
+    public async Task Sites_that_no_controller_serves_are_down_and_those_of_another_controller_are_not()
+    {
+        await Create(
+            Route("typo", parent: "fornt") + Ingress("shop", "lost", ["lost.example.com"], className: "clarino"));
+        await WaitForText("#tiles", @"SITES\s+2 of 3 down");
+        await WaitForText("#sites tbody", @"^lost.example.com\s+Down.*\s+typo.example.com\s+Down");
+        await AssertPresentable("unserved");
+
+        await Create("""
+            ---
+            apiVersion: gateway.networking.k8s.io/v1
+            kind: GatewayClass
+            metadata: {name: other}
+            spec: {controllerName: example.com/other}
+            ---
+            apiVersion: gateway.networking.k8s.io/v1
+            kind: Gateway
+            metadata: {name: fornt, namespace: shop}
+            spec: {gatewayClassName: other, listeners: [{name: http, port: 80, protocol: HTTP}]}
+
+            """);
+
+        await WaitForText("#tiles", @"SITES\s+1 of 2 down");
+        await Follow("#sites tbody a");
+        await WaitForText("#path", @"RULE\s+Breaks here");
+        await WaitForText("#warnings", "IngressClass \"clarino\" does not exist");
+        await AssertPresentable("unserved-site");
+    }
+
+    [Fact]
+    public async Task Filter_finds_a_site_by_its_IP_or_a_pasted_URL()
+    {
+        await Create(Ingress("shop", "blog", ["blog.example.com"]));
+        var address = (await WaitForText("#services", @"192\.168\.1\.\d+")).Value;
+        await Follow("nav [href*=sites]");
+
+        await Filter("https://blog.example.com/2027/post?page=2#top", @"^blog.example.com.*\s*$");
+        await Filter(address, @"^((blog|shop).example.com.*\s*){2}$");
+        await Filter("192.168.1.99", "^$");
+
+        async Task Filter(string text, string rows)
+        {
+            await Tab.EvaluateExpressionAsync("document.querySelector('[name=filter]').select()");
+            await Tab.Keyboard.SendCharacterAsync(text);
+            await WaitForText("#sites tbody", rows);
+        }
+    }
+
+    private static string Route(string name, string parent) => $$"""
+        ---
+        apiVersion: gateway.networking.k8s.io/v1
+        kind: HTTPRoute
+        metadata: {name: {{name}}, namespace: shop}
+        spec:
+          parentRefs: [{name: {{parent}} }]
+          hostnames: [{{name}}.example.com]
+          rules: [{backendRefs: [{name: web, port: 80}]}]
+
+        """;
+
+    private Task<string> Create(string manifests)
+    {
+        testObjects += manifests;
+        return cluster.RunKubectlAsync("create", manifests);
+    }
+}
