@@ -49,13 +49,15 @@ public abstract class BrowserTest(Chromium chromium, string dashboardUrl) : IAsy
 
     protected Task<string> GetFocusedText() => Tab.EvaluateExpressionAsync<string>("document.activeElement.innerText");
 
+    protected Task<string> GetText(string selector) =>
+        Tab.EvaluateExpressionAsync<string>($"document.querySelector('{selector}')?.innerText ?? ''");
+
     protected async Task<Match> WaitForText(string selector, string pattern)
     {
         try
         {
             var text = await Eventually.WaitUntilAsync(
-                $"{selector} shows {pattern}", TimeSpan.FromMinutes(1),
-                _ => Tab.EvaluateExpressionAsync<string>($"document.querySelector('{selector}')?.innerText ?? ''"),
+                $"{selector} shows {pattern}", TimeSpan.FromMinutes(1), _ => GetText(selector),
                 current => Regex.IsMatch(current, pattern), Cancellation);
             return Regex.Match(text, pattern);
         }

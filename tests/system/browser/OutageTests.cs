@@ -1,4 +1,6 @@
+using System.Text.RegularExpressions;
 using Clarion.Testing.Network;
+using Clarion.Testing.Waiting;
 using static Clarion.Tests.Browser.SiteManifests;
 
 namespace Clarion.Tests.Browser;
@@ -147,6 +149,35 @@ public sealed class OutageTests(Chromium chromium, IngressFixture cluster)
     }
 
     [Fact]
+    public async Task Certificate_without_its_intermediate_is_marked_and_a_private_CA_is_not()
+    {
+        await Create(string.Concat(
+            Secret("shop", "partial", "partial.example.com", daysLeft: 60, issuer: "Example Intermediate CA"),
+            Ingress("shop", "partial", ["partial.example.com"], "partial"),
+            Secret("shop", "private", "private.example.com", daysLeft: 60, issuer: "Home Root CA"),
+            Ingress("shop", "private", ["private.example.com"], "private")));
+        await WaitForText("#sites tbody", @"^partial.example.com\s+Down.*\s+(.*\s+)?private.example.com\s+Up");
+
+        await Follow("#sites tbody a");
+
+        await WaitForText("#path", @"CERTIFICATE\s+Breaks here");
+        await WaitForText("#warnings", "Example Intermediate CA");
+        await AssertPresentable("intermediate");
+    }
+
+    [Fact]
+    public async Task Finding_of_a_refused_connection_names_the_port_of_the_pod()
+    {
+        await Create(Backend("shop", "closed", port: ClosedPort)
+            + Ingress("shop", "closed", ["closed.example.com"], extraPath: ("/app", "closed")));
+        await Open("explain?subject=closed.example.com");
+
+        await SendUntil("closed.example.com", "#warnings", $@"refused the connection to port {ClosedPort}\b");
+
+        await AssertPresentable("refused");
+    }
+
+    [Fact]
     public async Task Filter_finds_a_site_by_its_IP_or_a_pasted_URL()
     {
         await Create(Ingress("shop", "blog", ["blog.example.com"]));
@@ -176,6 +207,16 @@ public sealed class OutageTests(Chromium chromium, IngressFixture cluster)
           rules: [{backendRefs: [{name: web, port: 80}]}]
 
         """;
+
+    /// <summary>Sends requests for the path <c>/app</c> until an element matches a pattern.</summary>
+    private Task<string> SendUntil(string host, string selector, string pattern) => Eventually.WaitUntilAsync(
+        $"{selector} shows {pattern}", TimeSpan.FromMinutes(2),
+        async _ =>
+        {
+            await cluster.SendAsync(host, "/app");
+            return await GetText(selector);
+        },
+        text => Regex.IsMatch(text, pattern), Cancellation);
 
     private Task<string> Create(string manifests)
     {
