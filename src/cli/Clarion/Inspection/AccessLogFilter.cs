@@ -8,9 +8,9 @@ internal static partial class AccessLogFilter
     public static bool IsOwnMessage(string line) => !AccessLogPattern().IsMatch(line);
 
     /// <summary>Returns the own messages in the end of a log, which the kubelet keeps after a crash.</summary>
-    public static IEnumerable<string> GetOwnMessages(string? logTail)
+    public static IEnumerable<string> GetOwnMessages(string? terminationMessage)
     {
-        var lines = (logTail ?? "").Split('\n');
+        var lines = (terminationMessage ?? "").Split('\n');
         // The kubelet cuts the start off, so the first line can be any part of a request.
         var isCut = !lines.All(IsOwnMessage) && !lines[0].StartsWith("{\"ts\":", StringComparison.Ordinal);
         return lines.Skip(isCut ? 1 : 0).Where(IsOwnMessage);
