@@ -1,4 +1,7 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Text.RegularExpressions;
+using Clarion.Lab.Connections;
 using Clarion.Testing.Network;
 using Clarion.Testing.Waiting;
 using static Clarion.Tests.Browser.SiteManifests;
@@ -178,6 +181,33 @@ public sealed class OutageTests(Chromium chromium, IngressFixture cluster)
     }
 
     [Fact]
+    public async Task Latency_of_a_slow_site_is_shown_as_a_range()
+    {
+        var port = FreePorts.Take(1)[0];
+        await using var backend = StartBackend(port, TimeSpan.FromSeconds(1.05));
+        await Create(Backend("shop", "slow", port: port)
+            + Ingress("shop", "slow", ["slow.example.com"], extraPath: ("/app", "slow")));
+
+        await SendUntil("slow.example.com", "#sites", @"slow.example.com\s+Up.*\s1-2 s");
+    }
+
+    [Fact]
+    public async Task Repaired_site_reports_that_its_recent_requests_succeeded()
+    {
+        var port = FreePorts.Take(1)[0];
+        await Create(Backend("shop", "repaired", port: port)
+            + Ingress("shop", "repaired", ["repaired.example.com"], extraPath: ("/app", "repaired")));
+        await Open("explain?subject=repaired.example.com");
+        await SendUntil("repaired.example.com", "#warnings", "refused the connection");
+
+        await using var backend = StartBackend(port, TimeSpan.Zero);
+
+        var findings = await SendUntil("repaired.example.com", "#warnings", "requests? succeeded, after");
+        Assert.DoesNotContain("targetPort", findings, StringComparison.Ordinal);
+        await WaitForText("#verdict", @"repaired.example.com\s+Up");
+    }
+
+    [Fact]
     public async Task Filter_finds_a_site_by_its_IP_or_a_pasted_URL()
     {
         await Create(Ingress("shop", "blog", ["blog.example.com"]));
@@ -193,6 +223,23 @@ public sealed class OutageTests(Chromium chromium, IngressFixture cluster)
             await Tab.EvaluateExpressionAsync("document.querySelector('[name=filter]').select()");
             await Tab.Keyboard.SendCharacterAsync(text);
             await WaitForText("#sites tbody", rows);
+        }
+    }
+
+    /// <summary>Starts a server that responds to each request after a delay.</summary>
+    private static ConnectionServer StartBackend(int port, TimeSpan delay)
+    {
+        var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        listener.Bind(new IPEndPoint(IPAddress.Any, port));
+        return new ConnectionServer(listener, RespondAsync, TimeProvider.System);
+
+        async Task RespondAsync(Socket connection, CancellationToken token)
+        {
+            while (await connection.ReceiveAsync(new byte[4096], token) > 0)
+            {
+                await Task.Delay(delay, TimeProvider.System, token);
+                await connection.SendAsync("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n"u8.ToArray(), token);
+            }
         }
     }
 
