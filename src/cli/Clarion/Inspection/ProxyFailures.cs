@@ -34,7 +34,7 @@ internal sealed record ProxyFailures(
     /// <inheritdoc cref="ProxyFailuresView.UnresolvedBackends"/>
     public Dictionary<BackendId, string> UnresolvedBackends { get; init; } = [];
 
-    /// <summary>The reports of all proxies about the traffic of each site, if these were requested.</summary>
+    /// <summary>The entries of <see cref="ProxyFailuresView.Traffic"/> from all proxies, by site.</summary>
     public ILookup<string, SiteTrafficView> Traffic { get; private init; } =
         Array.Empty<SiteTrafficView>().ToLookup(report => report.Site);
 
@@ -145,8 +145,7 @@ internal sealed record ProxyFailures(
         var ofRoutes = FailingRoutes.Concat(QuietOutages).SelectMany(reports => reports)
             .Select(report => report.Route.Backend);
         var ofSites = Traffic.SelectMany(reports => reports).SelectMany(site => site.Backends ?? [])
-            .Where(report => FailingRouteView.IsFailing(report.Failures, report.Requests))
-            .Select(report => report.Backend);
+            .Where(report => report.IsFailing).Select(report => report.Backend);
         return ofRoutes.OfType<BackendId>().Concat(ofSites);
     }
 

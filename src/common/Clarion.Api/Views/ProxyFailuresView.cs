@@ -65,7 +65,7 @@ public sealed record ProxyFailuresView(IReadOnlyList<ProxyFailureView>? Failures
     /// <summary>Whether <see cref="FailingRoutes"/> is complete.</summary>
     public bool TracksAllRoutes { get; init; }
 
-    /// <summary>The traffic of the sites that the proxy tracks, or null if it was not requested.</summary>
+    /// <summary>The traffic of the requested sites. Without a request, it has those with a failing backend.</summary>
     public IReadOnlyList<SiteTrafficView>? Traffic { get; init; }
 
     /// <summary>The last requests of <c>clarion check</c>, or null if they were not requested.</summary>
@@ -110,7 +110,10 @@ public sealed record FailingRouteView(
     /// <summary>The IP and port of the last endpoint that failed, or null.</summary>
     public string? Endpoint { get; init; }
 
-    /// <summary>The number of requests that have succeeded since the last failure.</summary>
+    /// <summary>Whether earlier failures had another backend than <see cref="Backend"/>.</summary>
+    public bool HasSeveralBackends { get; init; }
+
+    /// <summary>The number of requests to <see cref="Backend"/> that have succeeded since the last failure.</summary>
     public int Successes { get; init; }
 
     /// <summary>The details if all of the latest requests failed, or null if only some did.</summary>

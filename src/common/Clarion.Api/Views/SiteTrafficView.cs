@@ -47,6 +47,9 @@ public sealed record BackendTrafficView(BackendId Backend, double Seconds, int R
 
     /// <summary>The details of the failures, or null if there are none.</summary>
     public BackendFailureView? LastFailure { get; init; }
+
+    [JsonIgnore]
+    public bool IsFailing => FailingRouteView.IsFailing(Failures, Requests);
 }
 
 /// <summary>The last failed request of a backend.</summary>

@@ -25,21 +25,29 @@ internal static class RequestLatency
         if (exchange.Upgrade is not null || isStream || IsLongPoll(exchange))
             return null;
         var login = exchange.LoginTime ?? TimeSpan.Zero;
+        if (exchange.HasEndpointResponse && CanBeStream(exchange.Context.Response))
+            return new RequestTimes(login, exchange.BackendTime, exchange.UploadTime);
         var client = exchange.UploadTime + exchange.Transfer.BlockedTime;
-
-        // A response of unknown length can be a stream of events, so the pauses in its body do not count.
-        if (exchange.HasEndpointResponse && exchange.Context.Response.ContentLength is null)
-            return new RequestTimes(login, exchange.BackendTime, client);
         var rest = exchange.Elapsed - login - client;
         return new RequestTimes(login, rest > TimeSpan.Zero ? rest : TimeSpan.Zero, client);
     }
 
     /// <summary>Returns whether the client has requested a wait. HTTP itself does not mark such requests.</summary>
-    public static bool RequestsWait(Exchange exchange) => exchange.Target.AsSpan().ContainsAny(PollMarkers);
+    public static bool RequestsWait(Exchange exchange) =>
+        exchange.Target.AsSpan().ContainsAny(PollMarkers) && !IsPageLoad(exchange);
+
+    /// <summary>Returns whether the backend or a player can pace the body on purpose.</summary>
+    private static bool CanBeStream(HttpResponse response) => response.ContentLength is null
+        || (response.ContentType is { } type
+            && (type.StartsWith("video/", StringComparison.Ordinal)
+                || type.StartsWith("audio/", StringComparison.Ordinal)));
+
+    private static bool IsPageLoad(Exchange exchange) =>
+        exchange.ReceivedHeaders.Accept is [{ } accept] && accept.StartsWith("text/html", StringComparison.Ordinal);
 
     private static bool IsLongPoll(Exchange exchange)
     {
-        if (exchange.BackendTime < MinPollDuration)
+        if (exchange.BackendTime < MinPollDuration || IsPageLoad(exchange))
             return false;
         var hasSucceeded = exchange.BackendStatus is > 0 and < StatusCodes.Status400BadRequest;
         return RequestsWait(exchange) || (hasSucceeded && exchange.BackendTime >= PollTimeout);

@@ -105,7 +105,7 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
         }
         else if (exchange.HasEndpointResponse && (exchange.Failure is null || exchange.Upgrade is not null))
         {
-            routes.RecordSuccess(key);
+            routes.RecordSuccess(key, backend);
             figures?.RecordResult(isFailure: false);
             backendFigures?.CountSuccess(times);
             figures?.LastSuccess.Record(exchange.StartTimestamp);

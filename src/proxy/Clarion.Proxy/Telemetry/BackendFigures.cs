@@ -16,6 +16,8 @@ internal sealed class BackendFigures(BackendId backend, TimeProvider time)
 
     public BackendId Backend => backend;
 
+    public bool IsFailing => lastFailure is not null && Describe().IsFailing;
+
     public bool IsIdle => current.Requests == 0 && previous is not { Requests: > 0 };
 
     /// <param name="times">The times of the request, or null if it does not count for the latency.</param>

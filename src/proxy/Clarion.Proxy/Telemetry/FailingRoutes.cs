@@ -51,13 +51,13 @@ internal sealed class FailingRoutes(TimeProvider time)
         }
     }
 
-    public void RecordSuccess(SiteRoute key)
+    public void RecordSuccess(SiteRoute key, BackendId? backend = null)
     {
         if (count == 0 || !histories.TryGetValue(key, out var history))
             return;
         lock (gate)
         {
-            history.AddSuccess();
+            history.AddSuccess(backend);
             if (history.HasRecovered || !IsRecent(history))
                 Remove(KeyValuePair.Create(key, history));
         }
@@ -87,13 +87,12 @@ internal sealed class FailingRoutes(TimeProvider time)
                 histories[key] = history;
             }
 
-            history.AddFailure(time.GetTimestamp());
+            history.AddFailure(time.GetTimestamp(), backend);
             history.LastFailureTime = time.GetUtcNow();
             history.Site = site ?? key.Site ?? key.Name;
             history.Cause = failure.Cause;
             history.Detail = detail;
             history.Reason = reason;
-            history.Backend = backend;
             history.Endpoint = endpoint;
         }
     }
@@ -142,6 +141,7 @@ internal sealed class FailingRoutes(TimeProvider time)
                        Site = entry.Key.Site,
                        Reason = history.Reason,
                        Backend = history.Backend,
+                       HasSeveralBackends = history.HasSeveralBackends,
                        Endpoint = history.Endpoint,
                        Successes = history.Successes,
                        Outage = history.IsDown ? DescribeOutage(history) : null,
@@ -206,9 +206,10 @@ internal sealed class FailingRoutes(TimeProvider time)
 
         public int Failures => BitOperations.PopCount(results);
 
-        public int Successes => BitOperations.TrailingZeroCount(results);
+        /// <inheritdoc cref="FailingRouteView.Successes"/>
+        public int Successes { get; private set; }
 
-        public bool HasRecovered => Successes >= RecoverySuccesses;
+        public bool HasRecovered => BitOperations.TrailingZeroCount(results) >= RecoverySuccesses;
 
         /// <summary>Whether the route has only failed, or has failed often enough since its last success.</summary>
         public bool IsDown =>
@@ -229,16 +230,26 @@ internal sealed class FailingRoutes(TimeProvider time)
 
         public string? Reason { get; set; }
 
-        public BackendId? Backend { get; set; }
+        public BackendId? Backend { get; private set; }
+
+        public bool HasSeveralBackends { get; private set; }
 
         public string? Endpoint { get; set; }
 
         private int OutageLength => Math.Min(Length, OutageView.MinFailures);
 
-        public void AddSuccess() => Add(isFailure: false);
-
-        public void AddFailure(long timestamp)
+        public void AddSuccess(BackendId? backend)
         {
+            if (Backend is null || Backend == backend)
+                Successes++;
+            Add(isFailure: false);
+        }
+
+        public void AddFailure(long timestamp, BackendId? backend)
+        {
+            HasSeveralBackends |= Length > 0 && Backend != backend;
+            Backend = backend;
+            Successes = 0;
             Array.Copy(failedAt, 0, failedAt, 1, failedAt.Length - 1);
             failedAt[0] = timestamp;
             Add(isFailure: true);

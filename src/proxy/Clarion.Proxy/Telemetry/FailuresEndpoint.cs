@@ -55,7 +55,7 @@ internal sealed class FailuresEndpoint(
             TracksAllRoutes = statistics.FailingRoutes.IsComplete,
             Traffic = context.Request.Query.TryGetValue(ProxyFailuresView.TrafficParameter, out var site)
                 ? statistics.Sites.GetHistories(site.ToString())
-                : null,
+                : statistics.Sites.GetHistoriesWithFailingBackends(),
             CheckRequests = context.Request.Query.ContainsKey(ProxyFailuresView.ChecksParameter)
                 ? statistics.CheckRequests.ToList()
                 : null,

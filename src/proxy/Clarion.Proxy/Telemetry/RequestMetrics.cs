@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using Microsoft.AspNetCore.WebUtilities;
 using Label = System.Collections.Generic.KeyValuePair<string, object?>;
 
 namespace Clarion.Proxy.Telemetry;
@@ -13,9 +14,6 @@ internal sealed class RequestMetrics
     /// <summary>The limit on the combinations of a route and a backend.</summary>
     public const int MaxBackends = 2_000;
 
-    /// <summary>The limit on the statuses of one route and backend. A client can often provoke any status.</summary>
-    public const int MaxStatuses = 12;
-
     /// <summary>The value of a label for everything beyond its limit.</summary>
     private const string Others = "others";
 
@@ -24,6 +22,10 @@ internal sealed class RequestMetrics
 
     /// <summary>The upper bounds of the duration buckets, in seconds.</summary>
     private static readonly double[] DurationBounds = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
+
+    /// <summary>The registered statuses and 499, in order. A client can often provoke any other one.</summary>
+    private static readonly int[] Statuses =
+        [.. Enumerable.Range(100, 500).Where(status => ReasonPhrases.GetReasonPhrase(status).Length > 0)];
 
     private readonly Lock gate = new();
     private readonly ConcurrentDictionary<(string Route, string Backend), Series> seriesByKey = new();
@@ -75,13 +77,14 @@ internal sealed class RequestMetrics
 
     private sealed record Series(Label Route, Label Backend)
     {
-        /// <summary>The statuses in the order of their first requests. A free slot has 0.</summary>
-        private readonly int[] statuses = new int[MaxStatuses];
+        /// <summary>One counter for each of the <see cref="Statuses"/>, and then one for each status class.</summary>
+        private readonly long[] counts = new long[Statuses.Length + MaxStatusClass + 1];
 
-        /// <summary>One counter for each slot of <see cref="statuses"/>, and then one for each status class.</summary>
-        private readonly long[] counts = new long[MaxStatuses + MaxStatusClass + 1];
-
-        public void Count(int status) => Interlocked.Increment(ref counts[FindSlot(status)]);
+        public void Count(int status)
+        {
+            var slot = Statuses.IndexOf(status);
+            Interlocked.Increment(ref counts[slot >= 0 ? slot : Statuses.Length + GetClass(status)]);
+        }
 
         public IEnumerable<Measurement<long>> Measure()
         {
@@ -89,27 +92,14 @@ internal sealed class RequestMetrics
             {
                 if (Volatile.Read(ref counts[slot]) is not (> 0 and var count))
                     continue;
-                var isExact = slot < MaxStatuses;
-                var statusClass = isExact ? GetClass(statuses[slot]) : slot - MaxStatuses;
+                var isExact = slot < Statuses.Length;
+                var statusClass = isExact ? GetClass(Statuses[slot]) : slot - Statuses.Length;
                 yield return new Measurement<long>(
                     count, Route, new Label("code", $"{statusClass}xx"),
-                    new Label("status", isExact ? $"{statuses[slot]}" : Others), Backend);
+                    new Label("status", isExact ? $"{Statuses[slot]}" : Others), Backend);
             }
         }
 
         private static int GetClass(int status) => Math.Clamp(status / 100, 0, MaxStatusClass);
-
-        private int FindSlot(int status)
-        {
-            for (var slot = 0; slot < MaxStatuses && status > 0; slot++)
-            {
-                if (statuses[slot] == 0)
-                    Interlocked.CompareExchange(ref statuses[slot], status, 0);
-                if (statuses[slot] == status)
-                    return slot;
-            }
-
-            return MaxStatuses + GetClass(status);
-        }
     }
 }

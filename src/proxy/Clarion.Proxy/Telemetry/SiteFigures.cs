@@ -23,6 +23,8 @@ internal sealed class SiteFigures(TimeProvider time)
 
     public int ConsecutiveFailures => consecutiveFailures;
 
+    public bool HasFailingBackend => Array.Exists(backends, backend => backend.IsFailing);
+
     public LastSuccess LastSuccess { get; } = new();
 
     /// <summary>Whether <see cref="RecordResult"/> was called in the last minute.</summary>

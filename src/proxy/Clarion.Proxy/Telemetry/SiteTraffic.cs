@@ -77,6 +77,9 @@ internal sealed class SiteTraffic(TimeProvider time)
     public List<SiteTrafficView> GetHistories(string name = "") =>
         [.. sites.Where(site => name.Length == 0 || site.Key == name).Select(site => site.Value.Describe(site.Key))];
 
+    public List<SiteTrafficView> GetHistoriesWithFailingBackends() =>
+        [.. sites.Where(site => site.Value.HasFailingBackend).Select(site => site.Value.Describe(site.Key))];
+
     /// <summary>Returns the value of <see cref="ProxyFailuresView.ConsecutiveFailures"/>.</summary>
     public Dictionary<string, int> GetConsecutiveFailures() => sites.Where(site => site.Value.HasRecentResult)
         .ToDictionary(site => site.Key, site => site.Value.ConsecutiveFailures);

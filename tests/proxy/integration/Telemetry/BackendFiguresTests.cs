@@ -17,6 +17,7 @@ public sealed class BackendFiguresTests : ManualTimeProxyTest
     [InlineData("/?before=1&during=5&length=2", 6.0)]
     [InlineData("/events?before=0&during=30", 0.0)]
     [InlineData("/?before=30", null)]
+    [InlineData("/page?before=30&timeout=1", 30.0)]
     [InlineData("/socket.io/?transport=polling&before=6", null)]
     [InlineData("/sync?timeout=30000&before=6", null)]
     public async Task Time_counts_for_the_backend_unless_it_is_a_long_poll_or_a_stream(string target, double? seconds)
@@ -36,6 +37,7 @@ public sealed class BackendFiguresTests : ManualTimeProxyTest
         });
         await ServeAsync(CreateRule(), backend);
 
+        Client.DefaultRequestHeaders.Accept.ParseAdd(target is ['/', 'p', ..] ? "text/html" : "*/*");
         using var response = await Client.GetAsync(
             $"http://127.0.0.1:{Port}{target}", HttpCompletionOption.ResponseHeadersRead, Cancellation);
         await (await response.Content.ReadAsStreamAsync(Cancellation)).ReadExactlyAsync(new byte[1], Cancellation);
@@ -81,6 +83,8 @@ public sealed class BackendFiguresTests : ManualTimeProxyTest
         Assert.Equal((failures, "ConnectionRefused"), (figures["dead"].Failures, figures["dead"].LastFailure!.Cause));
         var report = Assert.Single(Statistics.FailingRoutes.Find());
         Assert.Equal(("dead", figures["dead"].LastFailure!.Endpoint), (report.Backend!.Text, report.Endpoint));
+        Assert.Equal((0, false), (report.Successes, report.HasSeveralBackends));
+        Assert.Single(Statistics.Sites.GetHistoriesWithFailingBackends());
 
         foreach (var remaining in new[] { 2, 0 })
         {

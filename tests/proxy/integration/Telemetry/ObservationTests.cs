@@ -103,7 +103,7 @@ public sealed class ObservationTests : ProxyTest
     {
         using var statistics = new RequestStatistics(TimeProvider.System);
         using var metricsText = new MetricsText(statistics.Meter);
-        for (var status = 400; status < 500; status++)
+        foreach (var status in new[] { 429, 460, 461, 499 })
             statistics.Requests.Record("a/www", "0", status, TimeSpan.Zero);
         for (var backend = 1; backend < RequestMetrics.MaxBackends + 5; backend++)
             statistics.Requests.Record("a/www", $"{backend}", 200, TimeSpan.Zero);
@@ -111,8 +111,8 @@ public sealed class ObservationTests : ProxyTest
         const string Prefix = "clarion_gateway_requests_total{route=\"a/www\",";
         var counts = Scrape(metricsText).Split('\n').Where(line => line.StartsWith(Prefix, StringComparison.Ordinal))
             .Select(line => line[Prefix.Length..]).ToList();
-        Assert.Equal(RequestMetrics.MaxStatuses + 1 + RequestMetrics.MaxBackends, counts.Count);
-        Assert.Contains("""code="4xx",status="others",backend="0"} 88""", counts);
+        Assert.Equal(3 + RequestMetrics.MaxBackends, counts.Count);
+        Assert.Contains("""code="4xx",status="others",backend="0"} 2""", counts);
         Assert.Contains("""code="2xx",status="200",backend="others"} 5""", counts);
     }
 

@@ -21,12 +21,14 @@ internal static class NginxLogKeys
 
     private static readonly string[] EscapeKeys = ["log-format-escape-json", "log-format-escape-none"];
 
-    public static void Convert(NginxConfigReader reader, ObjectReport report)
+    /// <param name="usesDefaults">Whether an absent key is known to have its default value.</param>
+    public static void Convert(NginxConfigReader reader, ObjectReport report, bool usesDefaults)
     {
         var isAllOff = reader.TakeBoolean("disable-access-log") == true;
         var isHttpOff = reader.TakeBoolean("disable-http-access-log") == true;
         var isStreamOff = reader.TakeBoolean("disable-stream-access-log") == true;
-        var format = reader.Take("log-format-upstream") ?? DefaultFormat;
+        var ownFormat = reader.Take("log-format-upstream");
+        var format = ownFormat ?? DefaultFormat;
         var streamFormat = reader.Take("log-format-stream") ?? DefaultStreamFormat;
         var escapeKeys = Array.FindAll(EscapeKeys, key => reader.TakeBoolean(key) == true);
         var skipsUrls = reader.Take("skip-access-log-urls") is not null;
@@ -38,7 +40,7 @@ internal static class NginxLogKeys
 
         var isJson = format.StartsWith('{');
         report.HelmValues[Format] = isJson ? "json" : AccessLogSettings.IngressNginxName;
-        report.HelmValues[Queries] = LogsQuery(format);
+        report.HelmValues[Queries] = LogsQuery(format) && (usesDefaults || ownFormat is not null);
         var replacement = isJson ? "JSON with Clarion's field names" : "ingress-nginx's default format";
         var customDetail = $"Clarion has no custom log formats. The proxies write {replacement}.";
         if (format != DefaultFormat)

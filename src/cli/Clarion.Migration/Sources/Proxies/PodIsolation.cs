@@ -9,7 +9,7 @@ namespace Clarion.Migration.Sources.Proxies;
 /// <summary>Finds the NetworkPolicies and Cilium policies that keep Clarion's proxies from a port of a pod.</summary>
 /// <remarks>
 /// A pod that a policy isolates admits what any of its policies allows, unless a Cilium policy denies it. Rules for
-/// addresses are not evaluated, because network plugins differ in whether they apply to pods.
+/// particular addresses are not evaluated, because network plugins differ in whether they apply to pods.
 /// </remarks>
 public sealed class PodIsolation
 {
@@ -102,7 +102,11 @@ public sealed class PodIsolation
 
         bool Admits(JsonObject rule) => IncludesPort(rule.GetArray("ports"))
             && Inbound.GetPeers(rule) is var peers
-            && (peers.Count == 0 || peers.Exists(peer => SelectsPeer(policy, peer, proxy)));
+            && (peers.Count == 0 || peers.Exists(peer => SelectsPeer(policy, peer, proxy) || IsAnyAddress(peer)));
+
+        static bool IsAnyAddress(JsonObject peer) =>
+            peer.GetObject("ipBlock") is { } block && block.GetArray("except") is not { Count: > 0 }
+            && block.GetString("cidr") is "0.0.0.0/0" or "::/0";
     }
 
     private PolicyEffect JudgeCilium(InputObject policy, JsonObject spec)

@@ -12,27 +12,35 @@ internal static class BackendFindings
 
     private const int MinSlowRequests = 3;
 
+    /// <summary>Returns the failing backends of all sites.</summary>
+    public static IEnumerable<Diagnostic> FindFailing(GatewayView view) =>
+        from reports in view.Failures.Traffic
+        where reports.SelectMany(report => report.Backends ?? []).Any(backend => backend.IsFailing)
+        let rules = view.Served.Rules.Where(rule => rule.Hosts.Contains(reports.Key)).ToList()
+        from finding in Find(view, reports.Key, rules)
+        where finding.IsError
+        select finding;
+
     /// <param name="rules">The rules of the site. The backends that they no longer use are ignored.</param>
     public static IEnumerable<Diagnostic> Find(GatewayView view, string site, IReadOnlyList<ServedRule> rules)
     {
         var backends = BackendTraffic.FindAll(view.Failures.Traffic[site]);
-        var isSiteFailing = FailingRouteView.IsFailing(
-            backends.Sum(traffic => traffic.Failures), backends.Sum(traffic => traffic.Requests));
         foreach (var traffic in backends)
         {
             var rule = rules.FirstOrDefault(
                 rule => rule.Backends.Any(share => share.Name?.WithoutVariant == traffic.Backend));
             if (rule is null)
                 continue;
-            var subject = Canaries.FindOwner(view, rule.Route, traffic.Backend);
 
-            // The reports about the routes know better when the failures of a whole site have ended.
-            var isReported = view.Failures.FindReports(rule.Route)
-                .Any(report => report.Route.Backend?.WithoutVariant == traffic.Backend);
-            if (!isSiteFailing && !isReported && CheckFailures(view, subject, traffic) is { } failing)
-                yield return failing;
-            if (CheckLatency(subject, traffic) is { } slow)
-                yield return slow;
+            // Without the successes of another backend, the report about the route covers the failures.
+            var isMasked = backends.Exists(other => other != traffic && other.Requests > other.Failures)
+                && !view.Failures.FindReports(rule.Route)
+                    .Any(report => report.Route.Backend?.WithoutVariant == traffic.Backend);
+            foreach (var finding in new[] { isMasked ? CheckFailures(view, traffic) : null, CheckLatency(traffic) })
+            {
+                if (finding is not null)
+                    yield return finding with { Subject = Canaries.FindOwner(view, rule.Route, traffic.Backend) };
+            }
         }
     }
 
@@ -40,7 +48,7 @@ internal static class BackendFindings
     public static bool IsAboutLatency(Diagnostic finding) => finding.Code
         is nameof(FindingReason.SlowBackend) or nameof(FindingReason.SlowLogin) or nameof(FindingReason.SlowClients);
 
-    private static Diagnostic? CheckFailures(GatewayView view, ObjectId subject, BackendTraffic traffic)
+    private static Diagnostic? CheckFailures(GatewayView view, BackendTraffic traffic)
     {
         var current =
             from report in traffic.Reports
@@ -52,13 +60,14 @@ internal static class BackendFindings
         if (!FailingRouteView.IsFailing(traffic.Failures, traffic.Requests)
             || current.MinBy(failure => failure.AgeSeconds) is not { } last)
             return null;
-        return Finding.Create(
-            DiagnosticSeverity.Error, FindingReason.RequestsFailing, subject,
+        var finding = Finding.Create(
+            DiagnosticSeverity.Error, FindingReason.RequestsFailing, default,
             $"{traffic.Failures} of the last {traffic.Requests} requests to one backend failed ({last.Cause}), most "
             + $"recently at {view.Failures.Pods.Describe(traffic.Backend, last.Endpoint)}. {last.Detail}");
+        return finding with { Fix = SilentPods.IsSilence(last.Cause) ? SilentPods.Fix : null };
     }
 
-    private static Diagnostic? CheckLatency(ObjectId subject, BackendTraffic traffic)
+    private static Diagnostic? CheckLatency(BackendTraffic traffic)
     {
         var total = traffic.Latencies.Sum();
         var slow = traffic.Latencies[TrafficNumbers.FirstSlowBucket..].Sum();
@@ -72,7 +81,7 @@ internal static class BackendFindings
             _ => (FindingReason.SlowBackend, "the backend"),
         };
         return Finding.Create(
-            DiagnosticSeverity.Warning, reason, subject,
+            DiagnosticSeverity.Warning, reason, default,
             $"{slow} of the last {total} requests to {traffic.Backend} had a response time above 1 s. On average, a "
             + $"request waited {TrafficNumbers.FormatDuration(longest.Seconds)} for {party}");
     }

@@ -30,7 +30,8 @@ internal static class Canaries
     }
 
     private static bool IsCanary(Ingress ingress) =>
-        ingress.Metadata.Annotations?.ContainsKey($"{NginxAnnotations.Prefix}canary") == true;
+        ingress.Metadata.Annotations?.GetValueOrDefault($"{NginxAnnotations.Prefix}canary") is var text
+        && AnnotationSyntax.ParseBoolean(text) == true;
 
     private static ObjectId GetId(Ingress ingress) => ingress.Metadata.Key.ToObjectId("Ingress");
 

@@ -59,6 +59,7 @@ internal static class Finding
         .. UnmanagedServiceFindings.Find(cluster, gateways),
         .. MissingClassFindings.Find(cluster, gateways),
         .. GatewayFindings.Find(gateways),
+        .. BackendFindings.FindFailing(gateways),
         .. CertificateFindings.Find(gateways),
         .. GatewayFindings.CheckDeadEndpointRemoval(cluster.Snapshot, gateways),
     ];

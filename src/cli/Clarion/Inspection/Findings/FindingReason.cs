@@ -187,7 +187,7 @@ internal static class FindingReasons
             "Check the backend's targetPort, protocol and log."),
         FindingReason.RequestsRecovered => (
             "The recent requests succeeded, after earlier ones had failed.",
-            "No action is needed. This notice ends about a minute after the last failure."),
+            "This notice ends about a minute after the last failure."),
         FindingReason.SlowBackend => (
             "A quarter or more of a backend's recent requests took over 1 s, mostly because of the backend.",
             "Check the load and the CPU limits of its pods, and what they wait for, such as a database."),

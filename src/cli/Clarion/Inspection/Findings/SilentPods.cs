@@ -33,7 +33,8 @@ internal sealed class SilentPods(
         var (barrier, gaps) = await FindBarrierAsync(latest.Endpoint, backends);
         return ([.. findings.Select(AddBarrier)], gaps);
 
-        static bool IsFailing(Diagnostic finding) => finding.Code == nameof(FindingReason.RequestsFailing);
+        static bool IsFailing(Diagnostic finding) =>
+            finding is { Code: nameof(FindingReason.RequestsFailing), Fix: Fix };
 
         Diagnostic AddBarrier(Diagnostic finding) => barrier is null || !IsFailing(finding)
             ? finding

@@ -14,6 +14,9 @@ internal static class TrafficFindings
     /// <summary>The probability below which a run of successes is not attributed to chance.</summary>
     private const double MaxLuck = 0.001;
 
+    /// <summary>The successes that a recovery needs, because a single one can be for another path.</summary>
+    private const int MinSuccesses = 3;
+
     /// <summary>Reports a Gateway or an Ingress if no proxy can serve it.</summary>
     public static IEnumerable<Diagnostic> CheckProxies(GatewayView view, ObjectId subject) =>
         view.LacksProxies ? [ProxyHealth.NoProxyReady with { Subject = subject }] : [];
@@ -55,7 +58,7 @@ internal static class TrafficFindings
             from report in view.Failures.FindReports(route)
             where view.Now.AddSeconds(-report.Route.AgeSeconds) >= createdAt
                 && report.Route.Reason != LocalReplyReason.SignInFailed && !IsRepaired(view, route, report.Route)
-                && Canaries.FindOwner(view, route, FindFailedBackend(report.Route)) == subject
+                && Canaries.FindOwner(view, route, FindOnlyFailedBackend(report.Route)) == subject
             select report).ToList();
         if (reports.Count == 0)
             return [];
@@ -70,7 +73,8 @@ internal static class TrafficFindings
     /// <summary>Returns whether the latest successes are too many for requests that still fail as often.</summary>
     /// <param name="successes">The number of requests among <paramref name="total"/> since the last failure.</param>
     public static bool HasRecovered(int failures, int total, int successes) =>
-        successes > 0 && Math.Pow(1 - ((double)failures / Math.Max(total - successes, failures)), successes) < MaxLuck;
+        successes >= MinSuccesses
+        && Math.Pow(1 - ((double)failures / Math.Max(total - successes, failures)), successes) < MaxLuck;
 
     /// <summary>Returns the backend of the last failure, or null if the request failed before it got there.</summary>
     private static BackendId? FindFailedBackend(FailingRouteView report) =>
@@ -78,10 +82,12 @@ internal static class TrafficFindings
             ? report.Backend
             : null;
 
+    private static BackendId? FindOnlyFailedBackend(FailingRouteView report) =>
+        report.HasSeveralBackends ? null : FindFailedBackend(report);
+
     private static Diagnostic DescribeRecovery(ObjectId subject, string unit, List<FailingRouteView> reports)
     {
-        var successes = reports.Sum(report => report.Successes);
-        var recent = successes == 1 ? $"The last {unit}" : $"The last {successes} {unit}s";
+        var recent = $"The last {reports.Sum(report => report.Successes)} {unit}s";
         return Finding.Create(
             DiagnosticSeverity.Warning, FindingReason.RequestsRecovered, subject,
             $"{recent} succeeded, after {reports.Sum(report => report.Failures)} had failed "
@@ -118,7 +124,7 @@ internal static class TrafficFindings
         if (lacksEndpoints)
             origin = emptyBackends.First(item => item.IsError).Related;
         else if (newest.Cause == FailureCause.ConnectionRefused)
-            origin = backend?.Service ?? FindOnlyBackend(view, subject);
+            origin = FindOnlyFailedBackend(newest)?.Service ?? FindOnlyBackend(view, subject);
         var isMisconfigured = newest.Cause is FailureCause.InvalidBackend or LocalReplyReason.InvalidPolicy;
         var port = newest.Cause == FailureCause.ConnectionRefused ? $". {newest.Detail}" : "";
         yield return finding with

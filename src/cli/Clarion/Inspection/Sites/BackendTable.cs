@@ -30,7 +30,7 @@ internal static class BackendTable
             traffic.Backend.Text, new Cell($"{FormatNumber(traffic.Rate)}/s", traffic.Rate),
             new Cell(FormatShare(errorShare), errorShare).WithTone(GetErrorTone(errorShare)),
             p95 == 0 ? Cell.None : new Cell(FormatP95(p95), p95 / 1000),
-            p95 == 0 ? Cell.None : CreateWaitsCell(traffic),
+            traffic.Failures == traffic.Requests ? Cell.None : CreateWaitsCell(traffic),
         ];
     }
 
@@ -39,9 +39,11 @@ internal static class BackendTable
     {
         var waits = traffic.Waits.OrderByDescending(wait => wait.Seconds)
             .Select(wait => (Name: wait.Party.ToString().ToLowerInvariant(), wait.Seconds)).ToList();
-        var parts = waits.Where((wait, index) => index == 0 || wait.Seconds > waits[0].Seconds / 20)
-            .Select(wait => $"{wait.Name} {FormatDuration(wait.Seconds)}");
+        var parts = waits.Where(wait => wait.Seconds > waits[0].Seconds / 20)
+            .Select(wait => $"{wait.Name} {FormatDuration(wait.Seconds)}").ToList();
+        if (traffic.Requests - traffic.Failures - traffic.Latencies.Sum() is > 0 and var untimed)
+            parts.Add($"without {untimed} streams or long polls");
         var values = waits.Select(wait => KeyValuePair.Create(wait.Name, (JsonNode?)wait.Seconds));
-        return new Cell(string.Join(", ", parts), new JsonObject(values));
+        return Cell.FromList(parts) with { Value = new JsonObject(values) };
     }
 }

@@ -8,11 +8,11 @@ namespace Clarion.Proxy.Telemetry.AccessLogs;
 /// <remarks>It bypasses <c>ILogger</c>, which would add half to the CPU time of a request.</remarks>
 internal sealed partial class AccessLog : IDisposable
 {
-    /// <summary>The length limit for a target, which the client chooses.</summary>
-    public const int MaxTargetLength = 8_192;
+    /// <summary>The length limit for a target. Long lines would let a client rotate the pod's log cheaply.</summary>
+    public const int MaxTargetLength = 2_048;
 
     /// <summary>The length limit for each other text.</summary>
-    public const int MaxTextLength = 1_024;
+    public const int MaxTextLength = 256;
 
     [ThreadStatic]
     private static ArrayBufferWriter<byte>? threadLine;

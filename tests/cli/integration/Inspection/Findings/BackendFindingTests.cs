@@ -57,35 +57,39 @@ public sealed class BackendFindingTests
         Assert.Equal(isBlamed, exitCode == ExitCode.ProblemFound);
     }
 
-    [Fact]
-    public async Task Failures_of_the_main_backend_are_not_blamed_on_the_canary()
+    [Theory]
+    [InlineData("backend: 'shop/web:80'")]
+    [InlineData("backend: 'shop/mail:80', hasSeveralBackends: true")]
+    public async Task Failures_of_the_main_backend_are_not_blamed_on_the_canary(string backend)
     {
         await using var api = await StartAsync("");
-        SetReport(api, "failures: 20, total: 64, backend: 'shop/web:80'");
+        SetReport(api, $"failures: 20, total: 64, {backend}");
 
         Assert.Matches("problem Ingress/shop/www 20 of the last 64", (await RunAsync(api, "warnings")).Text);
     }
 
     [Theory]
     [InlineData(0, true)]
-    [InlineData(1, false)]
+    [InlineData(3, false)]
     public async Task Canary_with_a_small_weight_is_reported_until_it_works(int successes, bool isReported)
     {
         await using var api = await StartAsync($$"""
-            {backend: 'shop/web:80', seconds: 60, requests: 600, latencies: [600]},
+            {backend: 'shop/web:80', seconds: 60, requests: 600, latencies: [600], backendSeconds: 0.3},
             {backend: 'shop/mail:80', seconds: 60, requests: {{6 + successes}}, failures: 6, latencies: [],
              lastFailure: { {{CanaryFailure}}, successes: {{successes}} } }
             """);
 
         var (text, exitCode) = await RunAsync(api, Explain);
 
-        Assert.Matches(@"shop/mail:80 0.1/s \d+% - - shop/web:80 10/s 0% <1 ms", text);
+        Assert.Matches(@"shop/mail:80 0.\d/s \d+% - .*shop/web:80 10/s 0% <1 ms", text);
         Assert.Equal(isReported, Regex.IsMatch(text, "Ingress/shop/next: 6 of the last 6 .*pod mail-0"));
         Assert.Equal(isReported, exitCode == ExitCode.ProblemFound);
+        Assert.Equal(isReported, (await RunAsync(api, "warnings")).ExitCode == ExitCode.ProblemFound);
     }
 
     [Theory]
-    [InlineData("failures: 20, total: 21, successes: 1", "The last request succeeded, after 20 had failed")]
+    [InlineData("failures: 20, total: 23, successes: 3", "The last 3 requests succeeded, after 20 had failed")]
+    [InlineData("failures: 20, total: 21, successes: 1", null)]
     [InlineData("failures: 12, total: 64, successes: 24", "The last 24 requests succeeded")]
     [InlineData("failures: 20, total: 64, successes: 4", null)]
     public async Task Site_is_repaired_if_its_successes_are_too_many_for_chance(string counts, string? notice)

@@ -234,7 +234,7 @@ public sealed class JsonLogTests() : AccessLogTest(new AccessLogSettings())
         var line = await AccessLog.ReadNextAsync();
         Assert.DoesNotContain(line, char.IsControl);
         Assert.Equal(Agent, (string?)JsonNode.Parse(line)!["userAgent"]);
-        Assert.Equal(1_024, JsonNode.Parse(line)!["referer"]!.ToString().Length);
+        Assert.Equal(256, JsonNode.Parse(line)!["referer"]!.ToString().Length);
     }
 
     [Fact]
