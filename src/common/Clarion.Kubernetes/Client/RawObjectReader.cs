@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Clarion.Api;
@@ -52,10 +53,39 @@ public sealed class RawObjectReader(KubernetesClient client)
             cancellationToken);
     }
 
+    /// <summary>
+    /// Opens a container's log. Each line starts with the time at which the container runtime received it (RFC 3339)
+    /// and a space. The request is not retried.
+    /// </summary>
+    /// <returns>A stream without a size limit or a timeout. The caller must dispose it.</returns>
+    public Task<ApiResult<Stream>> OpenLogAsync(ObjectKey pod, PodLogQuery query, CancellationToken cancellationToken)
+    {
+        var request = new ApiRequest(ApiOperation.Create("get", Kinds.Pod, pod, "log"))
+        {
+            Query =
+            [
+                ("container", query.Container),
+                ("timestamps", "true"),
+                ("previous", query.IsPrevious ? "true" : null),
+                ("follow", query.Follows ? "true" : null),
+                ("sinceTime",
+                    query.Since?.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture)),
+                ("tailLines", $"{query.TailLines}"),
+                ("limitBytes", $"{query.LimitBytes}"),
+            ],
+        };
+        return client.RequestSender.OpenStreamAsync(request, ClientLimits.LogOpenTimeout, cancellationToken);
+    }
+
     /// <summary>Returns the API server's version, such as <c>v1.36.0</c>.</summary>
-    public Task<ApiResult<string>> GetVersionAsync(CancellationToken cancellationToken) =>
+    /// <param name="retries">Whether to retry after a transient failure, such as a refused connection.</param>
+    public Task<ApiResult<string>> GetVersionAsync(CancellationToken cancellationToken, bool retries = true) =>
         client.RequestSender.SendAsync(
-        new ApiRequest(new ApiOperation("get", "", "", "version", new ObjectKey("", ""))) { Path = "/version" },
+        new ApiRequest(new ApiOperation("get", "", "", "version", new ObjectKey("", "")))
+        {
+            Path = "/version",
+            IsRetryDisabled = !retries,
+        },
         static async (response, token) => (await ReadAsync(response, token))["gitVersion"]?.ToString()
             ?? throw new JsonException("gitVersion is missing"),
         ClientLimits.ReadTimeout,
