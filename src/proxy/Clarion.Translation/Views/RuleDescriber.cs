@@ -66,6 +66,7 @@ internal sealed class RuleDescriber(GatewayObjects objects, TranslationResult re
             RequiresIdentity = protection.RequiresIdentity,
             Certificates = port.Protocol == PortProtocol.Tls ? listener.Certificates : null,
             RequestsClientCertificate = port.Protocol == PortProtocol.Tls && listener.ClientValidation is not null,
+            IsUnlogged = rule is HttpRule { IsUnlogged: true } or StreamRule { IsUnlogged: true },
             AuthBackends = authBackends.Count > 0 ? authBackends : null,
             SignInPath = authServers.Select(server => FindSignInPath(server, attached)).OfType<string>()
                 .FirstOrDefault(),

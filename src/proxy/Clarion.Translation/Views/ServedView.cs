@@ -154,6 +154,9 @@ public sealed record ServedRule(
     /// <summary>Whether the listener requests a client certificate.</summary>
     public bool RequestsClientCertificate { get; init; }
 
+    /// <summary>Whether the access log omits the rule's requests.</summary>
+    public bool IsUnlogged { get; init; }
+
     /// <summary>The backends that must authorize each request, or null if there are none.</summary>
     public IReadOnlyList<BackendId>? AuthBackends { get; init; }
 

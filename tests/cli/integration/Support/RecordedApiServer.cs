@@ -55,6 +55,9 @@ internal sealed class RecordedApiServer : IAsyncDisposable
     /// <summary>The lines of each pod's log, by the name of the pod.</summary>
     public Dictionary<string, string[]> LogLines { get; } = [];
 
+    /// <summary>Serves the logs of the pods, or null if they have none.</summary>
+    public RecordedKubelet? Kubelet { get; set; }
+
     /// <summary>Starts a server with the items from <c>Recorded/NAME.yaml</c>.</summary>
     public static async Task<RecordedApiServer> StartAsync(string name)
     {
@@ -196,6 +199,8 @@ internal sealed class RecordedApiServer : IAsyncDisposable
             return context.Response.WriteAsync("404 page not found\n", context.RequestAborted);
         }
 
+        if (requestPath.Resource == "pods/log" && Kubelet is { } kubelet)
+            return kubelet.HandleAsync(context, requestPath.Name!);
         if (requestPath.Resource == "serviceaccounts/token")
             return WriteAsync(context, new JsonObject { ["status"] = new JsonObject { ["token"] = "a-token" } });
         if (context.Request.Path.Value.EndsWith($"/proxy{ServedView.Path}", StringComparison.Ordinal))

@@ -9,7 +9,7 @@ namespace Clarion.Commands.Dashboard;
 /// Handles the dashboard's HTTP requests. Only clients that know the secret URL are served,
 /// because other local users and, through DNS rebinding, websites can also reach the loopback interface.
 /// </summary>
-internal sealed class DashboardHandler(ClusterSession session, LiveOverview overview)
+internal sealed class DashboardHandler(ClusterSession session, LiveOverview overview, RecentRequests requests)
 {
     private const string ContentSecurityPolicy =
         "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; "
@@ -73,6 +73,7 @@ internal sealed class DashboardHandler(ClusterSession session, LiveOverview over
             return;
         }
 
+        page = await requests.AddToAsync(page, current.Sites, isStale: outage is not null, context.RequestAborted);
         context.Response.ContentType = "text/html; charset=utf-8";
         await context.Response.WriteAsync(
             page.ToHtml($"{session.Client.ServerHost} · {session.Namespace}", query), context.RequestAborted);

@@ -87,6 +87,8 @@ internal sealed class Overview
     /// <inheritdoc cref="PageContent.Version"/>
     public string Version => verdict.Version;
 
+    public IEnumerable<Site> Sites => sites.Select(page => page.Site);
+
     /// <summary>Returns a tab or the page of a site or Service, or null if the query names none of these.</summary>
     public PageContent? FindPage(PageQuery query)
     {

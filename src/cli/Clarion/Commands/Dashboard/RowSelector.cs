@@ -22,7 +22,7 @@ internal static partial class RowSelector
 
         // By default, rows with errors come first, so that the row limit does not hide them.
         if (column < 0)
-            return [.. rows.OrderByDescending(row => row.Any(cell => cell.Tone == Tone.Bad))];
+            return [.. rows.OrderByDescending(row => !table.KeepsOrder && row.Any(cell => cell.Tone == Tone.Bad))];
         var order = query.Sort.StartsWith('-') ? -1 : 1;
         return
         [

@@ -45,6 +45,7 @@ internal static class ExplainCommand
                 ExplainAsync(
                     session, parsed.GetRequiredValue(subject), namespaceFilter.GetValue(parsed), cancellationToken));
         command.Add(subject);
+        command.Completions[subject] = CompletedNames.Hosts | CompletedNames.Services;
         command.AddVerboseOption();
         namespaceFilter.AddTo(command);
         return command;

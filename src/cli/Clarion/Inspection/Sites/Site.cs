@@ -91,6 +91,10 @@ internal sealed record Site(
         return sites.FindAll(site => site.FindController(controllers) != ServedBy.Other);
     }
 
+    /// <summary>Returns the sites for which the proxies have rules.</summary>
+    public static IReadOnlyList<Site> FindServed(GatewayView view) =>
+        [.. Create(view).Where(site => site.Rules.Count > 0)];
+
     /// <summary>Returns who serves the site. One working object is enough, and Clarion takes precedence.</summary>
     public ServedBy FindController(ServingControllers controllers) => Routes.Min(controllers.Find);
 

@@ -35,7 +35,8 @@ public sealed class StalePageTests
         Assert.Null(await overview.InitializeAsync(Cancellation));
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
         var loop = overview.RunAsync(stop.Token);
-        var handler = new DashboardHandler(session, overview);
+        await using var requests = new RecentRequests(session);
+        var handler = new DashboardHandler(session, overview, requests);
         (string Page, string Query, string Content)[] pages =
             [("network", "", "Speakers"), ("explain", "?subject=192.0.2.1", "192.0.2.1")];
         foreach (var page in pages)
