@@ -62,7 +62,7 @@ internal sealed class RecentRequests(ClusterSession session) : IAsyncDisposable
         if (sample is null)
             return [CreateNotes([LogNotes.CreateNote(Tone.Faint, "Reading the logs of the proxies.")])];
         if (sample.Logs is not [_, ..] logs)
-            return [CreateNotes([sample.Logs is null ? MergedLog.PodsForbiddenMessage : "No proxy is running."])];
+            return [CreateNotes([sample.Logs is null ? MergedLog.UnlistedPodsMessage : "No proxy is running."])];
 
         var narrower = allSites.Select(other => other.Host)
             .Where(host => host != site.Host && SiteFilter.Covers(site.Host, host));
@@ -76,7 +76,7 @@ internal sealed class RecentRequests(ClusterSession session) : IAsyncDisposable
         var clients = new TopCounter(TopField.Client);
         requests.ForEach(clients.Add);
         var rows = requests.TakeLast(RequestRows).Reverse().Select(request => CreateRow(request, filter, sample.Time));
-        var notes = LogNotes.DescribeGaps(logs, sample.Window).Concat(LogNotes.DescribeSite(logs, filter)).ToList();
+        var notes = LogNotes.DescribeGaps(logs).Concat(LogNotes.DescribeSite(logs, filter)).ToList();
         if (LogNotes.GetStart(logs) is not null && !logs.All(LogNotes.IsOff))
         {
             notes.AddRange(LogNotes.DescribeReach(logs, sample.Window, sample.Time));

@@ -24,7 +24,7 @@ internal sealed class LogsRunner(Invocation invocation, ClusterSession session, 
         if (await session.CheckInstalledAsync(cancellationToken) is { } failure)
             return Fail(failure);
         if (await ListProxiesAsync(cancellationToken) is not { } pods)
-            return Fail(CommandOutcome.Failed(MergedLog.PodsForbiddenMessage, ExitCode.Unreachable));
+            return Fail(CommandOutcome.Failed(MergedLog.UnlistedPodsMessage, ExitCode.Unreachable));
         if (pods.Count == 0 && !query.Follows)
             return Fail(CommandOutcome.Failed(DescribeMissingProxies(), ExitCode.ProblemFound));
 
@@ -155,7 +155,7 @@ internal sealed class LogsRunner(Invocation invocation, ClusterSession session, 
 
     private IEnumerable<Cell> Describe(IReadOnlyList<ProxyLog> logs)
     {
-        var notes = LogNotes.DescribeGaps(logs, query.Window).ToList();
+        var notes = LogNotes.DescribeGaps(logs).ToList();
         if (filter.Site is { } site)
             notes.AddRange(LogNotes.DescribeSite(logs, site));
         if (query.Follows)

@@ -18,12 +18,15 @@ internal sealed record LogFilter
     public TimeSpan? MinDuration { get; init; }
 
     public bool Matches(LoggedRequest request) =>
-        (Statuses?.Any(range => request.Status >= range.First && request.Status <= range.Last) ?? true)
+        (Statuses?.Any(range => HasStatus(request, range)) ?? true)
         && (MinDuration is null || request.Micros >= MinDuration.Value.TotalMicroseconds)
         && (User is null || User.Equals(request.User, StringComparison.OrdinalIgnoreCase))
         && (Path is null || request.Target?.StartsWith(Path, StringComparison.Ordinal) == true)
         && (Site?.Matches(request) ?? true)
         && MatchesClient(request);
+
+    private static bool HasStatus(LoggedRequest request, (int First, int Last) range) =>
+        (request.Status >= range.First && request.Status <= range.Last) || (range == (500, 599) && request.HasFailed);
 
     private bool MatchesClient(LoggedRequest request) => Clients is null
         || (IpAddress.TryParse(request.Client, out var address) && Clients.Any(range => range.Contains(address)));

@@ -38,7 +38,7 @@ internal static class LogNotes
     }
 
     /// <summary>Lists the reasons why requests are missing within the reach of the logs.</summary>
-    public static IEnumerable<Cell> DescribeGaps(IReadOnlyList<ProxyLog> logs, LogWindow window)
+    public static IEnumerable<Cell> DescribeGaps(IReadOnlyList<ProxyLog> logs)
     {
         if (logs.Select(log => log.Error).OfType<ApiError>().ToList() is [var first, ..] failed)
         {
@@ -68,8 +68,7 @@ internal static class LogNotes
             yield return CreateNote(Tone.Faint, $"Skipped {Cell.FormatCount(unreadable, "line")} in another format.");
 
         // An older proxy has the same arguments as a current one, so only its empty log suggests that it is off.
-        if (window.Since is null && logs.Any(log => log is { Error: null, HasRequests: false } && MayBeOlder(log))
-            && !logs.Any(log => log.HasRequests))
+        if (logs.Any(log => log is { Error: null, HasRequests: false } && MayBeOlder(log)))
         {
             yield return CreateNote(
                 Tone.Faint, $"Older proxies log requests only with the option {AccessLogSettings.LegacyOption}.");

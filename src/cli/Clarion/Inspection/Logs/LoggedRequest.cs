@@ -76,6 +76,9 @@ internal sealed class LoggedRequest
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Incomplete { get; set; }
 
+    /// <summary>Whether the status is 5xx, or a failure of the backend has cut the response off.</summary>
+    internal bool HasFailed => Status >= 500 || (Incomplete && Cause is not null);
+
     /// <summary>The level of the line, which is the same for all requests.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWriting)]
     public string? Level { get; set; }

@@ -5,8 +5,8 @@ namespace Clarion.Inspection.Logs;
 /// <summary>Merges the existing requests in the logs of several proxies, and keeps one request per proxy.</summary>
 internal static class MergedLog
 {
-    public const string PodsForbiddenMessage = "Cannot list the proxy pods. Check the permissions in "
-        + "https://clarion-lb.dev/operations/cli/#proxy-queries.";
+    public const string UnlistedPodsMessage = "Cannot list the proxy pods. Check that the API server responds, "
+        + "and the permissions in https://clarion-lb.dev/operations/cli/#proxy-queries.";
 
     /// <summary>Lists the proxies that have a log.</summary>
     /// <returns>The pods, or null if they cannot be listed.</returns>

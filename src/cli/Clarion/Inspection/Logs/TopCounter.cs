@@ -102,7 +102,7 @@ internal sealed class TopCounter(TopField field)
         public void Add(LoggedRequest request)
         {
             Requests++;
-            if (request.Status >= 500)
+            if (request.HasFailed)
                 ServerErrors++;
             else if (request.Status >= 400)
                 ClientErrors++;
