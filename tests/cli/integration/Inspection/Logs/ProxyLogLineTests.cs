@@ -1,5 +1,6 @@
 using System.Buffers;
 using Clarion.Inspection.Logs;
+using Clarion.Primitives;
 using Clarion.Proxy.Telemetry.AccessLogs;
 
 namespace Clarion.Tests.Integration.Inspection.Logs;
