@@ -153,7 +153,7 @@ internal sealed class LogsRunner(Invocation invocation, ClusterSession session, 
         output.Flush();
     }
 
-    private IEnumerable<Cell> Describe(IReadOnlyList<ProxyLog> logs)
+    private List<Cell> Describe(IReadOnlyList<ProxyLog> logs)
     {
         var notes = LogNotes.DescribeGaps(logs).ToList();
         if (filter.Site is { } site)

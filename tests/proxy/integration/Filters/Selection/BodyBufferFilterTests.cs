@@ -5,7 +5,6 @@ using System.Text;
 using System.Text.Json;
 using Clarion.Api.Views;
 using Clarion.Proxy.Exchanges;
-using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Clocks;
