@@ -240,7 +240,7 @@ public sealed class JsonLogTests() : AccessLogTest(new AccessLogSettings())
     [Fact]
     public async Task Name_that_is_shortened_within_a_character_is_still_valid()
     {
-        var user = new string('x', 1_023);
+        var user = new string('x', 255);
 
         AccessLog.Writer.Write(new AccessLogEntry { User = $"{user}😀" });
 
