@@ -38,7 +38,8 @@ public sealed class IngressChartTests
     {
         var lines = Render($"--set=ingress.enabled=true,gateway.proxy.{value}");
 
-        Assert.Equal(expected, string.Concat(lines.Where(line => line.Contains("-log-", StringComparison.Ordinal))));
+        var options = lines.Where(line => line.Contains("--access-log", StringComparison.Ordinal));
+        Assert.Equal(expected, string.Concat(options));
     }
 
     [Fact]
