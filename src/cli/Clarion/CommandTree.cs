@@ -8,7 +8,6 @@ using Clarion.Commands.Explain;
 using Clarion.Commands.Gateways;
 using Clarion.Commands.Help;
 using Clarion.Commands.Layer2;
-using Clarion.Commands.Logs;
 using Clarion.Commands.Migrate;
 using Clarion.Commands.Migrate.Verify;
 using Clarion.Commands.Summaries;
@@ -36,7 +35,6 @@ internal static class CommandTree
             WarningsCommand.Create(invocation),
             ExplainCommand.Create(invocation),
             CheckCommand.Create(invocation),
-            new LogsCommand(invocation),
             Layer2Command.Create(invocation),
             BgpCommand.Create(invocation),
             GatewayCommand.Create(invocation));

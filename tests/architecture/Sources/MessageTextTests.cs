@@ -10,8 +10,8 @@ public sealed class MessageTextTests
         "ReasonText.ToSentence",
         "ClusterSnapshot.WithNamespace",
 
-        // This removes the requests from the log in a container's termination message, and decides nothing.
-        "AccessLogFilter.GetOwnMessages",
+        // This shortens the log in a container's termination message to one line, and decides nothing.
+        "PodCauses.QuoteLog",
 
         // The YAML parser starts its messages with a position, which Clarion reports in separate fields.
         "YamlText.RunParser",

@@ -31,9 +31,7 @@ public static class CertificateReader
                     "Remove that certificate, or replace it with one that has a standard key.");
             }
 
-            return problem is null
-                ? new CaBundle(Export(certificates)) { Intermediates = IssuerReader.FindIntermediates(certificates) }
-                : new CaBundle(null, problem);
+            return problem is null ? new CaBundle(Export(certificates)) : new CaBundle(null, problem);
         }
         catch (CryptographicException exception)
         {
@@ -100,7 +98,6 @@ public static class CertificateReader
                 .DefaultIfEmpty(leaf.GetNameInfo(X509NameType.SimpleName, forIssuer: false))
                 .Select(name => name.ToLowerInvariant())
                 .Order(StringComparer.Ordinal).ToImmutableArray(),
-            Issuers = IssuerReader.Read(chain),
         };
     }
 

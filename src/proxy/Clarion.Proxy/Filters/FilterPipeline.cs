@@ -71,12 +71,11 @@ internal sealed class FilterPipeline : IDisposable
     private FilterChain Compile(RequestRoute route)
     {
         var policy = route.GetPolicy();
-        var responses = LocalResponses.Create(route.Port, route.Rule, policy);
         IFilter?[] first =
         [
             .. CreateResponseFilters(route, policy),
             NginxHeaderFilter.Create(route.Rule),
-            .. CreateNetworkFilters(route, policy, responses),
+            .. CreateNetworkFilters(route, policy),
         ];
         if (route.IsSignInStep)
             return FilterChain.Create([.. first, new SignInStepFilter(access.Providers, admission)]);
@@ -93,10 +92,10 @@ internal sealed class FilterPipeline : IDisposable
             .. CreateLoginFilters(route, policy, userRateLimit),
             .. routeAuth is null ? userLimits : [],
             BodyLimitFilter.Create(policy),
-            RegexRedirectFilter.Create(responses, route, matchQueue),
+            RegexRedirectFilter.Create(policy, route, matchQueue),
             .. route.Rule is null
-                ? CreateNoRouteFilters(route, responses)
-                : CreateRuleFilters(route, policy, responses, routeAuthWithLimits),
+                ? CreateNoRouteFilters(route, policy)
+                : CreateRuleFilters(route, policy, routeAuthWithLimits),
         ]);
     }
 
@@ -110,22 +109,22 @@ internal sealed class FilterPipeline : IDisposable
         ErrorPageFilter.Create(policy, route, content),
     ];
 
-    private IFilter?[] CreateNoRouteFilters(RequestRoute route, LocalResponses responses) =>
+    private IFilter?[] CreateNoRouteFilters(RequestRoute route, EffectivePolicy policy) =>
     [
-        DirectResponseFilter.Create(responses, route, content),
+        DirectResponseFilter.Create(policy, route, content),
         new NoRouteFilter(),
     ];
 
     /// <summary>The access controls that need no user.</summary>
-    private IFilter?[] CreateNetworkFilters(RequestRoute route, EffectivePolicy policy, LocalResponses responses) =>
+    private IFilter?[] CreateNetworkFilters(RequestRoute route, EffectivePolicy policy) =>
     [
-        DenyAllFilter.Create(responses),
+        DenyAllFilter.Create(policy),
         route.Port.Protocol == PortProtocol.Tls ? ClientCertificateFilter.Create(route) : null,
         SourceRangeFilter.Create(policy),
         UserAgentFilter.Create(policy, route, matchQueue),
         RateLimitFilter.Create(policy, route.Rule, access, LimitStage.BeforeLogin),
         ConnectionLimitFilter.Create(policy, route.Rule, access, LimitStage.BeforeLogin),
-        HttpsRedirectFilter.Create(responses),
+        HttpsRedirectFilter.Create(policy, route.Port),
         // A cleartext client is first sent to HTTPS, where it can present a certificate.
         route.Port.Protocol == PortProtocol.Tls ? null : ClientCertificateFilter.Create(route),
     ];
@@ -146,15 +145,14 @@ internal sealed class FilterPipeline : IDisposable
     }
 
     /// <param name="routeAuth">The route's ExternalAuth and the limits that follow it, or no filters.</param>
-    private IFilter?[] CreateRuleFilters(
-        RequestRoute route, EffectivePolicy policy, LocalResponses responses, IFilter?[] routeAuth)
+    private IFilter?[] CreateRuleFilters(RequestRoute route, EffectivePolicy policy, IFilter?[] routeAuth)
     {
         var rule = route.Rule!;
         // A route's ExternalAuth depends on the selected backend, and a direct response must not bypass it.
-        var directResponse = DirectResponseFilter.Create(responses, route, content);
+        var directResponse = DirectResponseFilter.Create(policy, route, content);
         return
         [
-            RedirectFilter.Create(responses, rule),
+            RedirectFilter.Create(rule),
             routeAuth is [] ? directResponse : null,
             new BackendSelectionFilter(route, admission),
             .. routeAuth,

@@ -89,7 +89,6 @@ internal sealed class RetryingForwarder : IDisposable
             }
             finally
             {
-                attempt.EndWait();
                 attempt.Endpoint.EndRequest();
             }
 
@@ -175,13 +174,8 @@ internal sealed class RetryingForwarder : IDisposable
         return true;
     }
 
-    private ValueTask<AttemptResult> RunAttemptAsync(Attempt attempt, WeightedBackend backend)
-    {
-        attempt.BeginWait();
-        return attempt.Reuse == ReuseMode.Never
-            ? RunOnPrivateConnectionAsync(attempt, backend)
-            : SendAsync(attempt, backend);
-    }
+    private ValueTask<AttemptResult> RunAttemptAsync(Attempt attempt, WeightedBackend backend) =>
+        attempt.Reuse == ReuseMode.Never ? RunOnPrivateConnectionAsync(attempt, backend) : SendAsync(attempt, backend);
 
     private ValueTask<AttemptResult> SendAsync(Attempt attempt, WeightedBackend backend)
     {

@@ -18,8 +18,6 @@ internal sealed class FailuresEndpoint(
 
     public Func<List<string>?> FindContactedProviders { get; init; } = () => null;
 
-    public Func<List<string>?> GetMessages { get; init; } = () => null;
-
     public async Task HandleAsync(HttpContext context)
     {
         byte[] expectedHash;
@@ -46,16 +44,15 @@ internal sealed class FailuresEndpoint(
             UnskippedLogins = statistics.UnskippedLogins.GetRecent(objects).Failures,
             FailingRoutes = statistics.FailingRoutes.Find(),
             QuietOutages = statistics.FailingRoutes.FindQuietOutages(),
-            SuccessAges = statistics.Sites.GetSuccessAges(),
+            SuccessAges = statistics.Sites.GetSuccessAges(statistics.Time),
             ConsecutiveFailures = statistics.Sites.GetConsecutiveFailures(),
             UnresolvedBackends = findUnresolvedBackends(),
             ProviderProblems = FindProviderProblems(),
             ContactedProviders = FindContactedProviders(),
-            Messages = context.Request.Query.ContainsKey(ProxyFailuresView.MessagesParameter) ? GetMessages() : null,
             TracksAllRoutes = statistics.FailingRoutes.IsComplete,
-            Traffic = context.Request.Query.TryGetValue(ProxyFailuresView.TrafficParameter, out var site)
-                ? statistics.Sites.GetHistories(site.ToString())
-                : statistics.Sites.GetHistoriesWithFailingBackends(),
+            Traffic = context.Request.Query.ContainsKey(ProxyFailuresView.TrafficParameter)
+                ? statistics.Sites.GetHistories()
+                : null,
             CheckRequests = context.Request.Query.ContainsKey(ProxyFailuresView.ChecksParameter)
                 ? statistics.CheckRequests.ToList()
                 : null,

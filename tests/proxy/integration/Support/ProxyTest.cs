@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using Clarion.Api.Vocabulary;
 using Clarion.Primitives;
 using Clarion.Proxy;
 using Clarion.Proxy.Capacity;
@@ -28,7 +27,7 @@ public abstract class ProxyTest : IAsyncLifetime
     /// <param name="time">The clock for all timeouts of the proxy, except those of Kestrel and of the kernel.</param>
     private protected ProxyTest(
         TimeProvider time, AccessOptions? accessOptions = null, int? maxConnections = null, long? memoryBytes = null,
-        BodyDisk? disk = null, string? statisticsFile = null, EventLoop? loop = null, AccessLogSettings? log = null)
+        BodyDisk? disk = null, string? statisticsFile = null, EventLoop? loop = null)
     {
         var defaults = ProxyLimits.CreateForProcess();
         var limits = new ProxyLimits(
@@ -41,8 +40,7 @@ public abstract class ProxyTest : IAsyncLifetime
             Loop = loop ?? EventLoop.Next(),
         };
         Statistics = new RequestStatistics(time);
-        AccessLog = new TestAccessLog(Logs, Statistics, log);
-        Proxy = new ProxyServer(Logs, Statistics, time, AccessLog.Writer, limits, accessOptions);
+        Proxy = new ProxyServer(Logs, Statistics, time, TestAccessLog.Create(Logs), limits, accessOptions);
     }
 
     protected static CancellationToken Cancellation => TestContext.Current.CancellationToken;
@@ -61,8 +59,6 @@ public abstract class ProxyTest : IAsyncLifetime
     private protected TestLogs Logs { get; } = new();
 
     private protected RequestStatistics Statistics { get; }
-
-    private protected TestAccessLog AccessLog { get; }
 
     private protected ProxyServer Proxy { get; }
 

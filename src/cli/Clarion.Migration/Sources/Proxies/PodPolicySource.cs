@@ -17,13 +17,13 @@ internal sealed class PodPolicySource : IMigrationSource
     private static readonly SourceResource[] NetworkPolicies =
     [
         NetworkPolicyPlanner.Policies,
-        PodIsolation.CiliumPolicies,
+        Create("cilium.io", "CiliumNetworkPolicy", "ciliumnetworkpolicies", "v2"),
         Create("crd.projectcalico.org", "NetworkPolicy", "networkpolicies", "v1"),
     ];
 
     private static readonly SourceResource[] ClusterPolicies =
     [
-        PodIsolation.CiliumClusterPolicies,
+        Create("cilium.io", "CiliumClusterwideNetworkPolicy", "ciliumclusterwidenetworkpolicies", "v2"),
         Create("crd.projectcalico.org", "GlobalNetworkPolicy", "globalnetworkpolicies", "v1"),
         Create("policy.networking.k8s.io", "AdminNetworkPolicy", "adminnetworkpolicies", "v1alpha1"),
         Create("crd.antrea.io", "ClusterNetworkPolicy", "clusternetworkpolicies", "v1beta1"),
@@ -62,7 +62,8 @@ internal sealed class PodPolicySource : IMigrationSource
 
         void CheckPolicy(ObjectReport report, SourceResource resource)
         {
-            foreach (var spec in NetworkPolicyRules.GetSpecs(report.Input))
+            // Cilium also accepts a list of specs.
+            foreach (var spec in report.Input.Json.GetArray("specs").EnumerateObjects().Append(report.Input.Spec))
             {
                 if (resource == NetworkPolicyPlanner.Policies)
                     planner.Check(report);

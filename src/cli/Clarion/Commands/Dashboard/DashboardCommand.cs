@@ -59,8 +59,7 @@ internal sealed class DashboardCommand : DocumentedCommand
         session.Progress.Dispose();
         if (failure is not null)
             return invocation.Print(failure, OutputFormat.Table);
-        await using var requests = new RecentRequests(session);
-        var handler = new DashboardHandler(session, overview, requests);
+        var handler = new DashboardHandler(session, overview);
         ListenOptions? listenOptions = null;
         try
         {

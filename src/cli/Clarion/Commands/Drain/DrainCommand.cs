@@ -59,7 +59,6 @@ internal static class DrainCommand
             ],
         };
         command.Add(node);
-        command.Completions[node] = CompletedNames.Nodes;
         command.RemoveWatchOption();
         return command;
     }

@@ -19,11 +19,10 @@ internal static class SiteReport
         view = view with
         {
             Failures = await ProxyFailures.QueryAsync(
-                session, view, site.Routes.Select(route => route.Id), cancellationToken, site.Host),
+                session, view, site.Routes.Select(route => route.Id), cancellationToken),
         };
         var path = await FollowAsync(session, cluster, view, site, argument, cancellationToken);
-        var (findings, gaps) = await new SilentPods(session, cluster.Snapshot, view, cancellationToken)
-            .AddBarrierAsync(path.Findings, view.Served.GetBackends(site.Rules).Select(entry => entry.Name));
+        Diagnostic[] findings = [.. path.Findings];
         var hasProblem = path.State >= StepState.Degraded || findings.Any(finding => finding.IsError);
         var notes = await TargetPortNotes.ReadAsync(session, cluster, site, cancellationToken);
         if (!findings.Any(finding => finding.Effect == DiagnosticEffect.FailsClosed))
@@ -32,9 +31,8 @@ internal static class SiteReport
             notes = [.. notes, .. advice.Distinct().Select(text => $"The auth-url is resolved with DNS. {text}")];
         }
 
-        var title = site.Host == argument.Host ? $"{argument}" : $"{argument} (as {site.Host})";
         return ExplainCommand.CreateOutcome(
-            [.. PathSections.Create(title, path), BackendTable.Create(view.Failures.Traffic[site.Host])],
+            PathSections.Create(site.Host == argument.Host ? $"{argument}" : $"{argument} (as {site.Host})", path),
             RouteReport.GetAdvice(cluster, view, findings, view.Failures),
             [
                 HealthCells.CreateTable(path.Services.SelectMany(service => service.Health.Addresses)),
@@ -45,7 +43,7 @@ internal static class SiteReport
             ],
             [
                 new TextSection("notes", [.. notes.Select(note => (Cell)note)]) { Title = "Notes" },
-                cluster.CreateNotCheckedSection([.. cluster.Health.Unchecked, .. view.ReadErrors, .. gaps]),
+                cluster.CreateNotCheckedSection([.. cluster.Health.Unchecked, .. view.ReadErrors]),
                 ClusterView.CreateUntestedPathSection(hasProblem),
             ],
             hasProblem);

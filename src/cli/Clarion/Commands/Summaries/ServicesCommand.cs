@@ -50,7 +50,6 @@ internal static class ServicesCommand
                 return Inspector.InspectAsync(session, cluster => Report(cluster, ns, subject), cancellationToken);
             });
         command.Add(name);
-        command.Completions[name] = CompletedNames.Services;
         command.Options.Insert(0, allNamespaces);
         namespaceFilter.AddTo(command);
         return command;

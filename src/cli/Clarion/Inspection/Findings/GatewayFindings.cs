@@ -19,7 +19,8 @@ internal static class GatewayFindings
     public static IEnumerable<Diagnostic> Find(GatewayView view)
     {
         // A route can name a missing Gateway even if Clarion has none.
-        var gatewayApi = view.HasGatewayClass ? FindInGatewayApi(view) : [];
+        var hasClass = view.GatewayClasses.Any(item => item.Spec.ControllerName == ControllerNames.Gateway);
+        var gatewayApi = hasClass ? FindInGatewayApi(view) : [];
         if (!view.IsInUse)
             return gatewayApi;
         return
@@ -140,10 +141,10 @@ internal static class GatewayFindings
         return
         [
             .. from parent in route.ParentRefs
-               where view.IsParentMissing(route, parent)
+               where parent.Kind is null or "Gateway" && view.FindParent(route, parent) is null
                select Finding.Create(
                    DiagnosticSeverity.Error, FindingReason.ParentNotFound, subject,
-                   $"Parent {parent.Kind ?? "Gateway"} \"{parent.Name}\" not found"),
+                   $"Parent Gateway \"{parent.Name}\" not found"),
             .. FindProblems(view, subject, conditions).Where(IsReported),
             .. FindBackendsWithoutEndpoints(view, subject),
             .. TrafficFindings.CheckAuthServers(view, subject),

@@ -44,8 +44,7 @@ internal static class IngressFindings
             .. TrafficFindings.CheckProxies(view, subject),
             .. TrafficFindings.CheckAuthServers(view, subject),
             .. SignInFindings.FindForRoute(view, subject),
-            .. TrafficFindings.CheckRequests(
-                view, IngressNames.Kind, ingress.Metadata, Canaries.FindMains(view, ingress)),
+            .. TrafficFindings.CheckRequests(view, IngressNames.Kind, ingress.Metadata),
         ];
     }
 

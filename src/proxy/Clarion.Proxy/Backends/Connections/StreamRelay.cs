@@ -17,8 +17,7 @@ internal static class StreamRelay
 
     /// <param name="stream">The endpoint's socket, or a TLS stream on top of it.</param>
     /// <returns>The error that ended the data from the endpoint, or null if the endpoint caused no error.</returns>
-    public static async Task<Failure?> RunAsync(
-        ClientSocket client, UpstreamSocket endpoint, Stream stream, ClientTransfer transfer)
+    public static async Task<Failure?> RunAsync(ClientSocket client, UpstreamSocket endpoint, Stream stream)
     {
         Failure? failure = null;
         // Nothing uses the client's socket while the relay waits for a stalled endpoint.
@@ -30,7 +29,7 @@ internal static class StreamRelay
         {
             try
             {
-                await CopyAsync(source, destination, stream, transfer, CancellationToken.None);
+                await CopyAsync(source, destination, stream, null, CancellationToken.None);
                 if (destination is SslStream encrypted)
                     await encrypted.ShutdownAsync();
                 await destinationSocket.ShutdownSendAsync();
@@ -49,13 +48,13 @@ internal static class StreamRelay
 
     /// <summary>Copies until the source stream ends.</summary>
     /// <param name="endpoint">The stream to the endpoint, which is either the source or the destination.</param>
-    /// <param name="transfer">The progress of the upgraded request or the relayed connection.</param>
+    /// <param name="transfer">The progress of an upgraded request, or null for a relayed connection.</param>
     /// <exception cref="UpstreamException">The stream to the endpoint failed.</exception>
     public static async Task CopyAsync(
         Stream source,
         Stream destination,
         Stream endpoint,
-        ClientTransfer transfer,
+        ClientTransfer? transfer,
         CancellationToken cancellationToken)
     {
         var connection = ClientConnection.Current;
@@ -78,7 +77,7 @@ internal static class StreamRelay
                     length = await source.ReadAsync(buffer, cancellationToken);
                     if (length == 0)
                         return;
-                    transfer.OnActivity();
+                    transfer?.OnActivity();
                     backlog = buffer.Length;
                     connection?.AddBufferBytes(backlog);
                     current = destination;
@@ -86,10 +85,6 @@ internal static class StreamRelay
                     // An HTTP/2 stream to an endpoint holds data back until it is flushed.
                     await destination.FlushAsync(cancellationToken);
                     current = source;
-                    if (source == endpoint)
-                        transfer.ResponseBytes += length;
-                    else
-                        transfer.RelayedUploadBytes += length;
                 }
                 finally
                 {

@@ -72,8 +72,7 @@ internal sealed class CompressingBody(
         if (hasNothingToSend || exchange.IsAborted)
             return;
         exchange.Transfer.OnBlocked();
-        if ((await SendAsync(isFinal: true, CancellationToken.None)).IsCompleted)
-            exchange.Abort();
+        await SendAsync(isFinal: true, CancellationToken.None);
     }
 
     public async Task StartAsync(CancellationToken cancellationToken = default)
@@ -163,8 +162,7 @@ internal sealed class CompressingBody(
     private void Encode(bool isFinal)
     {
         encoder ??= new BodyEncoder(coding);
-        var length = encoder.Encode(buffer.AsSpan(0, pendingBytes), isFinal, output);
-        exchange.Transfer.CompressionSavings += pendingBytes - length;
+        encoder.Encode(buffer.AsSpan(0, pendingBytes), isFinal, output);
         ReturnBuffer();
         // Release the encoder before waiting for the client to read the end of the response.
         if (isFinal)

@@ -59,15 +59,10 @@ internal sealed class ContentSender(Quota pages)
         var output = context.Response.BodyWriter;
         for (var start = 0; start < body.Length; start += SliceBytes)
         {
-            var length = Math.Min(SliceBytes, body.Length - start);
-            ResponseBody.Write(output, body.Span.Slice(start, length));
-            exchange.Transfer.ResponseBytes += length;
+            ResponseBody.Write(output, body.Span.Slice(start, Math.Min(SliceBytes, body.Length - start)));
             exchange.Transfer.OnBlocked();
             if ((await output.FlushAsync(CancellationToken.None)).IsCompleted)
-            {
-                exchange.Abort();
                 return;
-            }
         }
     }
 

@@ -5,7 +5,6 @@ using Clarion.Api.Core;
 using Clarion.Api.Views;
 using Clarion.Api.Vocabulary;
 using Clarion.Checks.Probes;
-using Clarion.Inspection.Findings;
 using Clarion.Inspection.Sites;
 using Clarion.Kubernetes.Client;
 
@@ -20,7 +19,7 @@ internal enum PodPortState
     Tls,
 }
 
-/// <summary>Adds the proxies' records, the issuers of certificates and facts about pods to visits.</summary>
+/// <summary>Adds the proxies' records, the issuers of certificates and the state of pods' ports to visits.</summary>
 internal sealed class VisitEvidence(
     ClusterSession session, ClusterSnapshot snapshot, GatewayView view, CancellationToken cancellationToken)
 {
@@ -75,23 +74,7 @@ internal sealed class VisitEvidence(
             responses.Add(response with { Certificate = certificate, Record = record });
         }
 
-        var last = responses[^1];
-        return visit with
-        {
-            Responses = responses,
-            PodPort = await ProbePodAsync(last),
-            Barrier = await FindBarrierAsync(last),
-        };
-    }
-
-    private async Task<PolicyBarrier?> FindBarrierAsync(SiteResponse response)
-    {
-        if (!SilentPods.IsSilence(response.Cause) || response.Record?.Backend is not { } backend)
-            return null;
-        var (barrier, gaps) = await new SilentPods(session, snapshot, view, cancellationToken)
-            .FindBarrierAsync(response.Endpoint, [backend]);
-        gaps.ForEach(Gaps.Enqueue);
-        return barrier;
+        return visit with { Responses = responses, PodPort = await ProbePodAsync(responses[^1]) };
     }
 
     private async Task<IReadOnlyList<Secret>> ListTlsSecretsAsync(string host)
