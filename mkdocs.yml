@@ -135,6 +135,7 @@ nav:
           - TLS: reference/tls.md
           - Limits and timeouts: reference/limits.md
           - Errors: reference/errors.md
+          - Access log: reference/access-log.md
           - Ingress support: reference/ingress.md
           - Gateway API support: reference/gateway-api.md
       - Other products:

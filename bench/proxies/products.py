@@ -17,6 +17,9 @@ WEBSOCKET_PORT = 8090
 HTTP_PORT = 20_000
 HTTPS_PORT = 20_001
 
+# The other proxies write no access log. Earlier builds, which can be the baseline, also accept this spelling.
+NO_ACCESS_LOG = "--access-log=false"
+
 SITE = "www.example.com"
 CERTIFICATE = STATE / "site.pem"
 KEY = STATE / "site.pem.key"
@@ -88,7 +91,7 @@ def configure_clarion(api):
     for name, value in api.get(secret)["data"].items():
         (STATE / "credentials" / name).write_bytes(base64.b64decode(value))
     return [executable, "gateway-proxy", "--controller=127.0.0.1:9443", f"--credentials={STATE}/credentials",
-            f"--snapshot-file={STATE}/snapshot"]
+            f"--snapshot-file={STATE}/snapshot", NO_ACCESS_LOG]
 
 
 def configure_baseline(executable):
@@ -97,7 +100,7 @@ def configure_baseline(executable):
         executable, "gateway-controller", "--ingress", f"--kubeconfig={ADMIN_KUBECONFIG}", "--health-probe-port=17474",
         "--port=0", "--proxy-port=9444"])
     return [executable, "gateway-proxy", "--controller=127.0.0.1:9444", f"--credentials={STATE}/credentials",
-            f"--snapshot-file={STATE}/baseline-snapshot"]
+            f"--snapshot-file={STATE}/baseline-snapshot", NO_ACCESS_LOG]
 
 
 def configure_traefik(api):

@@ -31,15 +31,7 @@ def run_proxy(recorder):
     """Compares Clarion with the other proxies, or with the build in CLARION_BASELINE."""
     recorder.add_version("nginx", "nginx", "-v")
     recorder.add_version("OpenSSL", sys.executable, "-c", "import ssl; print(ssl.OPENSSL_VERSION)")
-    *other_cores, proxy_core = sorted(os.sched_getaffinity(0))
-    os.sched_setaffinity(0, other_cores)
-    with open_cluster(recorder, "all") as api:
-        ingress = _create_ingress(products.SITE)
-        ingress["metadata"]["annotations"] = {"nginx.ingress.kubernetes.io/ssl-redirect": "false",
-                                              "nginx.ingress.kubernetes.io/proxy-request-buffering": "off"}
-        ingress["spec"]["tls"] = [{"hosts": [products.SITE], "secretName": "site"}]
-        api.create(INGRESSES, ingress)
-        clarion = products.configure_clarion(api)
+    with _open_plain_site(recorder) as (clarion, proxy_core):
         if baseline := os.environ.get("CLARION_BASELINE"):
             commands = {"Clarion": clarion, "Baseline": products.configure_baseline(baseline)}
             _compare_builds(recorder, commands, proxy_core)
@@ -47,6 +39,15 @@ def run_proxy(recorder):
             commands = {"Clarion": clarion, "nginx": products.configure_nginx(),
                         "HAProxy": products.configure_haproxy(), "Traefik": products.configure_traefik_from_file()}
             _compare_products(recorder, commands, proxy_core)
+
+
+def run_access_log(recorder):
+    """Compares a proxy that writes the default log to a file with one that writes none."""
+    with _open_plain_site(recorder) as (clarion, proxy_core):
+        commands = {"without": clarion, "with": [item for item in clarion if item != products.NO_ACCESS_LOG]}
+        for load in (clients.SMALL_LOAD, clients.SMALL_TLS_LOADS[-1]):
+            for ratio in _measure_ratios(commands, proxy_core, recorder.choose(24, quick=1), load):
+                recorder.add(f"{load}: added CPU time", "Clarion", (ratio - 1) * 100, "%")
 
 
 def run_routes(recorder):
@@ -99,6 +100,20 @@ def open_cluster(recorder, name):
             yield api
 
 
+@contextlib.contextmanager
+def _open_plain_site(recorder):
+    """Creates one Ingress, and yields the command of Clarion's proxy and the core that is reserved for it."""
+    *other_cores, proxy_core = sorted(os.sched_getaffinity(0))
+    os.sched_setaffinity(0, other_cores)
+    with open_cluster(recorder, "all") as api:
+        ingress = _create_ingress(products.SITE)
+        ingress["metadata"]["annotations"] = {"nginx.ingress.kubernetes.io/ssl-redirect": "false",
+                                              "nginx.ingress.kubernetes.io/proxy-request-buffering": "off"}
+        ingress["spec"]["tls"] = [{"hosts": [products.SITE], "secretName": "site"}]
+        api.create(INGRESSES, ingress)
+        yield products.configure_clarion(api), proxy_core
+
+
 def _alternate(commands, core, rounds):
     """Yields each product once per round, while it is running.
 
@@ -122,9 +137,6 @@ def _compare_products(recorder, commands, core):
     for load in clients.LOADS:
         for product in _alternate(commands, core, rounds):
             _measure_load(recorder, product, load)
-    logging = {"without": commands["Clarion"], "with": [*commands["Clarion"], "--access-log"]}
-    for ratio in _measure_ratios(logging, core, 2 * rounds, clients.SMALL_LOAD):
-        recorder.add(f"{clients.SMALL_LOAD}: added by the access log", "Clarion", (ratio - 1) * 100, "%")
     two_cores = f"{max(os.sched_getaffinity(0))},{core}"
     for product in _alternate({"Clarion": commands["Clarion"]}, two_cores, rounds):
         load = clients.LOADS[clients.SMALL_LOAD]

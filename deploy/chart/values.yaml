@@ -205,7 +205,15 @@ gateway:
     podAnnotations: {}
   # The proxy, which runs as a DaemonSet and forwards the traffic of all Gateways.
   proxy:
-    # Additional command-line options for `clarion gateway-proxy`, such as `--access-log`.
+    # The access log on standard output, which `clarion logs` reads.
+    accessLog:
+      # Log each request, and each connection of a TCP or TLS route.
+      enabled: true
+      # `json`, or `ingress-nginx` for tools that read that controller's default format.
+      format: json
+      # Include the queries of targets and referers. They can contain tokens.
+      queries: false
+    # Additional command-line options for `clarion gateway-proxy`.
     extraArgs: []
     # Resource requests and limits of the proxy container. The proxy derives its capacity from the memory limit, and
     # sheds load before it reaches that limit. The limit must be at least `256Mi` for that. Without the CPU request,

@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using System.Runtime.InteropServices;
 using Clarion.Testing.Network;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
@@ -36,6 +38,14 @@ internal sealed class ComponentProcess : IAsyncDisposable
             return response.IsSuccessStatusCode;
         }, cancellation);
         Assert.False(process.HasExited, "The component has exited. The test's output contains its log.");
+    }
+
+    /// <summary>Stops the component as the kubelet does, and returns its log.</summary>
+    public async Task<string> StopAsync(CancellationToken cancellation)
+    {
+        using var running = Process.GetProcessById(process.Id);
+        running.SafeHandle.Signal(PosixSignal.SIGTERM);
+        return (await process.WaitAsync(cancellation)).Output;
     }
 
     public async ValueTask DisposeAsync()

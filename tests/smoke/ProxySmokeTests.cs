@@ -41,6 +41,28 @@ public sealed class ProxySmokeTests : IDisposable
         Assert.Equal(HttpStatusCode.NotFound, otherHostResponse.StatusCode);
     }
 
+    [Theory]
+    [InlineData("--log-level=none", "\"target\":\"/orders\",")]
+    [InlineData("--access-log", "\"target\":\"/orders?token=1\",")]
+    [InlineData("--access-log-format=ingress-nginx", "\"POST /orders HTTP/1.1\" 404")]
+    [InlineData("--access-log-format=off", null)]
+    [InlineData("--access-log=false", null)]
+    public async Task Access_log_is_on_unless_an_option_turns_it_off(string option, string? expected)
+    {
+        await File.WriteAllBytesAsync(snapshotFile, EncodeSnapshot("127.0.0.1:1"), Cancellation);
+        await using var proxy = new ComponentProcess(
+            "gateway-proxy", $"--snapshot-file={snapshotFile}", $"--controller=127.0.0.1:{FreePorts.Closed}", option);
+        await proxy.WaitUntilReadyAsync(Cancellation);
+
+        using var response = await PostOrderAsync("other.example", "?token=1");
+
+        var log = await proxy.StopAsync(Cancellation);
+        if (expected is null)
+            Assert.DoesNotContain("/orders", log, StringComparison.Ordinal);
+        else
+            Assert.Contains(expected, log, StringComparison.Ordinal);
+    }
+
     public void Dispose() => File.Delete(snapshotFile);
 
     private byte[] EncodeSnapshot(string endpoint)
@@ -52,11 +74,11 @@ public sealed class ProxySmokeTests : IDisposable
         return SnapshotMessages.Encode(PartitionedSnapshot.Create(new RoutingSnapshot([port], endpoints)).FullUpdate);
     }
 
-    private async Task<HttpResponseMessage> PostOrderAsync(string host)
+    private async Task<HttpResponseMessage> PostOrderAsync(string host, string query = "")
     {
         using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         client.DefaultRequestHeaders.Host = host;
         using var body = new StringContent("one book");
-        return await client.PostAsync($"http://127.0.0.1:{proxyPort}/orders", body, Cancellation);
+        return await client.PostAsync($"http://127.0.0.1:{proxyPort}/orders{query}", body, Cancellation);
     }
 }

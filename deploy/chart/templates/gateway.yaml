@@ -386,6 +386,17 @@ spec:
           args:
             - gateway-proxy
             - --snapshot-file=/run/clarion/snapshot
+            {{- /* The values of an earlier release, which --reuse-values keeps, lack accessLog. */}}
+            {{- with .Values.gateway.proxy.accessLog }}
+            {{- if eq (toString .enabled) "false" }}
+            - --access-log-format=off
+            {{- else if ne (.format | default "json") "json" }}
+            - --access-log-format={{ .format }}
+            {{- end }}
+            {{- if .queries }}
+            - --access-log-queries
+            {{- end }}
+            {{- end }}
             {{- range .Values.gateway.proxy.extraArgs }}
             - {{ . | quote }}
             {{- end }}

@@ -35,8 +35,8 @@ public sealed record SourceResource(string Group, string Kind, string Plural, pa
     /// <summary>The label selector of the objects to read, or null for all objects.</summary>
     public string? Labels { get; init; }
 
-    /// <summary>The namespace of a single object, or null.</summary>
-    public string? Namespace { get; private init; }
+    /// <summary>The namespace of the objects to read, or null for all namespaces.</summary>
+    public string? Namespace { get; init; }
 
     /// <summary>Returns the resource that selects a single object.</summary>
     public SourceResource WithKey(ObjectKey key) => this with { Namespace = key.Namespace, Name = key.Name };

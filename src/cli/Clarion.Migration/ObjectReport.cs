@@ -16,7 +16,7 @@ public sealed class ObjectReport(InputObject input)
     public List<MigratedObject> Output { get; } = [];
 
     /// <summary>The Helm values that the object needs, by path, such as <c>ingress.enabled</c>.</summary>
-    public Dictionary<string, bool> HelmValues { get; } = new(StringComparer.Ordinal);
+    public Dictionary<string, JsonNode> HelmValues { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The settings that have no effect after the output is applied.</summary>
     public List<LostSetting> Lost { get; } = [];

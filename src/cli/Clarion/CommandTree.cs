@@ -8,6 +8,7 @@ using Clarion.Commands.Explain;
 using Clarion.Commands.Gateways;
 using Clarion.Commands.Help;
 using Clarion.Commands.Layer2;
+using Clarion.Commands.Logs;
 using Clarion.Commands.Migrate;
 using Clarion.Commands.Migrate.Verify;
 using Clarion.Commands.Summaries;
@@ -35,6 +36,7 @@ internal static class CommandTree
             WarningsCommand.Create(invocation),
             ExplainCommand.Create(invocation),
             CheckCommand.Create(invocation),
+            new LogsCommand(invocation),
             Layer2Command.Create(invocation),
             BgpCommand.Create(invocation),
             GatewayCommand.Create(invocation));

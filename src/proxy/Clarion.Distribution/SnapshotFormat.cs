@@ -12,11 +12,13 @@ namespace Clarion.Distribution;
 public static class SnapshotFormat
 {
     /// <summary>The format that this version of the proxy reports. The first format is 0.</summary>
-    public const int Current = 2;
+    public const int Current = 3;
 
-    /// <summary>The fields of a port or a policy's <c>upstream</c>, with the first format that has each.</summary>
+    /// <summary>
+    /// The fields of a port, a policy's <c>upstream</c> or a host's stream rule, with the first format that has each.
+    /// </summary>
     private static readonly (string Name, int Format)[] OptionalFields =
-        [("failoverAfter", 1), ("failoverAttempts", 1), ("hidesClientIP", 2)];
+        [("failoverAfter", 1), ("failoverAttempts", 1), ("hidesClientIP", 2), ("isUnlogged", 3)];
 
     /// <summary>Returns an encoded snapshot message as a proxy with the given format can read it.</summary>
     public static byte[] Convert(byte[] message, int format)
@@ -28,7 +30,11 @@ public static class SnapshotFormat
         var change = JsonNode.Parse(message.AsSpan(SnapshotMessages.HeaderLength))!;
         foreach (var part in change["parts"]!.AsArray())
         {
-            JsonNode?[] owners = [part!["policy"]?["upstream"], .. part["ports"]?.AsArray() ?? []];
+            JsonNode?[] owners =
+            [
+                part!["policy"]?["upstream"], .. part["ports"]?.AsArray() ?? [],
+                .. part["host"]?["tlsListener"]?["streams"]?.AsArray() ?? [],
+            ];
             foreach (var owner in owners.OfType<JsonObject>())
                 unknownNames.ForEach(name => owner.Remove(name));
         }

@@ -1,11 +1,13 @@
 using System.Diagnostics.Metrics;
 using System.Net;
 using Clarion.Api.Views;
+using Clarion.Api.Vocabulary;
 using Clarion.Distribution.Client;
 using Clarion.Hosting.Loops;
 using Clarion.Hosting.Memory;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Telemetry;
+using Clarion.Proxy.Telemetry.AccessLogs;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
@@ -17,26 +19,39 @@ namespace Clarion.Proxy;
 /// The Gateway data plane. It serves the routing snapshots that it receives from a gateway controller, and keeps
 /// serving the last one while no controller is reachable. It has no access to the API server.
 /// </summary>
-/// <param name="controller">The address of the gateway controllers.</param>
-/// <param name="credentialsDirectory">
-/// The directory with the mutual TLS credentials. See <see cref="ProxyTrust.CreateClientOptions"/>.
-/// </param>
-/// <param name="snapshotFile">The file that keeps the last snapshot across restarts, or null to keep none.</param>
-/// <param name="accessLogOutput">The stream that gets a line for every request, or null.</param>
-public sealed partial class GatewayProxy(
-    DnsEndPoint controller,
-    string credentialsDirectory,
-    string? snapshotFile,
-    Stream? accessLogOutput,
-    TimeProvider time,
-    ILogger logger) : IDisposable
+public sealed partial class GatewayProxy : IDisposable
 {
-    private readonly RequestStatistics statistics = new(time);
-    private readonly SnapshotCache cache = new(snapshotFile, logger);
-    private readonly HeapTrimmer heap = new(time);
+    private readonly DnsEndPoint controller;
+    private readonly string credentialsDirectory;
+    private readonly Stream accessLogOutput;
+    private readonly TimeProvider time;
+    private readonly RecentMessages logger;
+    private readonly RequestStatistics statistics;
+    private readonly SnapshotCache cache;
+    private readonly HeapTrimmer heap;
     private volatile ProxyServer? activeServer;
     private volatile RoutingSnapshot? activeSnapshot;
     private volatile string? notReadyReason = "waiting for the first snapshot from a controller";
+
+    /// <param name="controller">The address of the gateway controllers.</param>
+    /// <param name="credentialsDirectory">
+    /// The directory with the mutual TLS credentials. See <see cref="ProxyTrust.CreateClientOptions"/>.
+    /// </param>
+    /// <param name="snapshotFile">The file that keeps the last snapshot across restarts, or null to keep none.</param>
+    /// <param name="accessLogOutput">The stream that gets a line for every request, unless the log is off.</param>
+    public GatewayProxy(
+        DnsEndPoint controller, string credentialsDirectory, string? snapshotFile, Stream accessLogOutput,
+        TimeProvider time, ILogger logger)
+    {
+        this.controller = controller;
+        this.credentialsDirectory = credentialsDirectory;
+        this.accessLogOutput = accessLogOutput;
+        this.time = time;
+        this.logger = new RecentMessages(logger, time);
+        statistics = new RequestStatistics(time);
+        cache = new SnapshotCache(snapshotFile, this.logger);
+        heap = new HeapTrimmer(time);
+    }
 
     /// <summary>The maximum duration of a graceful shutdown.</summary>
     public static TimeSpan TerminationTimeout => ClientConnections.GracePeriod + TimeSpan.FromSeconds(5);
@@ -53,6 +68,8 @@ public sealed partial class GatewayProxy(
     /// </summary>
     public int? MinFreeDiskPercent { get; init; }
 
+    public AccessLogSettings AccessLogSettings { get; init; } = new();
+
     public Meter Meter => statistics.Meter;
 
     /// <summary>The handler that serves the recent failures and traffic to the CLI.</summary>
@@ -61,6 +78,7 @@ public sealed partial class GatewayProxy(
         {
             FindProviderProblems = () => activeServer?.FindProviderProblems(),
             FindContactedProviders = () => activeServer?.FindContactedProviders(),
+            GetMessages = logger.ToList,
         }.HandleAsync;
 
     public void Dispose() => statistics.Dispose();
@@ -70,8 +88,9 @@ public sealed partial class GatewayProxy(
         var limits = ProxyLimits.CreateForProcess();
         var maxBodyBytes = BodyDisk.GetMaxBytes(Path.GetTempPath(), limits.MemoryBytes);
         limits = limits with { Disk = new BodyDisk(MinFreeDiskPercent, maxBodyBytes) };
-        using var accessLog =
-            accessLogOutput is null ? null : new LogBuffer(accessLogOutput, statistics.CountDroppedLogLines);
+        using var accessLog = AccessLogSettings.Format == AccessLogFormat.Off
+            ? null
+            : new AccessLog(accessLogOutput, AccessLogSettings, statistics, logger);
         await using var server = new ProxyServer(logger, statistics, time, accessLog, limits);
         activeServer = server;
         // The host name of a pod is the pod's name.
@@ -84,7 +103,7 @@ public sealed partial class GatewayProxy(
         await Supervisor.RunTogetherAsync(
             CancellationToken.None,
             token => Supervisor.RunAsync("snapshots", ReceiveSnapshotsAsync, time, logger, token),
-            token => Supervisor.RunAsync("traffic", SampleTrafficAsync, time, logger, token),
+            token => Supervisor.RunAsync("traffic", stop => SampleTrafficAsync(accessLog, stop), time, logger, token),
             _ => ShutDownOnRequestAsync(server, cancellationToken));
 
         Task ReceiveSnapshotsAsync(CancellationToken token) =>
@@ -94,11 +113,14 @@ public sealed partial class GatewayProxy(
     [LoggerMessage(1500, LogLevel.Information, "Loaded the first snapshot: {Ports} Gateway ports")]
     private static partial void LogFirstSnapshotLoaded(ILogger logger, int ports);
 
-    private async Task SampleTrafficAsync(CancellationToken cancellationToken)
+    private async Task SampleTrafficAsync(AccessLog? accessLog, CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(SiteTrafficView.Interval, time);
         while (await timer.WaitForNextTickAsync(cancellationToken))
+        {
             statistics.Sites.Sample(activeSnapshot?.Ports ?? []);
+            accessLog?.ReportDroppedLines();
+        }
     }
 
     private async Task ShutDownOnRequestAsync(ProxyServer server, CancellationToken shutdown)

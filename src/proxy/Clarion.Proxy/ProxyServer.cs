@@ -12,6 +12,7 @@ using Clarion.Proxy.Listeners;
 using Clarion.Proxy.Requests;
 using Clarion.Proxy.Streams;
 using Clarion.Proxy.Telemetry;
+using Clarion.Proxy.Telemetry.AccessLogs;
 using Clarion.Proxy.Transport;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
@@ -72,7 +73,7 @@ internal sealed class ProxyServer : IAsyncDisposable
     /// <param name="limits">The capacity, or null to derive it from the limits of the process.</param>
     /// <param name="accessOptions">The environment of the access controls, or null for the defaults.</param>
     public ProxyServer(
-        ILogger logger, RequestStatistics statistics, TimeProvider time, LogBuffer? accessLog = null,
+        ILogger logger, RequestStatistics statistics, TimeProvider time, AccessLog? accessLog = null,
         ProxyLimits? limits = null, AccessOptions? accessOptions = null)
     {
         TlsDefaults.Enable();
@@ -88,7 +89,7 @@ internal sealed class ProxyServer : IAsyncDisposable
         Capacity = new ProxyCapacity(limits ?? ProxyLimits.CreateForProcess(), statistics, time, logger);
         var loops = Capacity.Limits.Loop is { } onlyLoop ? [onlyLoop] : EventLoop.All;
         stepFailures = new StepFailureListener(loops, statistics.CountError, time, logger);
-        streams = new StreamProxy(Capacity, statistics, logger);
+        streams = new StreamProxy(Capacity, statistics, logger, accessLog);
         tls = new TlsAcceptor(GetSnapshot, time, logger, statistics.CountError);
         currentSnapshot = new ServedSnapshot(RoutingSnapshot.Empty, certificates, backends);
         var mirrors = new RequestMirrors(Capacity, statistics.Failures, time, logger);

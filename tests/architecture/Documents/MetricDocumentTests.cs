@@ -34,7 +34,7 @@ public sealed partial class MetricDocumentTests
         using var gateway = new GatewayControllerComponent(
             "a", "b", 1, client, TimeProvider.System, NullLoggerFactory.Instance);
         using var proxy = new GatewayProxy(
-            new("a", 1), "", null, null, TimeProvider.System, NullLogger.Instance);
+            new("a", 1), "", null, Stream.Null, TimeProvider.System, NullLogger.Instance);
         using var vip = new Meter("Clarion.Vip");
         VipMetrics.AddTo(vip, () => new VipReport("a", ["b"], 1, [], [], [], []), () => 0);
 

@@ -38,8 +38,8 @@ public sealed class FolderOrderTests
             Root, "Commands/Components", "Commands/Help", "Commands/Vips", "Commands/Diag", "Commands/Dashboard",
             "Commands/Migrate/Verify", "Commands/Migrate", "Commands/Drain", "Commands/Validate", "Commands/Planning",
             "Commands/Check", "Commands/Explain", "Commands/Gateways", "Commands/Bgp", "Commands/Layer2",
-            "Commands/Decisions", "Commands/Summaries", "Commands", "Inspection/Sites", "Inspection/Findings",
-            "Inspection", "Sessions",
+            "Commands/Decisions", "Commands/Summaries", "Commands/Logs", "Commands", "Inspection/Logs",
+            "Inspection/Sites", "Inspection/Findings", "Inspection", "Sessions",
         ],
         ["src/cli/Clarion.Cli.Shared"] = ["Components", "CommandLine", "Output"],
     };

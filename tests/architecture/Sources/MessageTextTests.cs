@@ -10,8 +10,8 @@ public sealed class MessageTextTests
         "ReasonText.ToSentence",
         "ClusterSnapshot.WithNamespace",
 
-        // This shortens the log in a container's termination message to one line, and decides nothing.
-        "PodCauses.QuoteLog",
+        // This removes the requests from the log in a container's termination message, and decides nothing.
+        "AccessLogFilter.GetOwnMessages",
 
         // The YAML parser starts its messages with a position, which Clarion reports in separate fields.
         "YamlText.RunParser",

@@ -49,13 +49,15 @@ public abstract class BrowserTest(Chromium chromium, string dashboardUrl) : IAsy
 
     protected Task<string> GetFocusedText() => Tab.EvaluateExpressionAsync<string>("document.activeElement.innerText");
 
+    protected Task<string> GetText(string selector) =>
+        Tab.EvaluateExpressionAsync<string>($"document.querySelector('{selector}')?.innerText ?? ''");
+
     protected async Task<Match> WaitForText(string selector, string pattern)
     {
         try
         {
             var text = await Eventually.WaitUntilAsync(
-                $"{selector} shows {pattern}", TimeSpan.FromMinutes(1),
-                _ => Tab.EvaluateExpressionAsync<string>($"document.querySelector('{selector}')?.innerText ?? ''"),
+                $"{selector} shows {pattern}", TimeSpan.FromMinutes(1), _ => GetText(selector),
                 current => Regex.IsMatch(current, pattern), Cancellation);
             return Regex.Match(text, pattern);
         }
@@ -82,6 +84,18 @@ public abstract class BrowserTest(Chromium chromium, string dashboardUrl) : IAsy
         }
 
         await Tab.ClickAsync(PauseButton);
+    }
+
+    /// <summary>Checks that the page is accessible and fits a phone, and saves a screenshot in both widths.</summary>
+    protected async Task AssertPresentable(string name)
+    {
+        await AssertAccessible();
+        await SaveScreenshot(name);
+        var viewport = Tab.Viewport;
+        await Tab.SetViewportAsync(new ViewPortOptions() { Width = 360, Height = 700 });
+        await SaveScreenshot($"narrow-{name}");
+        Assert.Equal(360, await Tab.EvaluateExpressionAsync<int>("document.documentElement.scrollWidth"));
+        await Tab.SetViewportAsync(viewport);
     }
 
     protected Task SetColorScheme(string scheme) =>

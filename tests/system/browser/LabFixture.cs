@@ -2,6 +2,7 @@ using Clarion.Api.Meta;
 using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Credentials;
 using Clarion.Kubernetes.Yaml;
+using Clarion.Lab.Networks;
 using Clarion.Lab.Objects;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Sources;
@@ -45,12 +46,19 @@ public sealed class LabFixture : IAsyncLifetime
     public Command CreateLabCommand(params string[] arguments) =>
         new(SourceTree.LabProgram, ["lab", .. arguments, "--name", name]);
 
-    internal async Task CreateAsync(ObjectKind<UntypedObject> kind, string yaml)
+    /// <summary>Returns the lab's router, in whose network namespace a test can open sockets.</summary>
+    public Machine CreateRouter() => new($"{LabNetwork.GetNamespacePrefix(name)}router");
+
+    internal Task CreateAsync(ObjectKind<UntypedObject> kind, string yaml)
     {
         var manifest = $"apiVersion: {kind.ApiVersion}\nkind: {kind.Kind}\n{yaml}";
         Assert.True(YamlText.TryParse(manifest, out var parsed, out _));
-        var created = (await client.CreateAsync(kind, LabKinds.ParseObject(parsed!.ToJsonString()), Cancellation))
-            .ValueOrThrow;
+        return CreateAsync(kind, LabKinds.ParseObject(parsed!.ToJsonString()));
+    }
+
+    internal async Task CreateAsync(ObjectKind<UntypedObject> kind, UntypedObject item)
+    {
+        var created = (await client.CreateAsync(kind, item, Cancellation)).ValueOrThrow;
         deletions.Push(() => client.DeleteAsync(kind, created.Metadata.Key, null, Cancellation));
     }
 

@@ -1,6 +1,8 @@
 using Clarion.Lab.Objects;
+using Clarion.Lab.Routing;
 using Clarion.Testing.Processes;
 using Clarion.Testing.Waiting;
+using Microsoft.Extensions.Logging.Abstractions;
 using PuppeteerSharp;
 
 namespace Clarion.Tests.Browser;
@@ -98,6 +100,49 @@ public sealed class ServiceTests(Chromium chromium, LabFixture lab) : BrowserTes
         var newOwner = (await WaitForText(NodeStep, $@"\b(?!{owner})n\d")).Value;
         await WaitForText("#events", $@"Service/default/web\s+nodeAssigned\s+announcing from node .{newOwner}");
         await SaveScreenshot("failover");
+    }
+
+    [Fact]
+    public async Task Node_that_is_powered_off_is_the_headline_with_the_IPs_that_moved()
+    {
+        var row = await WaitForText("#services", @"web\s+Announced\s+default\s+([\d.]+).*\s(n\d)\s");
+        var (address, owner) = (row.Groups[1].Value, row.Groups[2].Value);
+
+        hasChangedNode = true;
+        await lab.CreateLabCommand("crash", owner).RunOrThrowAsync(Cancellation);
+
+        await WaitForText("#verdict", $@"^Node {owner} is down\s+.*{address}.* moved to (?!{owner})n\d");
+        await WaitForText("#warnings tbody", $@"^problem\s+Node/{owner}\s.*\s+Check the power.*\s*$");
+        await WaitForText("#notChecked", $"The speaker on {owner} was not queried");
+        await AssertPresentable("node-down");
+    }
+
+    [Fact]
+    public async Task Network_page_shows_the_BGP_sessions_and_a_Service_shows_its_routes_until_the_router_stops()
+    {
+        using var machine = lab.CreateRouter();
+        await using (await BgpReceiver.StartAsync(machine, TimeProvider.System, NullLogger.Instance))
+        {
+            foreach (var (kind, json) in Manifests.BgpObjects("routed", usesBfd: false))
+                await lab.CreateAsync(kind, LabKinds.ParseObject(json));
+
+            await WaitForText("#services", @"routed\s+Announced.*n1, n2, n3");
+            await Follow("nav [href*=network]");
+            await WaitForText(
+                "#sessions tbody", @"^(n\d\s+router\s+10.0.0.1\S*\s+64501\s+Established\s+\S+\s+1\s.*\s*){3}$");
+            await AssertPresentable("bgp");
+            await Open("explain?subject=default/routed");
+            await WaitForText("#path", @"n1, n2, n3 \(BGP\)");
+            await Follow("#path > p a");
+            await WaitForText("#bgpNodes", @"n3\s+Owner\s+router Established");
+            await WaitForText("main", @"/32\s+default/routed\s+n1, n2, n3\s+router");
+            await AssertPresentable("bgp-details");
+            await Open("explain?subject=default/routed");
+        }
+
+        await WaitForText("#path", @"NODES\s+Breaks here");
+        await WaitForText("#warnings", "BGPPeer/router.*refused");
+        await AssertPresentable("bgp-down");
     }
 
     [Fact]

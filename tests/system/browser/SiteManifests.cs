@@ -38,7 +38,7 @@ internal static class SiteManifests
     /// <param name="annotation">One more annotation of ingress-nginx, without its prefix.</param>
     public static string Ingress(
         string ns, string name, string[] hosts, string? secret = null, (string Path, string Service)? extraPath = null,
-        (string Name, string Value)? annotation = null)
+        (string Name, string Value)? annotation = null, string className = "clarion")
     {
         const string Prefix = "nginx.ingress.kubernetes.io/";
         var annotations = new Dictionary<string, string> { [Prefix + "ssl-redirect"] = "false" };
@@ -58,7 +58,7 @@ internal static class SiteManifests
             metadata = new { name, @namespace = ns, annotations },
             spec = new
             {
-                ingressClassName = "clarion",
+                ingressClassName = className,
                 tls = secret is null ? null : new[] { new { hosts, secretName = secret } },
                 rules = hosts.Select(host => new { host, http = new { paths } }),
             },
@@ -66,7 +66,8 @@ internal static class SiteManifests
     }
 
     /// <summary>Returns a TLS Secret whose certificate has a lifetime of 90 days.</summary>
-    public static string Secret(string ns, string name, string host, int daysLeft)
+    /// <param name="issuer">The name of a CA whose certificate the Secret lacks, or null to self-sign.</param>
+    public static string Secret(string ns, string name, string host, int daysLeft, string? issuer = null)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
@@ -74,7 +75,10 @@ internal static class SiteManifests
         names.AddDnsName(host);
         request.CertificateExtensions.Add(names.Build());
         var expiry = TimeProvider.System.GetUtcNow().AddDays(daysLeft).AddMinutes(50);
-        using var certificate = request.CreateSelfSigned(expiry.AddDays(-90), expiry);
+        using var issuerKey = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var certificate = request.Create(
+            new X500DistinguishedName($"CN={issuer ?? name}"),
+            X509SignatureGenerator.CreateForECDsa(issuer is null ? key : issuerKey), expiry.AddDays(-90), expiry, [1]);
         return ToDocument(new
         {
             apiVersion = "v1",

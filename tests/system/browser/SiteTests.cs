@@ -52,7 +52,6 @@ public sealed class SiteTests(Chromium chromium, IngressFixture cluster)
         await WaitForText("#sites tbody", @"^wiki.example.com\s+Down");
         await WaitForText("#services", @"postgres\s+Announced\s+shop\s+192.168.1.2\d+\s+public\s+n1\s+2 of 2");
         await WaitForText("#warnings", "Service/wiki/web");
-        Assert.Null(await Tab.QuerySelectorAsync("#warnings [href$=web]"));
         Assert.NotEmpty(await Tab.QuerySelectorAllAsync("#sites path[d^=M]"));
         Assert.DoesNotContain("unknown.example.com", await Tab.GetContentAsync(), StringComparison.Ordinal);
         await AssertAccessible();

@@ -28,6 +28,20 @@ public sealed class IngressChartTests
         Assert.DoesNotContain("kind: ValidatingWebhookConfiguration", lines);
     }
 
+    [Theory]
+    [InlineData("accessLog.format=json", "")]
+    [InlineData("accessLog=null", "")]
+    [InlineData("accessLog.enabled=false", "- --access-log-format=off")]
+    [InlineData("accessLog.format=ingress-nginx", "- --access-log-format=ingress-nginx")]
+    [InlineData("accessLog.queries=true", "- --access-log-queries")]
+    public void Proxy_gets_an_option_only_for_an_access_log_that_differs_from_the_default(string value, string expected)
+    {
+        var lines = Render($"--set=ingress.enabled=true,gateway.proxy.{value}");
+
+        var options = lines.Where(line => line.Contains("--access-log", StringComparison.Ordinal));
+        Assert.Equal(expected, string.Concat(options));
+    }
+
     [Fact]
     public void GatewayClass_is_rendered_without_access_to_a_cluster() =>
         Assert.Contains("kind: GatewayClass", Render("--set=ingress.enabled=true,gateway.enabled=true"));

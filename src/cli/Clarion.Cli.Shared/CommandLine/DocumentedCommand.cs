@@ -13,6 +13,9 @@ internal class DocumentedCommand : Command
     /// <summary>The paragraphs that help shows after the summary.</summary>
     public IReadOnlyList<string> Details { get; init; } = [];
 
+    /// <summary>The arguments and options for which shell completion offers names from the cluster.</summary>
+    public Dictionary<Symbol, CompletedNames> Completions { get; } = [];
+
     /// <summary>Whether the command is rejected on other operating systems. Its help works everywhere.</summary>
     public bool NeedsLinux { get; init; }
 

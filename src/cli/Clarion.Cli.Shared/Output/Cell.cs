@@ -24,6 +24,9 @@ internal sealed record Cell(string Text, JsonNode? Value)
     /// <summary>The <c>clarion explain</c> argument for this value. The dashboard renders the cell as a link.</summary>
     public string? Subject { get; init; }
 
+    /// <summary>Further text by which the dashboard's filter finds the cell's row.</summary>
+    public IReadOnlyList<string>? Keywords { get; init; }
+
     /// <summary>A fraction from 0 to 1, which the dashboard renders as a bar.</summary>
     public double? Fraction { get; init; }
 

@@ -24,7 +24,7 @@ internal sealed class TableRenderer(Terminal terminal)
             if (text.Length > 0)
                 text.Append('\n');
             if (section.Title is { } title)
-                text.Append(Colorize(TextWidth.Sanitize(title), Tone.Heading)).Append('\n');
+                text.Append(terminal.Colorize(TextWidth.Sanitize(title), Tone.Heading)).Append('\n');
             WriteSection(section, indent: section.Title is null ? "" : "  ");
         }
 
@@ -75,7 +75,7 @@ internal sealed class TableRenderer(Terminal terminal)
                 .Select((cell, i) => Align(cell, widths[i], columns?[i].IsNumber == true));
             text.Append((indent + string.Join(ColumnGap, cells)).TrimEnd(' ')).Append('\n');
             foreach (var continuation in lines.Skip(1))
-                text.Append(' ', lastColumnOffset).Append(Colorize(continuation, row[^1].Tone)).Append('\n');
+                text.Append(' ', lastColumnOffset).Append(terminal.Colorize(continuation, row[^1].Tone)).Append('\n');
         }
     }
 
@@ -83,14 +83,7 @@ internal sealed class TableRenderer(Terminal terminal)
     {
         var value = TextWidth.Sanitize(cell.Text);
         var padding = new string(' ', width - TextWidth.Measure(value));
-        return isNumber ? padding + Colorize(value, cell.Tone) : Colorize(value, cell.Tone) + padding;
+        var colored = terminal.Colorize(value, cell.Tone);
+        return isNumber ? padding + colored : colored + padding;
     }
-
-    /// <summary>
-    /// Wraps the text in the escape sequences for its tone. Measure the text before calling this method, because the
-    /// sequences add characters that take up no columns.
-    /// </summary>
-    private string Colorize(string value, Tone tone) => !terminal.HasColors || value.Length == 0 || tone == Tone.Plain
-        ? value
-        : $"\u001b[{(int)tone}m{value}\u001b[0m";
 }

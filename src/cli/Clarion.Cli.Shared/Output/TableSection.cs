@@ -20,6 +20,9 @@ internal sealed record TableSection(string Key, IReadOnlyList<Column> Columns, I
     /// </summary>
     public (int Rows, string Hint)? Limit { get; init; }
 
+    /// <summary>Whether the order of the rows has a meaning, so that the dashboard does not move errors up.</summary>
+    public bool KeepsOrder { get; init; }
+
     /// <summary>The number of leading columns that together identify a row.</summary>
     public int IdentityColumnCount { get; init; } = 1;
 

@@ -48,6 +48,14 @@ internal sealed record Terminal(TextReader Input, TextWriter Output, TextWriter 
     }
 
     /// <summary>
+    /// Wraps the text in the escape sequences for its tone. Measure the text before calling this method, because the
+    /// sequences add characters that take up no columns.
+    /// </summary>
+    public string Colorize(string text, Tone tone) => !HasColors || text.Length == 0 || tone == Tone.Plain
+        ? text
+        : $"\u001b[{(int)tone}m{text}\u001b[0m";
+
+    /// <summary>
     /// Opens redirected standard output. A pipe or socket gets a plain stream so that a broken pipe ends the process,
     /// whereas Console would ignore the error. A file gets Console, which advances the shared file offset so that later
     /// writers do not overwrite the output.

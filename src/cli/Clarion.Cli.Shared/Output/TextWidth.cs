@@ -25,6 +25,8 @@ internal static class TextWidth
     /// <summary>Returns the number of terminal columns that the text occupies.</summary>
     public static int Measure(string text)
     {
+        if (!text.AsSpan().ContainsAnyExceptInRange(' ', '~'))
+            return text.Length;
         var width = 0;
         var elements = StringInfo.GetTextElementEnumerator(text);
         while (elements.MoveNext())
@@ -44,7 +46,7 @@ internal static class TextWidth
     /// </summary>
     public static string Sanitize(string text)
     {
-        if (!text.Any(IsUnsafe))
+        if (!text.AsSpan().ContainsAnyExceptInRange(' ', '~') || !text.Any(IsUnsafe))
             return text;
         var sanitized = new StringBuilder(text.Length);
         foreach (var character in text)
@@ -55,6 +57,23 @@ internal static class TextWidth
                 sanitized.Append(IsUnsafe(character) ? '\uFFFD' : character);
         }
         return sanitized.ToString();
+    }
+
+    /// <summary>Cuts the text to at most the given width, and marks a cut with an ellipsis.</summary>
+    public static string Truncate(string text, int width)
+    {
+        if (Measure(text) <= width)
+            return text;
+        var length = 0;
+        var remainingWidth = width - 1;
+        while (true)
+        {
+            var element = StringInfo.GetNextTextElement(text, length);
+            remainingWidth -= Measure(element);
+            if (remainingWidth < 0)
+                return $"{text[..length]}…";
+            length += element.Length;
+        }
     }
 
     /// <summary>

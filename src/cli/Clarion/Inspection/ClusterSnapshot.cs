@@ -149,14 +149,9 @@ internal sealed record ClusterSnapshot(string Namespace, DateTimeOffset Timestam
         return services.Concat(nodes).FirstOrDefault();
     }
 
-    /// <summary>Returns the pod that is the endpoint with an IP, or null if no EndpointSlice names one.</summary>
-    /// <param name="ns">The namespace to search, because pods with hostNetwork share an IP, or null for all.</param>
-    public ObjectKey? FindPod(string address, string? ns = null) => (
-        from slice in EndpointSlices.Items
-        where ns is null || slice.Metadata.Namespace == ns
-        from endpoint in slice.Endpoints ?? []
-        where endpoint.TargetRef?.Kind == "Pod" && endpoint.Addresses?.Contains(address) == true
-        select (ObjectKey?)new ObjectKey(slice.Metadata.Key.Namespace, endpoint.TargetRef!.Name)).FirstOrDefault();
+    /// <inheritdoc cref="EndpointPods.Find"/>
+    public ObjectKey? FindPod(string address, string? ns = null) =>
+        new EndpointPods(EndpointSlices.Items).Find(address, ns);
 }
 
 /// <summary>The result of listing one resource: either the objects or an error.</summary>

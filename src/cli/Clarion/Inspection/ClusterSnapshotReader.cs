@@ -131,7 +131,7 @@ internal sealed class ClusterSnapshotReader(ClusterSession session)
     }
 
     /// <summary>Returns the Deployments and StatefulSets, or null if they cannot be listed.</summary>
-    private async Task<List<(string Kind, ScalableWorkload Object)>?> ListWorkloadsAsync(
+    public async Task<List<(string Kind, ScalableWorkload Object)>?> ListWorkloadsAsync(
         CancellationToken cancellationToken)
     {
         var deployments = ListAsync(Kinds.Deployment, AllNamespaces, cancellationToken);

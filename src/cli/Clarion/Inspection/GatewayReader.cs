@@ -54,6 +54,7 @@ internal sealed class GatewayReader(ClusterSession session, CancellationToken ca
         if (!view.IsInUse && view.TrafficPolicies.Count == 0)
             return view;
         view = view with { Served = await ServedState.QueryAsync(session, view.Pods, query, cancellationToken) };
+        view = view with { PendingCertificates = await PendingCertificate.ReadAsync(session, view, cancellationToken) };
         var backends = view.Served.View?.Backends.Values ?? [];
         if (!backends.Any(backend => backend is { ReadyEndpoints: 0, ExternalHost: null }))
             return view;

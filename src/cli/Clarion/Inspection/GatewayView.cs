@@ -48,6 +48,10 @@ internal sealed record GatewayView(DateTimeOffset Now, IReadOnlyList<IngressClas
     /// <summary>The backends' workloads, or null if they are unknown or all backends have endpoints.</summary>
     public ServicePods? BackendPods { get; init; }
 
+    /// <summary>The certificates that cert-manager has yet to issue, by the Secret that an object needs.</summary>
+    public IReadOnlyDictionary<ObjectId, PendingCertificate> PendingCertificates { get; init; } =
+        ImmutableDictionary<ObjectId, PendingCertificate>.Empty;
+
     /// <summary>Whether the components must run because of a GatewayClass, in a view that has no Gateways.</summary>
     public bool ExpectsComponents { get; init; }
 
@@ -82,6 +86,8 @@ internal sealed record GatewayView(DateTimeOffset Now, IReadOnlyList<IngressClas
     /// <summary>Whether Clarion has a Gateway or an IngressClass.</summary>
     public bool IsInUse => Gateways.Count > 0 || IngressSelector.Managed.Count > 0 || ExpectsComponents;
 
+    public bool HasGatewayClass => GatewayClasses.Any(item => item.Spec.ControllerName == ControllerNames.Gateway);
+
     /// <summary>Clarion's Gateways and IngressClasses, each of which has a Service.</summary>
     public IEnumerable<ObjectId> Owners => Gateways.Select(gateway => gateway.Metadata.Key.ToObjectId("Gateway"))
         .Concat(IngressSelector.Managed.Select(item => new ObjectId("IngressClass", item.Metadata.Name)));
@@ -103,6 +109,17 @@ internal sealed record GatewayView(DateTimeOffset Now, IReadOnlyList<IngressClas
     /// <summary>Returns the class through which Clarion serves an Ingress, or null if it does not serve it.</summary>
     public IngressClass? FindClass(Ingress ingress) =>
         IsIngressEnabled ? IngressSelector.Find(IngressSelector.GetRequestedName(ingress)) : null;
+
+    /// <summary>
+    /// Returns whether Clarion is responsible for a route or an Ingress. Without the gateway controller's response,
+    /// that follows from the object's class or parents.
+    /// </summary>
+    public bool IsClarions(ObjectId id, IObject item) => item switch
+    {
+        _ when Served.View is not null => Served.Find(id) is not null,
+        IRoute route => route.ParentRefs.Any(parent => Gateways.Contains(FindParent(route, parent))),
+        _ => FindClass((Ingress)item) is not null,
+    };
 
     /// <summary>Returns whether a route or an Ingress rejects all traffic of at least one rule.</summary>
     public bool FailsClosed(ObjectId route) =>
@@ -150,6 +167,15 @@ internal sealed record GatewayView(DateTimeOffset Now, IReadOnlyList<IngressClas
             : ListenerSets.Where(set => set.Metadata.Key == key).Select(set => set.GetParentKey()).FirstOrDefault();
         return AllGateways.FirstOrDefault(gateway => gateway.Metadata.Key == gatewayKey);
     }
+
+    /// <summary>Returns whether a parentRef names a Gateway or ListenerSet that is known not to exist.</summary>
+    public bool IsParentMissing(IRoute route, ParentReference parent) => parent.Kind switch
+    {
+        null or "Gateway" => IsListed("Gateway") && FindParent(route, parent) is null,
+        "ListenerSet" => IsListed("ListenerSet") && ListenerSets.All(set => set.Metadata.Name != parent.Name
+            || set.Metadata.Namespace != (parent.Namespace ?? route.Metadata.Namespace)),
+        _ => false,
+    };
 
     /// <summary>Returns the status of a route for each of its Clarion parents.</summary>
     public IEnumerable<RouteParentStatus> GetParentStatuses(string kind, IRoute route) =>

@@ -34,8 +34,12 @@ internal sealed record ProxyFailures(
     /// <inheritdoc cref="ProxyFailuresView.UnresolvedBackends"/>
     public Dictionary<BackendId, string> UnresolvedBackends { get; init; } = [];
 
-    /// <summary>The reports of all proxies about the traffic of their sites, if these were requested.</summary>
-    public IReadOnlyList<SiteTrafficView> Traffic { get; private init; } = [];
+    /// <summary>The entries of <see cref="ProxyFailuresView.Traffic"/> from all proxies, by site.</summary>
+    public ILookup<string, SiteTrafficView> Traffic { get; private init; } =
+        Array.Empty<SiteTrafficView>().ToLookup(report => report.Site);
+
+    /// <summary>The pods of the backends that have failed.</summary>
+    public EndpointPods Pods { get; private init; } = EndpointPods.None;
 
     /// <summary>The last requests of <c>clarion check</c> on all proxies, if these were requested.</summary>
     public IReadOnlyList<CheckRequestView> CheckRequests { get; private init; } = [];
@@ -50,6 +54,8 @@ internal sealed record ProxyFailures(
     /// <summary>Each proxy's entries of <see cref="ProxyFailuresView.ConsecutiveFailures"/>.</summary>
     private IReadOnlyList<IReadOnlyDictionary<string, int>> ConsecutiveFailures { get; init; } = [];
 
+    private IReadOnlyList<string> Messages { get; init; } = [];
+
     /// <summary>Queries only what concerns all objects. It sends no request if nothing is served.</summary>
     /// <param name="query">A parameter of <see cref="ProxyFailuresView"/> that requests more, or nothing.</param>
     public static Task<ProxyFailures> QueryFailingRoutesAsync(
@@ -58,15 +64,24 @@ internal sealed record ProxyFailures(
             ? Task.FromResult(None)
             : QueryAsync(session, view.Pods, query, cancellationToken);
 
+    /// <summary>Returns a proxy's <see cref="ProxyFailuresView.Messages"/>, or none if the query fails.</summary>
+    public static async Task<IReadOnlyList<string>> QueryMessagesAsync(
+        ClusterSession session, ComponentPod pod, CancellationToken cancellationToken) =>
+        (await QueryAsync(session, [pod], ProxyFailuresView.MessagesParameter, cancellationToken)).Messages;
+
     /// <summary>Also queries the recent failures of some Gateways, routes or Ingresses.</summary>
+    /// <param name="site">The site whose traffic is also queried, or null.</param>
     public static Task<ProxyFailures> QueryAsync(
-        ClusterSession session, GatewayView view, IEnumerable<ObjectId> objects, CancellationToken cancellationToken)
+        ClusterSession session, GatewayView view, IEnumerable<ObjectId> objects, CancellationToken cancellationToken,
+        string? site = null)
     {
         // The callback of a sign-in has no rule, so its failures belong to the Gateway or IngressClass.
         var owners = objects.SelectMany(id => view.Served.RulesByRoute[id]).Where(rule => view.Served.HasSignIn(rule))
             .Select(rule => GetReportedOwner(view, rule.Owner));
         var parameters = objects.Select(ReportedRouteId.ForObject).Union(owners)
             .Select(id => $"{ProxyFailuresView.ObjectParameter}={Uri.EscapeDataString(id.ToString())}");
+        if (site is not null)
+            parameters = parameters.Append($"{ProxyFailuresView.TrafficParameter}={Uri.EscapeDataString(site)}");
         return view.IsInUse
             ? QueryAsync(session, view.Pods, string.Join('&', parameters), cancellationToken)
             : Task.FromResult(None);
@@ -118,7 +133,20 @@ internal sealed record ProxyFailures(
         var results = await Task.WhenAll(pods.Select(pod => session.Client.GetFromPodAsync(
             (pod.Object.Metadata.Key, pod.StatusPort), $"{ProxyFailuresView.Path}?{query}", headers,
             ViewJson.Default.ProxyFailuresView, QueryTimeout, cancellationToken)));
-        return Combine(pods, results);
+        var failures = Combine(pods, results);
+        return failures with
+        {
+            Pods = await EndpointPods.ReadAsync(session, failures.FindFailedBackends(), cancellationToken),
+        };
+    }
+
+    private IEnumerable<BackendId> FindFailedBackends()
+    {
+        var ofRoutes = FailingRoutes.Concat(QuietOutages).SelectMany(reports => reports)
+            .Select(report => report.Route.Backend);
+        var ofSites = Traffic.SelectMany(reports => reports).SelectMany(site => site.Backends ?? [])
+            .Where(report => report.IsFailing).Select(report => report.Backend);
+        return ofRoutes.OfType<BackendId>().Concat(ofSites);
     }
 
     private static ProxyFailures Combine(List<ComponentPod> pods, ApiResult<ProxyFailuresView>[] results)
@@ -162,8 +190,9 @@ internal sealed record ProxyFailures(
             UnskippedLogins = [.. views.SelectMany(view => view.UnskippedLogins ?? [])],
             ProviderProblems = [.. views.SelectMany(view => view.ProviderProblems ?? []).Distinct()],
             ContactedProviders = [.. views.SelectMany(view => view.ContactedProviders ?? [])],
-            Traffic = [.. views.SelectMany(view => view.Traffic ?? [])],
+            Traffic = views.SelectMany(view => view.Traffic ?? []).ToLookup(report => report.Site),
             CheckRequests = [.. views.SelectMany(view => view.CheckRequests ?? [])],
+            Messages = [.. views.SelectMany(view => view.Messages ?? [])],
             UnresolvedBackends = unresolved,
         };
     }

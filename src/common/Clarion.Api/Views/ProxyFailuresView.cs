@@ -10,11 +10,14 @@ public sealed record ProxyFailuresView(IReadOnlyList<ProxyFailureView>? Failures
     /// <summary>The query parameter that selects a <see cref="ReportedRouteId"/>. It can repeat.</summary>
     public const string ObjectParameter = "object";
 
-    /// <summary>The query parameter that requests <see cref="Traffic"/>.</summary>
+    /// <summary>The query parameter that requests <see cref="Traffic"/>. A value selects one site.</summary>
     public const string TrafficParameter = "traffic";
 
     /// <summary>The query parameter that requests <see cref="CheckRequests"/>.</summary>
     public const string ChecksParameter = "checks";
+
+    /// <summary>The query parameter that requests <see cref="Messages"/>.</summary>
+    public const string MessagesParameter = "messages";
 
     /// <summary>The Secret in the proxies' namespace that contains the token for the query.</summary>
     public const string TokenSecret = "clarion-gateway-viewer";
@@ -56,10 +59,13 @@ public sealed record ProxyFailuresView(IReadOnlyList<ProxyFailureView>? Failures
     /// <summary>The NAMESPACE/NAME of each TrafficPolicy whose provider has sent valid metadata.</summary>
     public IReadOnlyList<string>? ContactedProviders { get; init; }
 
+    /// <summary>The proxy's last log messages, oldest first, or null if they were not requested.</summary>
+    public IReadOnlyList<string>? Messages { get; init; }
+
     /// <summary>Whether <see cref="FailingRoutes"/> is complete.</summary>
     public bool TracksAllRoutes { get; init; }
 
-    /// <summary>The traffic of the sites that the proxy tracks, or null if it was not requested.</summary>
+    /// <summary>The traffic of the requested sites. Without a request, it has those with a failing backend.</summary>
     public IReadOnlyList<SiteTrafficView>? Traffic { get; init; }
 
     /// <summary>The last requests of <c>clarion check</c>, or null if they were not requested.</summary>
@@ -80,14 +86,42 @@ public sealed record ProviderProblemView(string Policy, string Detail, string? S
 public sealed record FailingRouteView(
     ReportedRouteId Route, int Failures, int Total, long AgeSeconds, string Cause, string Detail)
 {
+    /// <summary>Requests count as failing if at least one of this many fails.</summary>
+    public const int MaxRequestsPerFailure = 8;
+
+    /// <summary>The number of failures from which requests count as failing.</summary>
+    public const int MinFailures = 3;
+
+    /// <summary>
+    /// How long after their last failure partly failing requests are reported. It is long enough for a monitor that
+    /// sends one request per minute.
+    /// </summary>
+    public static TimeSpan ReportDuration { get; } = TimeSpan.FromSeconds(70);
+
     /// <summary>The site of the requests, or null for the connections of a stream route.</summary>
     public string? Site { get; init; }
 
     /// <summary>The <see cref="RequestView.Reason"/> of the last failure, or null.</summary>
     public string? Reason { get; init; }
 
+    /// <summary>The backend of the last failure, or null if none was selected.</summary>
+    public BackendId? Backend { get; init; }
+
+    /// <summary>The IP and port of the last endpoint that failed, or null.</summary>
+    public string? Endpoint { get; init; }
+
+    /// <summary>Whether earlier failures had another backend than <see cref="Backend"/>.</summary>
+    public bool HasSeveralBackends { get; init; }
+
+    /// <summary>The number of requests to <see cref="Backend"/> that have succeeded since the last failure.</summary>
+    public int Successes { get; init; }
+
     /// <summary>The details if all of the latest requests failed, or null if only some did.</summary>
     public OutageView? Outage { get; init; }
+
+    /// <summary>Returns whether enough of some requests have failed for a report.</summary>
+    public static bool IsFailing(int failures, int total) =>
+        failures >= MinFailures && failures * (long)MaxRequestsPerFailure >= total;
 }
 
 /// <summary>The consecutive failures at the end of a route's requests on one proxy.</summary>

@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Text.Json.Serialization;
 
 namespace Clarion.Api.Views;
@@ -21,7 +22,41 @@ public sealed record SiteTrafficView(
     public const int MaxFailedRequests = 8;
 
     public static TimeSpan Interval { get; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>The backends that have had requests in the last one to two minutes.</summary>
+    public IReadOnlyList<BackendTrafficView>? Backends { get; init; }
 }
+
+/// <summary>The recent requests that one site has sent to one backend, on one proxy.</summary>
+/// <param name="Seconds">The length of the period, which ends now.</param>
+/// <param name="Latencies">
+/// The durations as in <see cref="TrafficInterval"/>. They omit failed requests, WebSockets and long polls.
+/// </param>
+public sealed record BackendTrafficView(BackendId Backend, double Seconds, int Requests, IReadOnlyList<int> Latencies)
+{
+    /// <summary>The sum of the time that the requests in <see cref="Latencies"/> waited for a login server.</summary>
+    public double LoginSeconds { get; init; }
+
+    /// <summary>The same for the backend.</summary>
+    public double BackendSeconds { get; init; }
+
+    /// <summary>The same for the client, while it sent the request's body or received the response.</summary>
+    public double ClientSeconds { get; init; }
+
+    public int Failures { get; init; }
+
+    /// <summary>The details of the failures, or null if there are none.</summary>
+    public BackendFailureView? LastFailure { get; init; }
+
+    [JsonIgnore]
+    public bool IsFailing => FailingRouteView.IsFailing(Failures, Requests);
+}
+
+/// <summary>The last failed request of a backend.</summary>
+/// <param name="Cause">The cause, as in <see cref="ProxyFailureView"/>.</param>
+/// <param name="Endpoint">The IP and port of the last endpoint that was tried, or null.</param>
+/// <param name="Successes">The number of requests that have succeeded since.</param>
+public sealed record BackendFailureView(string Cause, string Detail, string? Endpoint, long AgeSeconds, int Successes);
 
 /// <summary>The requests that ended in one interval. Both lists omit their trailing zeros.</summary>
 /// <param name="Statuses">
@@ -39,6 +74,11 @@ public sealed record TrafficInterval(IReadOnlyList<int> Statuses, IReadOnlyList<
     public const int LatencyBuckets = 16;
 
     public static TrafficInterval Empty { get; } = new([], []);
+
+    /// <summary>Returns the index in <see cref="Latencies"/> that counts a duration.</summary>
+    public static int GetLatencyBucket(TimeSpan duration) => duration.TotalMilliseconds < 1
+        ? 0
+        : Math.Min(BitOperations.Log2((ulong)duration.TotalMilliseconds) + 1, LatencyBuckets - 1);
 }
 
 /// <summary>A proxy's record of one request.</summary>

@@ -13,7 +13,7 @@ internal sealed class HistogramAggregator
 {
     private readonly double[] upperBounds;
 
-    private readonly ConcurrentDictionary<string, Series> seriesByKey = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<(string, string?), Series> seriesByKey = new();
 
     public HistogramAggregator(Histogram<double> instrument)
     {
@@ -32,8 +32,13 @@ internal sealed class HistogramAggregator
         var index = upperBounds.AsSpan().BinarySearch(value);
         var bucket = index < 0 ? ~index : index;
 
-        // Formatting allocates, so the value of a single label identifies its series.
-        var key = labels is [{ Value: string only }] ? only : MetricsText.FormatLabels(labels);
+        // Formatting allocates, so the values of up to two labels identify their series.
+        var key = labels switch
+        {
+            [{ Value: string only }] => (only, null),
+            [{ Value: string first }, { Value: string second }] => (first, second),
+            _ => (MetricsText.FormatLabels(labels), (string?)null),
+        };
         if (!seriesByKey.TryGetValue(key, out var series))
         {
             series = seriesByKey.GetOrAdd(

@@ -28,6 +28,9 @@ internal sealed record ApiRequest(ApiOperation Operation)
     /// <summary>Gets whether the request upgrades its connection, which requires HTTP/1.1.</summary>
     public bool IsUpgrade { get; init; }
 
+    /// <summary>Gets whether the response is one of many long streams, which use separate connections.</summary>
+    public bool IsStream { get; init; }
+
     /// <summary>Gets whether the request fails immediately instead of being retried.</summary>
     public bool IsRetryDisabled { get; init; }
 

@@ -18,6 +18,12 @@ internal sealed class ApiTransport : IDisposable
     private HttpMessageInvoker invoker;
     private ApiConnection connection;
 
+    /// <summary>
+    /// Sends the requests for streams, or null until the first one. The API server allows 100 requests per connection,
+    /// so the logs of many pods would block all other requests on the shared connection.
+    /// </summary>
+    private HttpMessageInvoker? streamInvoker;
+
     /// <summary>The thumbprint of the exec plugin's certificate that the invoker presents.</summary>
     private string? presentedThumbprint;
 
@@ -80,6 +86,7 @@ internal sealed class ApiTransport : IDisposable
             {
                 var replacement = new HttpMessageInvoker(createHandler(), disposeHandler: true);
                 Interlocked.Exchange(ref invoker, replacement).Dispose();
+                Interlocked.Exchange(ref streamInvoker, null)?.Dispose();
                 presentedThumbprint = thumbprint;
             }
         }
@@ -102,7 +109,23 @@ internal sealed class ApiTransport : IDisposable
     public void Dispose()
     {
         invoker.Dispose();
+        streamInvoker?.Dispose();
         connection.Dispose();
+    }
+
+    private HttpMessageInvoker GetStreamInvoker()
+    {
+        lock (credentialGate)
+        {
+            if (streamInvoker is null)
+            {
+                var handler = SocketTransport.Create(configuration, validator, () => { });
+                handler.EnableMultipleHttp2Connections = true;
+                streamInvoker = new HttpMessageInvoker(handler, disposeHandler: true);
+            }
+
+            return streamInvoker;
+        }
     }
 
     private async Task<HttpResponseMessage> SendAsync(
@@ -143,6 +166,8 @@ internal sealed class ApiTransport : IDisposable
             message.Content.Headers.ContentType = new MediaTypeHeaderValue(request.MediaType);
         }
 
+        if (request.IsStream && createHandler is not null)
+            return await GetStreamInvoker().SendAsync(message, cancellationToken);
         var response = await Volatile.Read(ref invoker).SendAsync(message, cancellationToken);
         Connection.RecordActivity(Instant.Now(time));
         return response;

@@ -101,6 +101,14 @@ internal static class ClientLimits
     /// </summary>
     public const int MaxLogBytes = 8 * 1024 * 1024;
 
+    /// <summary>The number of lines at the end of a log that a filter reads. It exceeds a file of 50 MiB.</summary>
+    public const int MaxFilteredLogLines = 500_000;
+
+    /// <summary>
+    /// The timeout for the response headers of a streamed log. The API server itself would wait 30 s for a dead node.
+    /// </summary>
+    public static readonly TimeSpan LogOpenTimeout = TimeSpan.FromSeconds(10);
+
     // Watches
 
     /// <summary>The timeout for the response headers of a watch. A busy API server queues it for up to 15 s.</summary>

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Clarion.Api;
@@ -29,9 +30,11 @@ public sealed class RawObjectReader(KubernetesClient client)
 
     /// <summary>Reads up to 8 MiB of a container's log.</summary>
     /// <param name="previous">Whether to read the log of the previous container instance.</param>
-    /// <param name="tailLines">The number of lines to read from the end of the log.</param>
+    /// <param name="tailLines">The number of lines to return from the end of the log.</param>
+    /// <param name="filter">Selects the lines that count, or null for all lines.</param>
     public Task<ApiResult<string>> GetLogAsync(
-        ObjectKey pod, string container, bool previous, int tailLines, CancellationToken cancellationToken)
+        ObjectKey pod, string container, bool previous, int tailLines, Func<string, bool>? filter,
+        CancellationToken cancellationToken)
     {
         var request = new ApiRequest(ApiOperation.Create("get", Kinds.Pod, pod, "log"))
         {
@@ -39,21 +42,50 @@ public sealed class RawObjectReader(KubernetesClient client)
             [
                 ("container", container),
                 ("previous", previous ? "true" : null),
-                ("tailLines", $"{tailLines}"),
-                ("limitBytes", $"{ClientLimits.MaxLogBytes}"),
+                ("tailLines", $"{(filter is null ? tailLines : ClientLimits.MaxFilteredLogLines)}"),
+                ("limitBytes", filter is null ? $"{ClientLimits.MaxLogBytes}" : null),
             ],
         };
         return client.RequestSender.SendAsync(
             request,
-            static (response, token) => response.Content.ReadAsStringAsync(token),
-            ClientLimits.ReadTimeout,
+            (response, token) => ReadLastLinesAsync(response, tailLines, filter, token),
+            filter is null ? ClientLimits.ReadTimeout : ClientLimits.ListTimeout,
             cancellationToken);
     }
 
+    /// <summary>
+    /// Opens a container's log. Each line starts with the time at which the container runtime received it (RFC 3339)
+    /// and a space. The request is not retried.
+    /// </summary>
+    /// <returns>A stream without a size limit or a timeout. The caller must dispose it.</returns>
+    public Task<ApiResult<Stream>> OpenLogAsync(ObjectKey pod, PodLogQuery query, CancellationToken cancellationToken)
+    {
+        var request = new ApiRequest(ApiOperation.Create("get", Kinds.Pod, pod, "log"))
+        {
+            Query =
+            [
+                ("container", query.Container),
+                ("timestamps", "true"),
+                ("previous", query.IsPrevious ? "true" : null),
+                ("follow", query.Follows ? "true" : null),
+                ("sinceTime",
+                    query.Since?.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture)),
+                ("tailLines", $"{query.TailLines}"),
+                ("limitBytes", $"{query.LimitBytes}"),
+            ],
+        };
+        return client.RequestSender.OpenStreamAsync(request, ClientLimits.LogOpenTimeout, cancellationToken);
+    }
+
     /// <summary>Returns the API server's version, such as <c>v1.36.0</c>.</summary>
-    public Task<ApiResult<string>> GetVersionAsync(CancellationToken cancellationToken) =>
+    /// <param name="retries">Whether to retry after a transient failure, such as a refused connection.</param>
+    public Task<ApiResult<string>> GetVersionAsync(CancellationToken cancellationToken, bool retries = true) =>
         client.RequestSender.SendAsync(
-        new ApiRequest(new ApiOperation("get", "", "", "version", new ObjectKey("", ""))) { Path = "/version" },
+        new ApiRequest(new ApiOperation("get", "", "", "version", new ObjectKey("", "")))
+        {
+            Path = "/version",
+            IsRetryDisabled = !retries,
+        },
         static async (response, token) => (await ReadAsync(response, token))["gitVersion"]?.ToString()
             ?? throw new JsonException("gitVersion is missing"),
         ClientLimits.ReadTimeout,
@@ -72,6 +104,25 @@ public sealed class RawObjectReader(KubernetesClient client)
             Path = $"/apis/{name}".TrimEnd('/'),
         };
         return client.RequestSender.SendAsync(request, ReadAsync, ClientLimits.ReadTimeout, cancellationToken);
+    }
+
+    private static async Task<string> ReadLastLinesAsync(
+        HttpResponseMessage response, int count, Func<string, bool>? filter, CancellationToken cancellationToken)
+    {
+        using var reader = new StreamReader(await response.Content.ReadAsStreamAsync(cancellationToken));
+        var lines = new Queue<string>();
+        var length = 0L;
+        while (await reader.ReadLineAsync(cancellationToken) is { } line)
+        {
+            if (filter?.Invoke(line) == false)
+                continue;
+            lines.Enqueue(line);
+            length += line.Length;
+            while (lines.Count > count || length > ClientLimits.MaxLogBytes)
+                length -= lines.Dequeue().Length;
+        }
+
+        return string.Concat(lines.Select(line => $"{line}\n"));
     }
 
     private static async Task<JsonNode> ReadAsync(HttpResponseMessage response, CancellationToken cancellationToken) =>

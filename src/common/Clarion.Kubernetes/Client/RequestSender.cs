@@ -68,6 +68,13 @@ internal sealed class RequestSender(ApiTransport transport, TimeProvider time, J
             ClientLimits.WatchOpenTimeout,
             cancellationToken);
 
+    /// <summary>Sends a request once, and returns the response body as a stream that the caller must dispose.</summary>
+    public Task<ApiResult<Stream>> OpenStreamAsync(
+        ApiRequest request, TimeSpan timeout, CancellationToken cancellationToken) =>
+        AttemptAsync(
+            request with { IsStream = true }, static (response, token) => response.Content.ReadAsStreamAsync(token),
+            timeout, cancellationToken);
+
     private static bool CanRetry(ApiRequest request, ApiError error)
     {
         if (request.IsRetryDisabled)

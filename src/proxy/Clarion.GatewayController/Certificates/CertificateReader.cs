@@ -31,7 +31,9 @@ public static class CertificateReader
                     "Remove that certificate, or replace it with one that has a standard key.");
             }
 
-            return problem is null ? new CaBundle(Export(certificates)) : new CaBundle(null, problem);
+            return problem is null
+                ? new CaBundle(Export(certificates)) { Intermediates = IssuerReader.FindIntermediates(certificates) }
+                : new CaBundle(null, problem);
         }
         catch (CryptographicException exception)
         {
@@ -98,6 +100,7 @@ public static class CertificateReader
                 .DefaultIfEmpty(leaf.GetNameInfo(X509NameType.SimpleName, forIssuer: false))
                 .Select(name => name.ToLowerInvariant())
                 .Order(StringComparer.Ordinal).ToImmutableArray(),
+            Issuers = IssuerReader.Read(chain),
         };
     }
 

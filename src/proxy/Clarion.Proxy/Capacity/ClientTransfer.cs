@@ -29,6 +29,18 @@ internal sealed class ClientTransfer(TimeProvider time, long startTimestamp)
     /// <summary>The longest time for which the request may be blocked. The default is that of nginx.</summary>
     public TimeSpan SendTimeout { get; set; } = TimeSpan.FromSeconds(60);
 
+    /// <summary>The bytes of the response body or of a relay that have been written, before any compression.</summary>
+    public long ResponseBytes { get; set; }
+
+    /// <summary>The number of bytes by which compression has reduced <see cref="ResponseBytes"/>.</summary>
+    public long CompressionSavings { get; set; }
+
+    /// <summary>The bytes from the client that a relay has passed on.</summary>
+    public long RelayedUploadBytes { get; set; }
+
+    /// <summary>The time that response data has waited for the client in the completed flushes.</summary>
+    public TimeSpan BlockedTime { get; private set; }
+
     public TimeSpan IdleTime => time.GetElapsedTime(LastActivity);
 
     /// <summary>
@@ -62,9 +74,11 @@ internal sealed class ClientTransfer(TimeProvider time, long startTimestamp)
     {
         var bytes = output.CanGetUnflushedBytes ? output.UnflushedBytes : int.MaxValue;
         OnBlocked();
+        var blockedAt = LastActivity;
         var result = await output.FlushAsync(cancellationToken);
         IsBlocked = false;
         OnTransferred(bytes);
+        BlockedTime += time.GetElapsedTime(blockedAt, LastActivity);
         HasClientLeft = result.IsCompleted;
         if (HasClientLeft)
             throw new OperationCanceledException("The client disconnected.");

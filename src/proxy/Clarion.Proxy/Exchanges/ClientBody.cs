@@ -22,6 +22,14 @@ internal sealed class ClientBody(Exchange exchange)
 
     private readonly PipeReader reader = exchange.Context.Request.BodyReader;
     private long consumedBytes;
+    private TimeSpan earlierWaitTime;
+
+    /// <summary>The timestamp at which the pending read started, or null if no read is pending.</summary>
+    private long? waitingSince;
+
+    /// <summary>The time spent waiting for data, including the pending read.</summary>
+    public TimeSpan WaitTime =>
+        waitingSince is { } start ? earlierWaitTime + exchange.Time.GetElapsedTime(start) : earlierWaitTime;
 
     /// <summary>The number of bytes that have been read so far.</summary>
     public long Length { get; private set; }
@@ -123,9 +131,19 @@ internal sealed class ClientBody(Exchange exchange)
             using var timeout =
                 IsStream ? null : new TimeoutSource(exchange.BodyTimeout, exchange.Time, cancellationToken);
             ReadResult result;
-            // Passing the token to Kestrel's reader would leave the reader permanently in the reading state.
-            using ((timeout?.Token ?? cancellationToken).UnsafeRegister(CancelRead, reader))
-                result = await reader.ReadAsync(CancellationToken.None);
+            waitingSince = exchange.Time.GetTimestamp();
+            try
+            {
+                // Passing the token to Kestrel's reader would leave the reader permanently in the reading state.
+                using ((timeout?.Token ?? cancellationToken).UnsafeRegister(CancelRead, reader))
+                    result = await reader.ReadAsync(CancellationToken.None);
+            }
+            finally
+            {
+                earlierWaitTime = WaitTime;
+                waitingSince = null;
+            }
+
             if (!result.IsCanceled && !cancellationToken.IsCancellationRequested)
                 return Accept(result);
 

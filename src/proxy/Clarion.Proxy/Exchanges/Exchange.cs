@@ -172,6 +172,26 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// <summary>The time since the request arrived.</summary>
     public TimeSpan Elapsed => time.GetElapsedTime(StartTimestamp);
 
+    /// <summary>The time spent waiting for authorization servers, or null if none was queried.</summary>
+    public TimeSpan? LoginTime { get; set; }
+
+    /// <summary>The time spent waiting for the client to send the body.</summary>
+    public TimeSpan UploadTime => body?.WaitTime ?? TimeSpan.Zero;
+
+    /// <summary>
+    /// The time from the start of each attempt to its response headers or its failure, summed over the attempts. It
+    /// excludes <see cref="UploadTime"/>. It is zero if <see cref="Attempts"/> is.
+    /// </summary>
+    public TimeSpan BackendTime { get; set; }
+
+    /// <summary>The status of the endpoint's response in the last attempt, or 0 if there was none.</summary>
+    public int BackendStatus { get; set; }
+
+    /// <summary>The number of attempts to forward the request, including failovers and resends.</summary>
+    public int Attempts { get; set; }
+
+    public int Retries => Math.Max(Attempts - 1, 0);
+
     /// <summary>The selected backend of the rule, or null if none was selected.</summary>
     public ResolvedBackend? Backend { get; set; }
 
@@ -204,6 +224,9 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
 
     /// <summary>Whether <see cref="Abort"/> has been called. Kestrel cancels its token only later.</summary>
     public bool IsAborted { get; private set; }
+
+    /// <summary>The failure that was passed to <see cref="Abort"/>, or null.</summary>
+    public Failure? AbortFailure { get; private set; }
 
     /// <summary>Whether the response is a <see cref="LocalError"/>.</summary>
     public bool IsLocalError { get; private set; }
@@ -293,6 +316,7 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     public void Abort(Failure? failure = null)
     {
         LocalReply = failure ?? LocalReply;
+        AbortFailure ??= failure;
         IsAborted = true;
         Context.Abort();
     }

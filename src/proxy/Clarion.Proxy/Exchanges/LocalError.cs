@@ -36,6 +36,7 @@ internal static class LocalError
         var line = $"{status}: {exchange.Reason} (request ID {RequestId.Find(exchange.Headers)}){advice}\n";
         response.ContentType = "text/plain; charset=utf-8";
         response.ContentLength = line.Length;
+        exchange.Transfer.ResponseBytes += line.Length;
         await response.BodyWriter.WriteAsync(Encoding.ASCII.GetBytes(line));
     }
 

@@ -46,6 +46,9 @@ internal sealed class ProtocolUpgrade
     public bool IsWebSocket => webSocketKey.Length > 0 && HttpMethods.IsGet(context.Request.Method)
         && protocols is [var protocol] && protocol.Equals(WebSocket, StringComparison.OrdinalIgnoreCase);
 
+    /// <summary>Whether the endpoint has accepted the upgrade.</summary>
+    public bool IsEstablished { get; private set; }
+
     /// <summary>The failure of the endpoint that ended the relay, or null if there was none.</summary>
     public Failure? Failure { get; private set; }
 
@@ -173,6 +176,7 @@ internal sealed class ProtocolUpgrade
     /// <summary>Completes the client's handshake and relays data. The rule's timeouts no longer apply.</summary>
     private async Task RelayAsync(string protocol, Stream endpoint, CancellationToken stopToken)
     {
+        IsEstablished = true;
         await using var client = await AcceptAsync(protocol);
         using var stopSource = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, stopToken);
         var upload = StreamRelay.CopyAsync(client, endpoint, endpoint, transfer, stopSource.Token);

@@ -55,7 +55,11 @@ internal sealed class RequestAdmission(ProxyCapacity capacity)
             exchange.Downstream.Connection.Headers.OnResponseEnded(
                 HeaderMeter.MeasureHeaders(exchange.Context.Response.Headers) + exchange.TrailerBytes);
         }
+    }
 
+    /// <summary>Clears large received headers. Call this method after their last use.</summary>
+    public static void ForgetLargeHeaders(Exchange exchange)
+    {
         // Kestrel skips decoding a value that equals the previous request's. Large values must be decoded, because
         // they would otherwise take bytes from the header meter that belong to another stream.
         if (exchange.HeaderBytes > MaxReusedHeaderBytes)

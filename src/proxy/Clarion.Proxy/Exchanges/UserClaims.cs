@@ -12,6 +12,9 @@ internal sealed record UserClaims((string Name, string[] Values)[] Claims)
     public const string Groups = "groups";
     public const string PreferredUsername = "preferred_username";
 
+    /// <summary>The name under which the user recognizes the account.</summary>
+    public string DisplayName => FindFirst(Email) ?? FindFirst(PreferredUsername) ?? FindFirst(Subject) ?? "";
+
     /// <summary>Returns the names of the claims that an allow list reads.</summary>
     public static IEnumerable<string> GetNames(IEnumerable<AllowedUser> allow) => allow
         .Where(entry => entry.AnyUser is null)

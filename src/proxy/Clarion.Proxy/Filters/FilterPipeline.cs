@@ -71,11 +71,12 @@ internal sealed class FilterPipeline : IDisposable
     private FilterChain Compile(RequestRoute route)
     {
         var policy = route.GetPolicy();
+        var responses = LocalResponses.Create(route.Port, route.Rule, policy);
         IFilter?[] first =
         [
             .. CreateResponseFilters(route, policy),
             NginxHeaderFilter.Create(route.Rule),
-            .. CreateNetworkFilters(route, policy),
+            .. CreateNetworkFilters(route, policy, responses),
         ];
         if (route.IsSignInStep)
             return FilterChain.Create([.. first, new SignInStepFilter(access.Providers, admission)]);
@@ -92,10 +93,10 @@ internal sealed class FilterPipeline : IDisposable
             .. CreateLoginFilters(route, policy, userRateLimit),
             .. routeAuth is null ? userLimits : [],
             BodyLimitFilter.Create(policy),
-            RegexRedirectFilter.Create(policy, route, matchQueue),
+            RegexRedirectFilter.Create(responses, route, matchQueue),
             .. route.Rule is null
-                ? CreateNoRouteFilters(route, policy)
-                : CreateRuleFilters(route, policy, routeAuthWithLimits),
+                ? CreateNoRouteFilters(route, responses)
+                : CreateRuleFilters(route, policy, responses, routeAuthWithLimits),
         ]);
     }
 
@@ -109,22 +110,22 @@ internal sealed class FilterPipeline : IDisposable
         ErrorPageFilter.Create(policy, route, content),
     ];
 
-    private IFilter?[] CreateNoRouteFilters(RequestRoute route, EffectivePolicy policy) =>
+    private IFilter?[] CreateNoRouteFilters(RequestRoute route, LocalResponses responses) =>
     [
-        DirectResponseFilter.Create(policy, route, content),
+        DirectResponseFilter.Create(responses, route, content),
         new NoRouteFilter(),
     ];
 
     /// <summary>The access controls that need no user.</summary>
-    private IFilter?[] CreateNetworkFilters(RequestRoute route, EffectivePolicy policy) =>
+    private IFilter?[] CreateNetworkFilters(RequestRoute route, EffectivePolicy policy, LocalResponses responses) =>
     [
-        DenyAllFilter.Create(policy),
+        DenyAllFilter.Create(responses),
         route.Port.Protocol == PortProtocol.Tls ? ClientCertificateFilter.Create(route) : null,
         SourceRangeFilter.Create(policy),
         UserAgentFilter.Create(policy, route, matchQueue),
         RateLimitFilter.Create(policy, route.Rule, access, LimitStage.BeforeLogin),
         ConnectionLimitFilter.Create(policy, route.Rule, access, LimitStage.BeforeLogin),
-        HttpsRedirectFilter.Create(policy, route.Port),
+        HttpsRedirectFilter.Create(responses),
         // A cleartext client is first sent to HTTPS, where it can present a certificate.
         route.Port.Protocol == PortProtocol.Tls ? null : ClientCertificateFilter.Create(route),
     ];
@@ -145,14 +146,15 @@ internal sealed class FilterPipeline : IDisposable
     }
 
     /// <param name="routeAuth">The route's ExternalAuth and the limits that follow it, or no filters.</param>
-    private IFilter?[] CreateRuleFilters(RequestRoute route, EffectivePolicy policy, IFilter?[] routeAuth)
+    private IFilter?[] CreateRuleFilters(
+        RequestRoute route, EffectivePolicy policy, LocalResponses responses, IFilter?[] routeAuth)
     {
         var rule = route.Rule!;
         // A route's ExternalAuth depends on the selected backend, and a direct response must not bypass it.
-        var directResponse = DirectResponseFilter.Create(policy, route, content);
+        var directResponse = DirectResponseFilter.Create(responses, route, content);
         return
         [
-            RedirectFilter.Create(rule),
+            RedirectFilter.Create(responses, rule),
             routeAuth is [] ? directResponse : null,
             new BackendSelectionFilter(route, admission),
             .. routeAuth,

@@ -11,6 +11,9 @@ namespace Clarion.Proxy.Forwarding;
 /// <summary>One attempt to forward a request to an endpoint. The retries of a request reuse the instance.</summary>
 internal sealed class Attempt(Exchange exchange)
 {
+    /// <summary>The value of <see cref="WaitClock"/> at the start of the attempt, or null after its wait.</summary>
+    private TimeSpan? waitStart;
+
     public Exchange Exchange => exchange;
 
     public HttpContext Context => exchange.Context;
@@ -93,6 +96,29 @@ internal sealed class Attempt(Exchange exchange)
     /// </summary>
     public CancellationToken ClientDisconnected =>
         exchange.IsHttp2 ? Context.RequestAborted : exchange.Downstream.Closed;
+
+    /// <summary>A clock that stands still while the proxy waits for the client's body.</summary>
+    private TimeSpan WaitClock => exchange.Elapsed - exchange.UploadTime;
+
+    /// <summary>Counts an attempt, and starts to measure <see cref="Exchange.BackendTime"/>.</summary>
+    public void BeginWait()
+    {
+        EndWait();
+        exchange.Attempts++;
+        exchange.BackendStatus = 0;
+        waitStart = WaitClock;
+    }
+
+    /// <summary>Ends the measurement of <see cref="BeginWait"/>, unless it has ended.</summary>
+    /// <param name="status">The status of the endpoint's response, or 0 if there is none.</param>
+    public void EndWait(int status = 0)
+    {
+        if (waitStart is not { } start)
+            return;
+        waitStart = null;
+        exchange.BackendStatus = status;
+        exchange.BackendTime += TimeSpan.FromTicks(Math.Max((WaitClock - start).Ticks, 0));
+    }
 
     /// <summary>Returns the request body as HTTP content, or null if the request has no body.</summary>
     /// <param name="timer">The timer that measures the writes, or null.</param>

@@ -26,6 +26,7 @@ internal static class ExtendedConnectForwarder
         try
         {
             using var response = await attempt.Upstream.Http.SendAsync(message, deadlineSource.Token);
+            attempt.EndWait((int)response.StatusCode);
             if (attempt.RetriableStatusCodes?.Contains((int)response.StatusCode) == true)
                 return AttemptResult.RetriableStatus;
             attempt.AcceptResponse();

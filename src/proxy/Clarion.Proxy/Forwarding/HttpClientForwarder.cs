@@ -40,6 +40,7 @@ internal static class HttpClientForwarder
         try
         {
             using var response = await attempt.Upstream.Http.SendAsync(message, deadlineToken);
+            attempt.EndWait((int)response.StatusCode);
             if (attempt.RetriableStatusCodes?.Contains((int)response.StatusCode) == true
                 && (body is null || body.TryReserveReplay()))
                 return AttemptResult.RetriableStatus;
@@ -198,6 +199,7 @@ internal static class HttpClientForwarder
                 break;
             output.Advance(bytesRead);
             exchange.HasResponseBody = true;
+            exchange.Transfer.ResponseBytes += bytesRead;
             await exchange.Transfer.FlushAsync(output, deadlineToken);
         }
 

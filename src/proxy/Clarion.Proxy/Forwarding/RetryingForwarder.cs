@@ -89,6 +89,7 @@ internal sealed class RetryingForwarder : IDisposable
             }
             finally
             {
+                attempt.EndWait();
                 attempt.Endpoint.EndRequest();
             }
 
@@ -174,8 +175,13 @@ internal sealed class RetryingForwarder : IDisposable
         return true;
     }
 
-    private ValueTask<AttemptResult> RunAttemptAsync(Attempt attempt, WeightedBackend backend) =>
-        attempt.Reuse == ReuseMode.Never ? RunOnPrivateConnectionAsync(attempt, backend) : SendAsync(attempt, backend);
+    private ValueTask<AttemptResult> RunAttemptAsync(Attempt attempt, WeightedBackend backend)
+    {
+        attempt.BeginWait();
+        return attempt.Reuse == ReuseMode.Never
+            ? RunOnPrivateConnectionAsync(attempt, backend)
+            : SendAsync(attempt, backend);
+    }
 
     private ValueTask<AttemptResult> SendAsync(Attempt attempt, WeightedBackend backend)
     {

@@ -152,20 +152,47 @@ internal sealed class ConnectionDispatcher(
     private async Task RelayAsync(
         ClientConnection connection, ConnectionGrant grant, ListenerMatch match, ClientHello? hello)
     {
-        var (snapshot, port, table, listener) = match;
         var serverName = hello?.ServerName ?? "";
-        if (table.FindStream(serverName) is not { } rule)
+        if (match.Table.FindStream(serverName) is not { } rule)
             return;
-        var policy = snapshot.GetPolicy(port, listener, rule.Policies);
-        if (!policy.AllowsClient(connection.Client.Value)
-            || !AccessReview.TryGrant(connection, grant with { Stream = (serverName, rule.Route) }, getSnapshot))
+        var relay = new RelayedConnection(connection, rule, hello?.ServerName, time);
+        try
+        {
+            await AdmitAndRelayAsync(relay, grant with { Stream = (serverName, rule.Route) }, match, hello);
+        }
+        finally
+        {
+            streams.Log(relay);
+        }
+    }
+
+    private async Task AdmitAndRelayAsync(
+        RelayedConnection relay, ConnectionGrant grant, ListenerMatch match, ClientHello? hello)
+    {
+        var (snapshot, port, _, listener) = match;
+        var connection = relay.Client;
+        var policy = snapshot.GetPolicy(port, listener, relay.Rule.Policies);
+        if (!policy.AllowsClient(connection.Client.Value) || !AccessReview.TryGrant(connection, grant, getSnapshot))
+        {
+            relay.Failure = Failure.SourceNotAllowed;
             return;
-        connection.Owner = rule.Route.Text;
+        }
+
+        connection.Owner = relay.Rule.Route.Text;
         using var reservation = ConnectionLimits.Create(policy, access)?.Reserve(connection.Client, exchange: null);
         if (reservation?.ReachedLimit is not null)
+        {
             capacity.CountClosed("connection_limit");
+            relay.Failure = Failure.ConnectionLimited;
+        }
         else if (hello is null || listener.IsPassthrough || await tls.AcceptAsync(connection, match, hello) is not null)
-            await streams.ServeAsync(connection, snapshot, port, listener, rule);
+        {
+            await streams.ServeAsync(relay, snapshot, port, listener);
+        }
+        else
+        {
+            relay.Failure = Failure.BadRequest;
+        }
     }
 
     /// <summary>Uses the active snapshot, which can be newer than the one that accepted the connection.</summary>

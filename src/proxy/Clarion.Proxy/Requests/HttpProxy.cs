@@ -90,12 +90,7 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         var exchange = channel.Exchange!;
         // An idle connection must not keep the request's snapshot in memory.
         channel.Exchange = null;
-        exchange.LocalReply ??= exchange.Downstream.Connection.ClosedReason switch
-        {
-            CloseReason.OutOfMemory or CloseReason.TooManyConnections => Failure.Evicted,
-            CloseReason.AccessRevoked => Failure.AccessRevoked,
-            _ => null,
-        };
+        exchange.LocalReply ??= CloseReason.ToFailure(exchange.Downstream.Connection.ClosedReason);
         if (exception is not null)
             ResponseEnd.RecordException(exchange, exception);
         if (exchange.IsHttp2)
@@ -103,6 +98,7 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         RequestAdmission.End(exchange);
         recorder.Record(exchange);
         RequestSpans.End(exchange);
+        RequestAdmission.ForgetLargeHeaders(exchange);
         channel.Request.Headers = exchange.ReceivedHeaders;
     }
 

@@ -101,6 +101,8 @@ internal static class RequestOutcomes
         var wasWaiting = exchange.EndpointAddress is not null || exchange.AuthMeters.Length > 0;
         if (!wasWaiting || exchange.Framing.HasBody || exchange.Elapsed < MinHangDuration)
             return null;
+        if (exchange.EndpointAddress is not null && RequestLatency.RequestsWait(exchange))
+            return null;
         var server = exchange.EndpointAddress is null ? "authorization server" : "endpoint";
         return new Failure(
             FailureCause.NoResponse,

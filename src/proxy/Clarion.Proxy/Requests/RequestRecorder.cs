@@ -2,6 +2,7 @@ using Clarion.Api.Views;
 using Clarion.Api.Vocabulary;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Telemetry;
+using Clarion.Proxy.Telemetry.AccessLogs;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -10,15 +11,16 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Clarion.Proxy.Requests;
 
 /// <summary>Records a completed request in the metrics, the failure log and the access log.</summary>
-internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logger, LogBuffer? accessLog)
+internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logger, AccessLog? accessLog)
 {
     /// <summary>The length limit for the name of a dropped header, which the client chooses.</summary>
     private const int MaxHeaderNameLength = 64;
 
     public void Record(Exchange exchange)
     {
-        statistics.RecordRequest(
-            exchange.Rule?.Route.Text ?? "", exchange.Context.Response.StatusCode, exchange.Elapsed);
+        statistics.Requests.Record(
+            exchange.Rule?.Route.Text ?? "", exchange.Backend?.Name.Text ?? "", exchange.Context.Response.StatusCode,
+            exchange.Elapsed);
         RecordFailures(exchange);
         var failure = RequestOutcomes.FindFailure(exchange);
         if (exchange.IsRouted)
@@ -28,7 +30,7 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
         if (exchange is { Authentication.SkipObstacle: { } obstacle, Rule: { } rule })
             statistics.UnskippedLogins.Record(NullLogger.Instance, CreateKey(rule), endpoint: null, obstacle);
         if (accessLog is not null && exchange.Rule is not { IsUnlogged: true })
-            AccessLog.Write(accessLog, exchange);
+            RequestLog.Write(accessLog, exchange);
     }
 
     /// <summary>A request has no rule yet if the authorization server of the Gateway fails.</summary>
@@ -76,10 +78,12 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
     /// </summary>
     private void RecordResult(Exchange exchange, string site, Failure? failure)
     {
-        // The duration of an upgraded connection, such as a WebSocket, is not a latency.
-        var figures = statistics.Sites.Find(site);
+        var figures = exchange.Rule is null ? statistics.Sites.Find(site) : statistics.Sites.FindOrAdd(site);
         var status = RequestOutcomes.GetStatus(exchange);
-        figures?.Count(status, exchange.Upgrade is null ? exchange.Elapsed : null);
+        var times = RequestLatency.Measure(exchange);
+        figures?.Count(status, times?.Total);
+        var backend = exchange.Backend?.Name;
+        var backendFigures = backend is null ? null : figures?.FindOrAddBackend(backend);
         if (failure is not null || status >= StatusCodes.Status500InternalServerError)
             figures?.AddFailedRequest(RequestOutcomes.Describe(exchange, failure ?? exchange.Failure));
 
@@ -94,13 +98,16 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
 
         if (failure is not null)
         {
-            routes.RecordFailure(key, failure, RequestOutcomes.GetReason(exchange, failure), site);
+            routes.RecordFailure(
+                key, failure, RequestOutcomes.GetReason(exchange, failure), site, backend, exchange.EndpointAddress);
             figures?.RecordResult(isFailure: true);
+            backendFigures?.CountFailure(failure, exchange.EndpointAddress);
         }
         else if (exchange.HasEndpointResponse && (exchange.Failure is null || exchange.Upgrade is not null))
         {
-            routes.RecordSuccess(key);
+            routes.RecordSuccess(key, backend);
             figures?.RecordResult(isFailure: false);
+            backendFigures?.CountSuccess(times);
             figures?.LastSuccess.Record(exchange.StartTimestamp);
         }
     }

@@ -71,6 +71,19 @@ internal static class RequestSanitizer
         };
     }
 
+    /// <summary>Returns the length that the request line and the received headers have in HTTP/1.1.</summary>
+    public static long MeasureAsHttp1(Exchange exchange)
+    {
+        long length = exchange.Context.Request.Method.Length + exchange.RawTarget.Length + "  HTTP/1.1\r\n\r\n".Length;
+        foreach (var (name, values) in CopyToBuffer(exchange.ReceivedHeaders))
+        {
+            foreach (var value in values)
+                length += name.Length + ": \r\n".Length + (value?.Length ?? 0);
+        }
+
+        return length;
+    }
+
     /// <summary>Applies the settings of the request's port, and adds the <see cref="ForwardedHeaders"/>.</summary>
     public static void Sanitize(Exchange exchange, GatewayPort port)
     {

@@ -4,14 +4,15 @@ using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Configuration;
 using Clarion.Proxy.Telemetry;
-using Clarion.Proxy.Transport;
+using Clarion.Proxy.Telemetry.AccessLogs;
 using Clarion.Routing.Snapshots;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Proxy.Streams;
 
 /// <summary>Proxies TCP connections without inspecting their content (TCPRoute and TLSRoute).</summary>
-internal sealed class StreamProxy(ProxyCapacity capacity, RequestStatistics statistics, ILogger logger)
+internal sealed class StreamProxy(
+    ProxyCapacity capacity, RequestStatistics statistics, ILogger logger, AccessLog? accessLog)
 {
     private const int MaxConnectAttempts = 3;
 
@@ -27,21 +28,28 @@ internal sealed class StreamProxy(ProxyCapacity capacity, RequestStatistics stat
     /// </summary>
     /// <param name="listener">The listener that matches the client's connection.</param>
     public async Task ServeAsync(
-        ClientConnection client, ServedSnapshot snapshot, GatewayPort port, GatewayListener listener, StreamRule rule)
+        RelayedConnection relay, ServedSnapshot snapshot, GatewayPort port, GatewayListener listener)
     {
+        var client = relay.Client;
+        var rule = relay.Rule;
         var selected = WeightedPicker.Choose(rule.Backends);
         var pool = selected?.Name is { } name ? snapshot.GetEndpoints(name) : EndpointPool.Empty;
+        relay.Backend = selected?.Name;
         await pool.Resolution;
         if (selected is not { Name: { } backend } || pool.Choose() is null)
         {
-            Report(port, rule, null, pool.Dns?.Failure ?? DescribeMissingEndpoint(rule));
+            Report(port, relay, null, pool.Dns?.Failure ?? DescribeMissingEndpoint(rule));
             return;
         }
 
         // Admission follows the handshake, so that a stalled client holds only what can be evicted.
         using var permit = TryAdmit(client, rule.Route.Text, backend);
         if (permit is null)
+        {
+            relay.Failure = Failure.Overloaded;
             return;
+        }
+
         client.RelayRoute = new RelayRoute(snapshot.FindPort(port.ProxyPort)!.Value.Table, rule, backend);
         var settings = UpstreamRule.Merge(snapshot.GetPolicy(port, listener, rule.Policies));
         var health = settings?.HealthCheck is { } check
@@ -54,6 +62,8 @@ internal sealed class StreamProxy(ProxyCapacity capacity, RequestStatistics stat
         BackendEndpoint[] failed = [];
         while (endpoint is not null)
         {
+            relay.EndpointAddress = endpoint.Address;
+            relay.Retries = failed.Length;
             var isLastAttempt = failed.Length + 1 == MaxConnectAttempts;
             var isLastResort = isLastAttempt || endpoints.IsLastResort(endpoint, failed);
             try
@@ -62,8 +72,8 @@ internal sealed class StreamProxy(ProxyCapacity capacity, RequestStatistics stat
                     endpoint, null, isLastResort, CancellationToken.None, settings?.ConnectTimeout);
                 statistics.FailingRoutes.RecordSuccess(new SiteRoute(GetKind(port, rule), rule.Route.Text));
                 statistics.Sites.FindStreamRoute(rule.Route)?.Record(statistics.Time.GetTimestamp());
-                if (await RelayAsync(client.Socket, endpoint, socket, upstreamStream) is { } failure)
-                    LogFailure(port, rule, endpoint, failure);
+                if (await RelayAsync(relay, endpoint, socket, upstreamStream) is { } failure)
+                    LogFailure(port, relay, endpoint, failure);
                 return;
             }
             catch (UpstreamException exception)
@@ -71,7 +81,7 @@ internal sealed class StreamProxy(ProxyCapacity capacity, RequestStatistics stat
                 failed = [.. failed, endpoint];
                 if (isLastAttempt || !endpoints.HasAlternativeTo(failed))
                 {
-                    Report(port, rule, endpoint, exception.Failure);
+                    Report(port, relay, endpoint, exception.Failure);
                     return;
                 }
 
@@ -82,7 +92,14 @@ internal sealed class StreamProxy(ProxyCapacity capacity, RequestStatistics stat
         }
 
         // The last endpoint was removed during the TLS handshake or a failed attempt.
-        Report(port, rule, null, pool.DescribeEmpty(backend));
+        Report(port, relay, null, pool.DescribeEmpty(backend));
+    }
+
+    /// <summary>Writes the access log's line for a connection that has ended or was rejected.</summary>
+    public void Log(RelayedConnection relay)
+    {
+        if (!relay.Rule.IsUnlogged)
+            accessLog?.Write(relay.Describe());
     }
 
     /// <summary>Applies the policy's health check and hash key. A connection has no key but the client IP.</summary>
@@ -130,15 +147,16 @@ internal sealed class StreamProxy(ProxyCapacity capacity, RequestStatistics stat
 
     /// <returns>The failure of the endpoint that ended the connection, or null if there was none.</returns>
     private async Task<Failure?> RelayAsync(
-        ClientSocket client, BackendEndpoint endpoint, UpstreamSocket socket, Stream stream)
+        RelayedConnection relay, BackendEndpoint endpoint, UpstreamSocket socket, Stream stream)
     {
+        var client = relay.Client.Socket;
         socket.Flow = client.Flow;
         socket.IsStream = true;
         endpoint.BeginRequest();
         Interlocked.Increment(ref connectionCount);
         try
         {
-            var failure = await StreamRelay.RunAsync(client, socket, stream);
+            var failure = await StreamRelay.RunAsync(client, socket, stream, relay.Transfer);
             return socket.IsSilent ? Failure.Silent : failure;
         }
         finally
@@ -150,12 +168,16 @@ internal sealed class StreamProxy(ProxyCapacity capacity, RequestStatistics stat
     }
 
     /// <summary>Reports a connection that reached no endpoint.</summary>
-    private void Report(GatewayPort port, StreamRule rule, BackendEndpoint? endpoint, Failure failure)
+    private void Report(GatewayPort port, RelayedConnection relay, BackendEndpoint? endpoint, Failure failure)
     {
+        var rule = relay.Rule;
         statistics.FailingRoutes.RecordFailure(new SiteRoute(GetKind(port, rule), rule.Route.Text), failure);
-        LogFailure(port, rule, endpoint, failure);
+        LogFailure(port, relay, endpoint, failure);
     }
 
-    private void LogFailure(GatewayPort port, StreamRule rule, BackendEndpoint? endpoint, Failure failure) =>
-        statistics.Failures.Record(logger, CreateKey(port, rule, failure), endpoint?.Address, failure.Detail);
+    private void LogFailure(GatewayPort port, RelayedConnection relay, BackendEndpoint? endpoint, Failure failure)
+    {
+        relay.Failure = failure;
+        statistics.Failures.Record(logger, CreateKey(port, relay.Rule, failure), endpoint?.Address, failure.Detail);
+    }
 }

@@ -29,4 +29,13 @@ internal static class CloseReason
 
     /// <summary>A step of the event loop has thrown an exception.</summary>
     public const string InternalError = "internal_error";
+
+    /// <summary>Returns the failure for the work that was in flight on a closed connection, or null.</summary>
+    public static Failure? ToFailure(string? reason) => reason switch
+    {
+        OutOfMemory or TooManyConnections => Failure.Evicted,
+        AccessRevoked => Failure.AccessRevoked,
+        RouteRemoved => Failure.RouteRemoved,
+        _ => null,
+    };
 }

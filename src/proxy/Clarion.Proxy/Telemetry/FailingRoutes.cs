@@ -21,12 +21,6 @@ internal sealed class FailingRoutes(TimeProvider time)
     /// <summary>The number of consecutive successes after which a route has recovered.</summary>
     public const int RecoverySuccesses = 32;
 
-    /// <summary>A route is reported if at least one of this many requests fails.</summary>
-    public const int MaxRequestsPerFailure = 8;
-
-    /// <summary>The number of failures from which a route is reported.</summary>
-    public const int MinFailures = 3;
-
     /// <summary>The limit on tracked routes.</summary>
     public const int MaxRoutes = 10_000;
 
@@ -35,12 +29,6 @@ internal sealed class FailingRoutes(TimeProvider time)
 
     /// <summary>How long after its last failure a route without an outage is no longer tracked.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(10);
-
-    /// <summary>
-    /// How long after its last failure a partly failing route is reported. It is long enough for a monitor that
-    /// sends one request per minute.
-    /// </summary>
-    public static readonly TimeSpan ReportDuration = TimeSpan.FromSeconds(70);
 
     private readonly Lock gate = new();
 
@@ -63,13 +51,13 @@ internal sealed class FailingRoutes(TimeProvider time)
         }
     }
 
-    public void RecordSuccess(SiteRoute key)
+    public void RecordSuccess(SiteRoute key, BackendId? backend = null)
     {
         if (count == 0 || !histories.TryGetValue(key, out var history))
             return;
         lock (gate)
         {
-            history.AddSuccess();
+            history.AddSuccess(backend);
             if (history.HasRecovered || !IsRecent(history))
                 Remove(KeyValuePair.Create(key, history));
         }
@@ -77,7 +65,9 @@ internal sealed class FailingRoutes(TimeProvider time)
 
     /// <param name="reason">The <see cref="LocalReplyReason"/>, or null if there is none.</param>
     /// <param name="site">The site of a request whose key has none, because it failed before it matched a rule.</param>
-    public void RecordFailure(SiteRoute key, Failure failure, string? reason = null, string? site = null)
+    public void RecordFailure(
+        SiteRoute key, Failure failure, string? reason = null, string? site = null, BackendId? backend = null,
+        string? endpoint = null)
     {
         var detail = FailureLog.ToPrintable(failure.Detail);
         lock (gate)
@@ -97,18 +87,19 @@ internal sealed class FailingRoutes(TimeProvider time)
                 histories[key] = history;
             }
 
-            history.AddFailure(time.GetTimestamp());
+            history.AddFailure(time.GetTimestamp(), backend);
             history.LastFailureTime = time.GetUtcNow();
             history.Site = site ?? key.Site ?? key.Name;
             history.Cause = failure.Cause;
             history.Detail = detail;
             history.Reason = reason;
+            history.Endpoint = endpoint;
         }
     }
 
     /// <summary>Returns the value of <see cref="ProxyFailuresView.FailingRoutes"/>.</summary>
-    public List<FailingRouteView> Find() => Find(history => IsRecent(history)
-        && history.Failures >= MinFailures && history.Failures * MaxRequestsPerFailure >= history.Length);
+    public List<FailingRouteView> Find() =>
+        Find(history => IsRecent(history) && FailingRouteView.IsFailing(history.Failures, history.Length));
 
     /// <summary>Returns the value of <see cref="ProxyFailuresView.QuietOutages"/>.</summary>
     public List<FailingRouteView> FindQuietOutages() => Find(history => history.IsDown && !IsRecent(history));
@@ -149,6 +140,10 @@ internal sealed class FailingRoutes(TimeProvider time)
                    {
                        Site = entry.Key.Site,
                        Reason = history.Reason,
+                       Backend = history.Backend,
+                       HasSeveralBackends = history.HasSeveralBackends,
+                       Endpoint = history.Endpoint,
+                       Successes = history.Successes,
                        Outage = history.IsDown ? DescribeOutage(history) : null,
                    },
             ];
@@ -164,7 +159,8 @@ internal sealed class FailingRoutes(TimeProvider time)
 
     private bool IsExpired(History history) => !history.IsDown && IsExpired(history.LastFailureAt);
 
-    private bool IsRecent(History history) => time.GetElapsedTime(history.LastFailureAt) < ReportDuration;
+    private bool IsRecent(History history) =>
+        time.GetElapsedTime(history.LastFailureAt) < FailingRouteView.ReportDuration;
 
     private void RemoveExpired()
     {
@@ -210,10 +206,14 @@ internal sealed class FailingRoutes(TimeProvider time)
 
         public int Failures => BitOperations.PopCount(results);
 
+        /// <inheritdoc cref="FailingRouteView.Successes"/>
+        public int Successes { get; private set; }
+
         public bool HasRecovered => BitOperations.TrailingZeroCount(results) >= RecoverySuccesses;
 
         /// <summary>Whether the route has only failed, or has failed often enough since its last success.</summary>
-        public bool IsDown => Length >= MinFailures && BitOperations.TrailingZeroCount(~results) >= OutageLength;
+        public bool IsDown =>
+            Length >= FailingRouteView.MinFailures && BitOperations.TrailingZeroCount(~results) >= OutageLength;
 
         public long OutageStartedAt => failedAt[OutageLength - 1];
 
@@ -230,12 +230,26 @@ internal sealed class FailingRoutes(TimeProvider time)
 
         public string? Reason { get; set; }
 
+        public BackendId? Backend { get; private set; }
+
+        public bool HasSeveralBackends { get; private set; }
+
+        public string? Endpoint { get; set; }
+
         private int OutageLength => Math.Min(Length, OutageView.MinFailures);
 
-        public void AddSuccess() => Add(isFailure: false);
-
-        public void AddFailure(long timestamp)
+        public void AddSuccess(BackendId? backend)
         {
+            if (Backend is null || Backend == backend)
+                Successes++;
+            Add(isFailure: false);
+        }
+
+        public void AddFailure(long timestamp, BackendId? backend)
+        {
+            HasSeveralBackends |= Length > 0 && Backend != backend;
+            Backend = backend;
+            Successes = 0;
             Array.Copy(failedAt, 0, failedAt, 1, failedAt.Length - 1);
             failedAt[0] = timestamp;
             Add(isFailure: true);

@@ -18,6 +18,8 @@ internal sealed class FailuresEndpoint(
 
     public Func<List<string>?> FindContactedProviders { get; init; } = () => null;
 
+    public Func<List<string>?> GetMessages { get; init; } = () => null;
+
     public async Task HandleAsync(HttpContext context)
     {
         byte[] expectedHash;
@@ -44,15 +46,16 @@ internal sealed class FailuresEndpoint(
             UnskippedLogins = statistics.UnskippedLogins.GetRecent(objects).Failures,
             FailingRoutes = statistics.FailingRoutes.Find(),
             QuietOutages = statistics.FailingRoutes.FindQuietOutages(),
-            SuccessAges = statistics.Sites.GetSuccessAges(statistics.Time),
+            SuccessAges = statistics.Sites.GetSuccessAges(),
             ConsecutiveFailures = statistics.Sites.GetConsecutiveFailures(),
             UnresolvedBackends = findUnresolvedBackends(),
             ProviderProblems = FindProviderProblems(),
             ContactedProviders = FindContactedProviders(),
+            Messages = context.Request.Query.ContainsKey(ProxyFailuresView.MessagesParameter) ? GetMessages() : null,
             TracksAllRoutes = statistics.FailingRoutes.IsComplete,
-            Traffic = context.Request.Query.ContainsKey(ProxyFailuresView.TrafficParameter)
-                ? statistics.Sites.GetHistories()
-                : null,
+            Traffic = context.Request.Query.TryGetValue(ProxyFailuresView.TrafficParameter, out var site)
+                ? statistics.Sites.GetHistories(site.ToString())
+                : statistics.Sites.GetHistoriesWithFailingBackends(),
             CheckRequests = context.Request.Query.ContainsKey(ProxyFailuresView.ChecksParameter)
                 ? statistics.CheckRequests.ToList()
                 : null,

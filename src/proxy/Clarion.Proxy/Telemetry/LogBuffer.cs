@@ -6,7 +6,7 @@ namespace Clarion.Proxy.Telemetry;
 /// </summary>
 internal sealed class LogBuffer : IDisposable
 {
-    /// <summary>The limit on the lines that wait for the next write, in bytes. It holds about 3,000 requests.</summary>
+    /// <summary>The limit on the lines that wait for the next write, in bytes. It holds about 2,000 requests.</summary>
     public const int Capacity = 1 << 20;
 
     /// <summary>The length at which a batch is written before <see cref="BatchDelay"/> has passed, in bytes.</summary>

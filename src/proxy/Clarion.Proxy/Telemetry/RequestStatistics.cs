@@ -10,24 +10,10 @@ namespace Clarion.Proxy.Telemetry;
 /// </summary>
 internal sealed class RequestStatistics : IDisposable
 {
-    /// <summary>The cardinality limit for the <c>route</c> label. Further routes are counted together.</summary>
-    private const int MaxRoutes = 1_000;
-
     /// <summary>The limit on <see cref="CheckRequests"/>. Any client can send such a request.</summary>
     private const int MaxCheckRequests = 1_024;
 
-    private const string OverflowRoute = "others";
-
-    /// <summary>The highest status class, 5xx. Nonstandard codes above it are counted with it.</summary>
-    private const int MaxStatusClass = 5;
-
-    /// <summary>The upper bounds of the duration buckets, in seconds.</summary>
-    private static readonly double[] DurationBounds = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
-
-    private readonly ConcurrentDictionary<string, RouteSeries> seriesByRoute = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, long> errors = new(StringComparer.Ordinal);
-    private readonly Histogram<double> durations;
-    private RouteSeries? overflowSeries;
     private long droppedLogLines;
 
     public RequestStatistics(TimeProvider time)
@@ -37,12 +23,10 @@ internal sealed class RequestStatistics : IDisposable
         DroppedHeaders = new FailureLog(time);
         UnskippedLogins = new FailureLog(time);
         FailingRoutes = new FailingRoutes(time);
+        Sites = new SiteTraffic(time);
         Meter = CreateMeter();
+        Requests = new RequestMetrics(Meter);
         Capacity = new CapacityMetrics(Meter);
-        durations = Meter.CreateHistogram(
-            "clarion_gateway_request_duration_seconds", "s",
-            "Time from receiving the request headers until the end of the response.",
-            advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = DurationBounds });
     }
 
     /// <summary>The clock of the timestamps in these statistics.</summary>
@@ -65,7 +49,9 @@ internal sealed class RequestStatistics : IDisposable
 
     public FailingRoutes FailingRoutes { get; }
 
-    public SiteTraffic Sites { get; } = new();
+    public SiteTraffic Sites { get; }
+
+    public RequestMetrics Requests { get; }
 
     public RecentItems<CheckRequestView> CheckRequests { get; } = new(MaxCheckRequests);
 
@@ -82,44 +68,11 @@ internal sealed class RequestStatistics : IDisposable
 
     public void CountDroppedLogLines(int count) => Interlocked.Add(ref droppedLogLines, count);
 
-    /// <param name="route">The NAMESPACE/NAME of the route, or an empty string if no rule matched.</param>
-    /// <param name="status">The HTTP status code of the response.</param>
-    public void RecordRequest(string route, int status, TimeSpan duration)
-    {
-        if (!seriesByRoute.TryGetValue(route, out var series))
-            series = overflowSeries ?? AddRoute(route);
-        series.Counts.Add(Math.Clamp(status / 100, 0, MaxStatusClass), 1);
-        durations.Record(duration.TotalSeconds, series.Label);
-    }
-
     public void Dispose() => Meter.Dispose();
-
-    /// <summary>Creates the counters of a route. Counting the routes takes all locks of the dictionary.</summary>
-    private RouteSeries AddRoute(string route)
-    {
-        var isFull = seriesByRoute.Count >= MaxRoutes;
-        var series = seriesByRoute.GetOrAdd(isFull ? OverflowRoute : route, name => new RouteSeries(
-            new KeyValuePair<string, object?>("route", name), new StripedCounters(MaxStatusClass + 1)));
-        if (isFull)
-            overflowSeries = series;
-        return series;
-    }
-
-    private IEnumerable<Measurement<long>> MeasureRequests() =>
-        from series in seriesByRoute.Values
-        from statusClass in Enumerable.Range(0, MaxStatusClass + 1)
-        let count = (long)series.Counts.Read(statusClass)
-        where count > 0
-        select new Measurement<long>(
-            count, series.Label, new KeyValuePair<string, object?>("code", $"{statusClass}xx"));
 
     private Meter CreateMeter()
     {
         var meter = new Meter("Clarion.Gateway.Proxy");
-        meter.CreateObservableCounter(
-            "clarion_gateway_requests_total",
-            MeasureRequests,
-            null, "HTTP requests by route and status class, including requests that got a local reply.");
         meter.CreateObservableCounter(
             "clarion_gateway_connection_errors_total",
             () => errors.Select(error => new Measurement<long>(
@@ -145,6 +98,4 @@ internal sealed class RequestStatistics : IDisposable
         ProcessMetrics.AddTo(meter);
         return meter;
     }
-
-    private sealed record RouteSeries(KeyValuePair<string, object?> Label, StripedCounters Counts);
 }

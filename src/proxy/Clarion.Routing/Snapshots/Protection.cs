@@ -55,10 +55,17 @@ public sealed class Protection : IEquatable<Protection>
         if (rule.Backends.Count == 0 && !redirects)
             return Closed;
         return EffectivePolicy.Create(policies, port, listener, rule.Policies).Protection
-            .And(Create(listener.ClientValidation))
-            .And(CreateForServers(listener.AuthServers))
-            .And(CreateForServers(rule.AuthServers))
-            .And(CreateForBackends(rule));
+            .And(CreateForFilters(listener, rule));
+    }
+
+    /// <summary>Returns what a client must pass to get the redirect or the fixed response of a rule.</summary>
+    /// <param name="rule">The rule if its ExternalAuth filters precede the response, and otherwise null.</param>
+    public static Protection CreateForLocalResponse(EffectivePolicy policy, GatewayListener listener, HttpRule? rule)
+    {
+        ArgumentNullException.ThrowIfNull(policy);
+        ArgumentNullException.ThrowIfNull(listener);
+        return Create(policy.Policies.Select(entry => entry.Policy with { DirectResponse = null }))
+            .And(CreateForFilters(listener, rule));
     }
 
     /// <summary>Returns the protection of a TLS, TCP or UDP rule, to which only source ranges apply.</summary>
@@ -148,6 +155,13 @@ public sealed class Protection : IEquatable<Protection>
             .And(GetOrCreate(policy.Jwt, CreateForTokens))
             .And(GetOrCreate(policy.ExternalAuth, CreateForServer));
     }
+
+    /// <summary>Returns the requirements of a listener and a rule that do not come from a policy.</summary>
+    private static Protection CreateForFilters(GatewayListener listener, HttpRule? rule) =>
+        Create(listener.ClientValidation)
+            .And(CreateForServers(listener.AuthServers))
+            .And(CreateForServers(rule?.AuthServers))
+            .And(rule is null ? Open : CreateForBackends(rule));
 
     /// <summary>If the backends differ, their servers neither cover another rule nor are covered by one.</summary>
     private static Protection CreateForBackends(HttpRule rule)

@@ -10,6 +10,10 @@ public sealed record StreamRule(
 {
     /// <summary>The policies of the route and the rule, in the format of <see cref="GatewayPort.Policies"/>.</summary>
     public IReadOnlyList<string>? Policies { get; init; }
+
+    /// <summary>Whether the access log omits the rule's connections.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsUnlogged { get; init; }
 }
 
 /// <summary>A rule of an HTTPRoute or GRPCRoute. All listeners of the route share it.</summary>

@@ -286,5 +286,9 @@ public sealed record TlsCertificate(
     [JsonIgnore]
     public ValueArray<string>? Names { get; init; }
 
+    /// <summary>The issuers that the Secret shows, or null if unknown, as in the proxies.</summary>
+    [JsonIgnore]
+    public ChainIssuers? Issuers { get; init; }
+
     public override string ToString() => "***";
 }

@@ -10,12 +10,15 @@ namespace Clarion.Translation.Inputs;
 public sealed record CertificateParser(
     Func<string, string, TlsSecret> ParseKeyPair, Func<string, string, CaBundle> ParseCaBundle)
 {
+    /// <summary>The encoded length up to which <c>ca.crt</c> is searched for a missing intermediate.</summary>
+    private const int MaxSearchedBundleLength = 16 * 1024;
+
     /// <summary>Returns a Secret's chain and key, or the reason why they are unusable.</summary>
     public TlsSecret Parse(Secret secret)
     {
         var (chain, key) = GetEncoded(secret);
         return Base64.IsValid(chain) && Base64.IsValid(key)
-            ? ParseKeyPair(Decode(chain), Decode(key))
+            ? AddStoredIntermediates(ParseKeyPair(Decode(chain), Decode(key)), secret)
             : new TlsSecret(null, new PemProblem("tls.crt or tls.key is not base64", "Use stringData for PEM text."));
     }
 
@@ -34,4 +37,16 @@ public sealed record CertificateParser(
         (secret.Data?.GetValueOrDefault("tls.crt") ?? "", secret.Data?.GetValueOrDefault("tls.key") ?? "");
 
     private static string Decode(string encoded) => Encoding.UTF8.GetString(Convert.FromBase64String(encoded));
+
+    /// <summary>An intermediate certificate in <c>ca.crt</c> is not sent to clients.</summary>
+    private TlsSecret AddStoredIntermediates(TlsSecret parsed, Secret secret)
+    {
+        if (parsed.Certificate is not { Issuers: { Unsent: not null } issuers } certificate
+            || secret.Data?.GetValueOrDefault("ca.crt") is not { Length: <= MaxSearchedBundleLength } bundle
+            || !Base64.IsValid(bundle))
+            return parsed;
+        var stored = ParseCaBundle("ca.crt", Decode(bundle)).Intermediates;
+        issuers = issuers with { Intermediates = [.. issuers.Intermediates, .. stored] };
+        return parsed with { Certificate = certificate with { Issuers = issuers } };
+    }
 }

@@ -171,7 +171,7 @@ public static class RoutingReasons
             "Change the port of one listener."),
         RoutingReason.InvalidCertificateRef => (
             "A certificate of the listener is missing or invalid. Without a valid one, the listener is not served.",
-            "Reference a kubernetes.io/tls Secret with a certificate and its key in tls.certificateRefs."),
+            "Create a kubernetes.io/tls Secret with a certificate and its key, or correct the reference to it."),
         RoutingReason.ListenersNotValid => (
             "One or more listeners are invalid.", "See the conditions in status.listeners for the cause."),
         RoutingReason.InvalidParameters => (

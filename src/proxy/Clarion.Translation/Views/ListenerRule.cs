@@ -29,7 +29,7 @@ internal sealed record ListenerRule(GatewayPort Port, GatewayListener Listener, 
         from port in snapshot.Ports
         from listener in port.AllListeners.OrderBy(entry => entry.Hostname, StringComparer.Ordinal)
         where IsReachable(port, listener)
-        from rule in listener.Rules.Concat<IRouteRule>(listener.Streams ?? [])
+        from rule in SnippetResponses.GetReachableRules(listener).Concat<IRouteRule>(listener.Streams ?? [])
         let attached = new ListenerRule(port, listener, rule)
         where attached.Hosts.Any()
         select attached;

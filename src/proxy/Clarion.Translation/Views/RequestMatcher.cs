@@ -31,7 +31,7 @@ internal static class RequestMatcher
             if (winner is not null)
             {
                 var result = match.IsAmbiguous ? MatchResult.AmbiguousPath : MatchResult.Selected;
-                results.Add((new ListenerRule(port, listener, winner), result));
+                results.Add((new ListenerRule(port, listener, SnippetResponses.Present(listener, winner)), result));
             }
 
             foreach (var rule in listener.Rules.Where(rule => !ReferenceEquals(rule, winner)).Take(MaxExplainedRules))

@@ -34,30 +34,39 @@ internal sealed class RuleDescriber(GatewayObjects objects, TranslationResult re
     {
         var (port, listener, rule) = attached;
         var http = rule as HttpRule;
-        var backends = http?.Backends ?? ((StreamRule)rule).Backends;
         var effective = GetEffectivePolicy(attached);
-        var authServers = (listener.AuthServers ?? []).Concat(http?.AuthServers ?? [])
+        var behavior = RuleBehavior.Create(attached, effective);
+        var isLocal = behavior.Action is RuleAction.Redirect or RuleAction.Respond;
+        var backends = isLocal ? [] : http?.Backends ?? ((StreamRule)rule).Backends;
+
+        // A redirect precedes the ExternalAuth filters of its rule.
+        var filtered = behavior.Action == RuleAction.Redirect ? null : http;
+        var authServers = (listener.AuthServers ?? []).Concat(filtered?.AuthServers ?? [])
             .Concat(effective.GetAll(policy => policy.ExternalAuth).Select(entry => entry.Value)).ToList();
         var authBackends = authServers.Select(server => server.Name).OfType<BackendId>().Distinct().ToList();
         var policyIds = explainer.Explain(GetPath(attached))
             .Select(field => field.Policy.ToObjectId("TrafficPolicy")).Distinct().ToList();
-        var action = GetAction(attached, effective);
-        var protection = GetProtection(attached);
-        var path = http is null ? null : FindPath(http);
+        var protection = AddPortSources(
+            port, isLocal ? Protection.CreateForLocalResponse(effective, listener, filtered) : GetProtection(attached));
+        var path = http is null ? null : RuleBehavior.FindPath(http.Matches.ElementAtOrDefault(0));
         var logins = http is null || effective.DeniesAll ? [] : loginIndex.Add(effective);
         var hasSkip = logins.Exists(index => Logins[index].SkippedRanges is not null);
         return new ServedRule(
             attached.Route, attached.Owner, listener.Name, port.Port, GetProtocol(attached), [.. attached.Hosts],
-            GetName(attached), action,
+            GetName(attached), behavior.RedirectsToHttps ? RuleAction.Redirect : behavior.Action,
             [.. backends.Select(backend => new BackendShare(backend.Name, backend.Weight))],
-            action == RuleAction.Respond ? "fixed response" : protection.ToString())
+            DescribeProtection(behavior.Action, protection))
         {
             Match = http is null ? null : string.Join(" or ", http.Matches.Select(FormatMatch)),
             Path = http is null ? null : PathEncoding.Encode(path ?? "/"),
             IsConditional = http is not null && (path is null || IsConditional(http)),
+            RedirectsSomePaths = behavior.RedirectsSomePaths && !behavior.RedirectsToHttps,
+            FixedStatus = behavior.RedirectsToHttps ? null : behavior.FixedStatus,
+            ServesChallenges = http is not null && RuleBehavior.ServesChallenges(http),
             RequiresIdentity = protection.RequiresIdentity,
             Certificates = port.Protocol == PortProtocol.Tls ? listener.Certificates : null,
             RequestsClientCertificate = port.Protocol == PortProtocol.Tls && listener.ClientValidation is not null,
+            IsUnlogged = rule is HttpRule { IsUnlogged: true } or StreamRule { IsUnlogged: true },
             AuthBackends = authBackends.Count > 0 ? authBackends : null,
             SignInPath = authServers.Select(server => FindSignInPath(server, attached)).OfType<string>()
                 .FirstOrDefault(),
@@ -121,33 +130,21 @@ internal sealed class RuleDescriber(GatewayObjects objects, TranslationResult re
         _ => ServedProtocol.Udp,
     };
 
-    private static RuleAction GetAction(ListenerRule attached, EffectivePolicy effective)
+    private static string DescribeProtection(RuleAction action, Protection protection) => action switch
     {
-        if (effective.DeniesAll)
-            return RuleAction.FailClosed;
-        if (attached.Rule is not HttpRule rule)
-            return RuleAction.Forward;
+        RuleAction.Respond when protection.IsOpen => "fixed response",
+        RuleAction.Respond when !protection.IsClosed => $"{protection}, fixed response",
+        _ => protection.ToString(),
+    };
 
-        var redirectsToHttps =
-            attached.Port.Protocol == PortProtocol.Http && effective.Find(policy => policy.RedirectsToHttps) == true;
-        var hasRedirect = rule.Filters.Any(filter => filter.RequestRedirect is not null)
-            || (rule.Backends.Count == 0 && effective.Find(policy => policy.RegexRedirect) is not null);
-        if (redirectsToHttps || hasRedirect)
-            return RuleAction.Redirect;
-        return effective.Find(policy => policy.DirectResponse) is null ? RuleAction.Forward : RuleAction.Respond;
-    }
+    /// <summary>The source ranges of the port also apply, so a rule behind them must not appear as open.</summary>
+    private static Protection AddPortSources(GatewayPort port, Protection protection) =>
+        protection.IsOpen && port.AllowedSources is not null
+            ? Protection.Create([new ProxyPolicy { SourceRanges = new SourceRangeRule(port.AllowedSources) }])
+            : protection;
 
     private static bool IsConditional(HttpRule rule) => rule.IsGrpc || rule.Matches.Any(
         match => match is { Method: not (null or "GET") } or { Headers.Count: > 0 } or { QueryParams.Count: > 0 });
-
-    /// <returns>A path that the rule's first match accepts, or null if none was found for its expression.</returns>
-    private static string? FindPath(HttpRule rule) => rule.Matches switch
-    {
-        [{ Path: { Type: MatchTypes.RegexPrefix or "RegularExpression", Value: { } pattern } }, ..] =>
-            PatternSamples.FindPath(pattern),
-        [{ Path.Value: ['/', ..] path }, ..] => path,
-        _ => "/",
-    };
 
     private static string FormatMatch(HttpRouteMatch match)
     {
@@ -180,16 +177,12 @@ internal sealed class RuleDescriber(GatewayObjects objects, TranslationResult re
         result.Snapshot.Policies, attached.Port, attached.Listener,
         attached.Rule is HttpRule http ? http.Policies : ((StreamRule)attached.Rule).Policies);
 
-    /// <summary>The source ranges of the port also apply, so a rule behind them must not appear as open.</summary>
     private Protection GetProtection(ListenerRule attached)
     {
         var (port, listener, rule) = attached;
-        var protection = rule is HttpRule http
+        return rule is HttpRule http
             ? Protection.Create(result.Snapshot.Policies, port, listener, http)
             : Protection.Create(result.Snapshot.Policies, port, listener, (StreamRule)rule);
-        return protection.IsOpen && port.AllowedSources is not null
-            ? Protection.Create([new ProxyPolicy { SourceRanges = new SourceRangeRule(port.AllowedSources) }])
-            : protection;
     }
 
     private string GetName(ListenerRule attached)

@@ -107,6 +107,7 @@ public sealed record ServedProblem(
 /// The hostnames that both the listener and the rule match. Each is exact, a wildcard, or <see cref="AnyHost"/>.
 /// </param>
 /// <param name="Name">A description of the rule that is unique within its route, such as <c>rule 0 on ...</c>.</param>
+/// <param name="Backends">The backends. There are none if the proxy always responds itself.</param>
 /// <param name="Protection">The kinds of requirements that a client must meet, <c>open</c> or a fixed response.</param>
 public sealed record ServedRule(
     ObjectId Route,
@@ -135,6 +136,15 @@ public sealed record ServedRule(
     /// </summary>
     public bool IsConditional { get; init; }
 
+    /// <summary>Whether a regular expression redirects only some of the rule's paths.</summary>
+    public bool RedirectsSomePaths { get; init; }
+
+    /// <summary>The status code of <see cref="RuleAction.Respond"/>, or null.</summary>
+    public int? FixedStatus { get; init; }
+
+    /// <summary>Whether the rule matches only the paths of HTTP-01 challenges.</summary>
+    public bool ServesChallenges { get; init; }
+
     /// <summary>Whether a client needs a password, a token, a certificate or the approval of a server.</summary>
     public bool RequiresIdentity { get; init; }
 
@@ -143,6 +153,9 @@ public sealed record ServedRule(
 
     /// <summary>Whether the listener requests a client certificate.</summary>
     public bool RequestsClientCertificate { get; init; }
+
+    /// <summary>Whether the access log omits the rule's requests.</summary>
+    public bool IsUnlogged { get; init; }
 
     /// <summary>The backends that must authorize each request, or null if there are none.</summary>
     public IReadOnlyList<BackendId>? AuthBackends { get; init; }
@@ -231,6 +244,12 @@ public sealed record ServedBackend(int ReadyEndpoints, string? ExternalHost);
 public sealed record CertificateSummary(
     string? Secret, bool IsDefault, IReadOnlyList<string> Names, DateTimeOffset NotAfter)
 {
+    /// <summary>The leaf's issuer if the chain does not contain it. It is a private root or an intermediate.</summary>
+    public string? UnsentIssuer { get; init; }
+
+    /// <summary>Whether <see cref="UnsentIssuer"/> is known to be an intermediate, which clients need.</summary>
+    public bool LacksIntermediate { get; init; }
+
     /// <summary>Whether the gateway controller has generated the certificate, so that no client verifies it.</summary>
     [JsonIgnore]
     public bool IsSelfSigned => IsDefault && Secret?.Split('/')[^1] == IngressNames.AuthoritySecret;

@@ -25,7 +25,7 @@ public static class ServedViewBuilder
             [.. rules.Take(ServedView.MaxRules).Select(describer.Describe)],
             result.Snapshot.Endpoints.ToDictionary(
                 entry => BackendId.Parse(entry.Key), entry => DescribeBackend(entry.Value)),
-            DescribeCertificates(result.Snapshot))
+            DescribeCertificates(result.Snapshot, objects.Tenancy))
         {
             DomainCount = objects.Tenancy.Domains?.Count,
             IsTruncated = rules.Count > ServedView.MaxRules,
@@ -82,14 +82,21 @@ public static class ServedViewBuilder
             ? new ServedBackend(0, external.Host)
             : new ServedBackend(endpoints.Count, null);
 
-    private static Dictionary<string, CertificateSummary> DescribeCertificates(RoutingSnapshot snapshot)
+    private static Dictionary<string, CertificateSummary> DescribeCertificates(
+        RoutingSnapshot snapshot, Tenancy tenancy)
     {
         var classNames = snapshot.Ports.Where(port => port.Hosts is not null).Select(port => port.Gateway).ToHashSet();
         var certificates = new Dictionary<string, CertificateSummary>(StringComparer.Ordinal);
+        var intermediates = new KnownIntermediates(snapshot.Certificates.Values, tenancy);
         foreach (var (name, certificate) in snapshot.Certificates)
         {
-            if (certificate is { Validity: var (_, notAfter), Names: { } names, Secret: var secret })
-                certificates[name] = new CertificateSummary(secret, classNames.Contains(name), [.. names], notAfter);
+            if (certificate is not { Validity: var (_, notAfter), Names: { } names, Secret: var secret })
+                continue;
+            certificates[name] = new CertificateSummary(secret, classNames.Contains(name), [.. names], notAfter)
+            {
+                UnsentIssuer = certificate.Issuers?.Unsent?.Subject,
+                LacksIntermediate = intermediates.IsMissingFrom(certificate),
+            };
         }
 
         return certificates;

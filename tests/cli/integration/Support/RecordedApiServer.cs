@@ -52,6 +52,12 @@ internal sealed class RecordedApiServer : IAsyncDisposable
     /// <summary>Whether the proxies also respond to queries for their traffic and for any object.</summary>
     public bool ServesAllProxyQueries { get; set; }
 
+    /// <summary>The lines of each pod's log, by the name of the pod.</summary>
+    public Dictionary<string, string[]> LogLines { get; } = [];
+
+    /// <summary>Serves the logs of the pods, or null if they have none.</summary>
+    public RecordedKubelet? Kubelet { get; set; }
+
     /// <summary>Starts a server with the items from <c>Recorded/NAME.yaml</c>.</summary>
     public static async Task<RecordedApiServer> StartAsync(string name)
     {
@@ -193,12 +199,20 @@ internal sealed class RecordedApiServer : IAsyncDisposable
             return context.Response.WriteAsync("404 page not found\n", context.RequestAborted);
         }
 
+        if (requestPath.Resource == "pods/log" && Kubelet is { } kubelet)
+            return kubelet.HandleAsync(context, requestPath.Name!);
         if (requestPath.Resource == "serviceaccounts/token")
             return WriteAsync(context, new JsonObject { ["status"] = new JsonObject { ["token"] = "a-token" } });
         if (context.Request.Path.Value.EndsWith($"/proxy{ServedView.Path}", StringComparison.Ordinal))
             return HandleControllerRequestAsync(context, requestPath);
         if (requestPath.Resource == "pods/proxy")
             return HandleSpeakerRequestAsync(context, requestPath);
+        if (requestPath.Resource == "pods/log" && LogLines.TryGetValue(requestPath.Name!, out var lines))
+        {
+            var count = int.TryParse(context.Request.Query["tailLines"], out var tail) ? tail : lines.Length;
+            return context.Response.WriteAsync(string.Join('\n', lines.TakeLast(count)), context.RequestAborted);
+        }
+
         var matchingObjects = objects.Where(item => requestPath.Matches(item)).ToList();
         if (requestPath.Name is null)
         {

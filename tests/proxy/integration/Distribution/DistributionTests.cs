@@ -60,6 +60,28 @@ public sealed class DistributionTests : IAsyncDisposable
             change.Parts.Single(part => part.Ports is not null).Ports![0].HidesClientIP);
     }
 
+    [Theory]
+    [InlineData(2, false)]
+    [InlineData(SnapshotFormat.Current, true)]
+    public async Task Passthrough_host_without_an_access_log_stays_readable_for_an_older_proxy(int format, bool isKept)
+    {
+        var cleartext = new GatewayListener("a", "a", [new HttpRule("a/www", [""], [], [], []) { IsUnlogged = true }]);
+        var tls = cleartext with { Rules = [], Streams = [new StreamRule("a/www", [""], []) { IsUnlogged = true }] };
+        var part = new SnapshotPart(new PartKey(PartKind.Host, "a"))
+        {
+            Host = new HostPart("a/front", cleartext) { TlsListener = tls },
+        };
+        var json = System.Text.Json.JsonSerializer.SerializeToUtf8Bytes(
+            new SnapshotChange(null, "1", [part], []), SnapshotJson.Default.SnapshotChange);
+
+        using var message = new MemoryStream(SnapshotFormat.Convert(SnapshotMessages.AddHeader(json), format));
+
+        var received = await SnapshotMessages.ReadAsync(
+            message, SnapshotJson.Default.SnapshotChange, SnapshotMessages.MaxSnapshotBytes, Cancellation);
+        var host = received!.Parts[0].Host!;
+        Assert.Equal((true, isKept), (host.Listener.Rules[0].IsUnlogged, host.TlsListener!.Streams![0].IsUnlogged));
+    }
+
     [Fact]
     public async Task Proxy_receives_and_acknowledges_every_version()
     {
@@ -284,7 +306,8 @@ public sealed class DistributionTests : IAsyncDisposable
         rig.Run(async token =>
         {
             using var proxy = new GatewayProxy(
-                new DnsEndPoint("127.0.0.1", leader.Port), rig.Folder, null, null, TimeProvider.System, rig.Logs);
+                new DnsEndPoint("127.0.0.1", leader.Port), rig.Folder, null, Stream.Null, TimeProvider.System,
+                rig.Logs);
             await proxy.RunAsync(token);
         });
 
@@ -310,7 +333,8 @@ public sealed class DistributionTests : IAsyncDisposable
         otherListener.Start();
         var leader = rig.StartReplica(isLeader: true);
         using var proxy = new GatewayProxy(
-            new DnsEndPoint("127.0.0.1", leader.Port), rig.Folder, null, null, TimeProvider.System, rig.Logs);
+            new DnsEndPoint("127.0.0.1", leader.Port), rig.Folder, null, Stream.Null, TimeProvider.System,
+            rig.Logs);
         rig.Run(proxy.RunAsync);
 
         await ServeAsync();
@@ -344,7 +368,8 @@ public sealed class DistributionTests : IAsyncDisposable
         var leader = rig.StartReplica(isLeader: true);
         using var shutdown = new CancellationTokenSource();
         using var proxy = new GatewayProxy(
-            new DnsEndPoint("127.0.0.1", leader.Port), rig.Folder, null, null, TimeProvider.System, rig.Logs);
+            new DnsEndPoint("127.0.0.1", leader.Port), rig.Folder, null, Stream.Null, TimeProvider.System,
+            rig.Logs);
         var run = proxy.RunAsync(shutdown.Token);
         await PublishAndWaitAsync(leader, AllowOnly("127.0.0.0/8"));
         using var client = await LoopbackClient.ConnectAsync("127.0.0.1", port);

@@ -5,6 +5,7 @@ using System.Runtime.Versioning;
 using System.Text;
 using Clarion.Primitives;
 using Clarion.Routing.Snapshots;
+using Clarion.Testing.Network;
 using Clarion.Testing.Waiting;
 
 namespace Clarion.Tests.Integration.Proxy.Streams;
@@ -52,6 +53,50 @@ public sealed class StreamTests : ProxyTest
         var received = "";
         await Record.ExceptionAsync(async () => received = await ExchangeAsync(await ConnectAsync(), "hello"));
         Assert.Equal(expected, received);
+    }
+
+    [Fact]
+    public async Task Access_log_has_one_line_for_each_connection_and_none_for_an_unlogged_rule()
+    {
+        using var backend = new TcpBackend("pod ");
+        var rule = CreateStreamRule("tcp");
+        await ServeAsync(PortProtocol.Tcp, backend.Endpoint, CreateListener(rule with { IsUnlogged = true }));
+        await ExchangeAsync(await ConnectAsync(), "unlogged");
+        await ServeAsync(PortProtocol.Tcp, backend.Endpoint, CreateListener(rule));
+
+        await ExchangeAsync(await ConnectAsync(), "hello");
+
+        await AccessLog.AssertNextAsync(
+            $"msg=Connection protocol=TCP host= client=127.0.0.1 route=a/stream backend=tcp pod={backend.Endpoint} "
+            + "bytesIn=5 bytesOut=9 status= reason=");
+        await ServeAsync(PortProtocol.Tcp, $"127.0.0.1:{FreePorts.Closed}", CreateListener(rule));
+        await Record.ExceptionAsync(async () => await ExchangeAsync(await ConnectAsync(), "hello"));
+        await AccessLog.AssertNextAsync("bytesOut=0 reason=PodFailed cause=ConnectionRefused");
+        await ServeAsync(PortProtocol.Tcp, backend.Endpoint, CreateListener(rule with { Policies = AllowOnly() }));
+        await Record.ExceptionAsync(async () => await ExchangeAsync(await ConnectAsync(), "hello"));
+        await AccessLog.AssertNextAsync("route=a/stream pod= reason=SourceNotAllowed");
+
+        static GatewayListener CreateListener(StreamRule rule) => new("tcp", "", []) { Streams = [rule] };
+    }
+
+    [Fact]
+    public async Task Access_log_has_the_server_name_of_a_TLS_connection()
+    {
+        using var backend = new TcpBackend("pod ");
+        await ServeAsync(
+            PortProtocol.Tls, backend.Endpoint,
+            new GatewayListener("end", "end.example", [], ["end.example"]) { Streams = [CreateStreamRule("tcp")] });
+        await using var stream = new SslStream(await ConnectAsync());
+        var options = new SslClientAuthenticationOptions
+        {
+            TargetHost = "end.example",
+            RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null,
+        };
+        await stream.AuthenticateAsClientAsync(options, Cancellation);
+
+        await ExchangeAsync(stream, "hello");
+
+        await AccessLog.AssertNextAsync("protocol=TLS host=end.example bytesIn=5 bytesOut=9 reason=");
     }
 
     [Fact]

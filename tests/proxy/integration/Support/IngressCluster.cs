@@ -16,6 +16,7 @@ using Clarion.Translation;
 using Clarion.Translation.Ingresses.Nginx;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Results;
+using Clarion.Translation.Views;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Clarion.Tests.Integration.Proxy.Support;
@@ -237,6 +238,13 @@ internal sealed class IngressCluster : IAsyncDisposable
         var input = Load(
             new InputLoader(current, OpenSslCertificateReader.Parser, "edge") { LastValid = loader.LastValid });
         return Translator.Translate(input with { DefaultLoadBalancerClass = defaultLoadBalancerClass });
+    }
+
+    /// <summary>Translates the changes, and returns the description that the CLI would receive.</summary>
+    public ServedView Describe(ServedQuery query)
+    {
+        var result = Translate();
+        return ServedViewBuilder.Build(Load(loader), result, query);
     }
 
     /// <summary>Translates the changes, and returns each problem of an Ingress as "REASON: MESSAGE".</summary>

@@ -240,5 +240,5 @@ public abstract class IngressProxyTest : IAsyncLifetime
     }
 
     private ProxyServer CreateProxy() =>
-        new(Logs, Statistics, time, TestAccessLog.Create(Logs), ProxyLimits.CreateForProcess());
+        new(Logs, Statistics, time, TestAccessLog.Create(Logs, Statistics), ProxyLimits.CreateForProcess());
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Clarion.Api.Vocabulary;
 using Clarion.Primitives;
 using Clarion.Proxy;
 using Clarion.Proxy.Capacity;
@@ -27,7 +28,7 @@ public abstract class ProxyTest : IAsyncLifetime
     /// <param name="time">The clock for all timeouts of the proxy, except those of Kestrel and of the kernel.</param>
     private protected ProxyTest(
         TimeProvider time, AccessOptions? accessOptions = null, int? maxConnections = null, long? memoryBytes = null,
-        BodyDisk? disk = null, string? statisticsFile = null, EventLoop? loop = null)
+        BodyDisk? disk = null, string? statisticsFile = null, EventLoop? loop = null, AccessLogSettings? log = null)
     {
         var defaults = ProxyLimits.CreateForProcess();
         var limits = new ProxyLimits(
@@ -40,7 +41,8 @@ public abstract class ProxyTest : IAsyncLifetime
             Loop = loop ?? EventLoop.Next(),
         };
         Statistics = new RequestStatistics(time);
-        Proxy = new ProxyServer(Logs, Statistics, time, TestAccessLog.Create(Logs), limits, accessOptions);
+        AccessLog = new TestAccessLog(Logs, Statistics, log);
+        Proxy = new ProxyServer(Logs, Statistics, time, AccessLog.Writer, limits, accessOptions);
     }
 
     protected static CancellationToken Cancellation => TestContext.Current.CancellationToken;
@@ -59,6 +61,8 @@ public abstract class ProxyTest : IAsyncLifetime
     private protected TestLogs Logs { get; } = new();
 
     private protected RequestStatistics Statistics { get; }
+
+    private protected TestAccessLog AccessLog { get; }
 
     private protected ProxyServer Proxy { get; }
 

@@ -78,6 +78,10 @@ internal sealed class ScriptedHttp2Connection(Socket socket, Stream stream) : Sc
 
     public override Task StartBodyAsync() => SendFrameAsync(Headers, EndHeaders, Encode(":status: 200"));
 
+    /// <param name="header">A header as <c>name: value</c>.</param>
+    public Task StartBodyAsync(string header) =>
+        SendFrameAsync(Headers, EndHeaders, [.. Encode(":status: 200"), .. Encode(header)]);
+
     public override Task SendDataAsync(string text) => SendFrameAsync(Data, 0, Encoding.Latin1.GetBytes(text));
 
     public override Task EndBodyAsync(string trailer = "x-end: yes") =>

@@ -36,7 +36,7 @@ internal sealed class UpstreamRig : IAsyncDisposable
         Statistics = new RequestStatistics(time);
         // Clients on different loops never share a connection to a backend, which would hide faults.
         limits = (limits ?? ProxyLimits.CreateForProcess()) with { Loop = EventLoop.Next() };
-        proxy = new ProxyServer(Logs, Statistics, time, TestAccessLog.Create(Logs), limits);
+        proxy = new ProxyServer(Logs, Statistics, time, TestAccessLog.Create(Logs, Statistics), limits);
         Client = CreateClient();
         Rule = new HttpRule(
             "a/www", [""], [new Api.Gateways.HttpRouteMatch()], [],

@@ -1,3 +1,4 @@
+using Clarion.Api.Views;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Clocks;
@@ -41,7 +42,7 @@ public sealed class FailingRoutesTests
             else if (item == '.')
                 routes.RecordSuccess(new SiteRoute("HTTPRoute", "a/www"));
             else
-                time.Advance(item == '-' ? FailingRoutes.ReportDuration : FailingRoutes.Lifetime);
+                time.Advance(item == '-' ? FailingRouteView.ReportDuration : FailingRoutes.Lifetime);
         }
 
         var reports = routes.Find().Concat(routes.FindQuietOutages());
@@ -67,7 +68,7 @@ public sealed class FailingRoutesTests
         var routes = new FailingRoutes(new ManualTime());
         for (var i = 0; i < FailingRoutes.MaxRoutes; i++)
             routes.RecordFailure(new SiteRoute("HTTPRoute", $"a/{i}"), Failure.InvalidBackend);
-        for (var i = 0; i < FailingRoutes.MinFailures; i++)
+        for (var i = 0; i < FailingRouteView.MinFailures; i++)
             routes.RecordFailure(new SiteRoute("HTTPRoute", "b/www"), Failure.InvalidBackend);
         Assert.Equal("HTTPRoute/b/www", Assert.Single(routes.Find()).Route.ToString());
         Assert.False(routes.IsComplete);
@@ -75,7 +76,7 @@ public sealed class FailingRoutesTests
         // A route that recovers makes room for another route of its namespace.
         for (var i = 0; i < FailingRoutes.HistoryLength; i++)
             routes.RecordSuccess(new SiteRoute("HTTPRoute", "a/0"));
-        for (var i = 0; i < FailingRoutes.MinFailures; i++)
+        for (var i = 0; i < FailingRouteView.MinFailures; i++)
             routes.RecordFailure(new SiteRoute("HTTPRoute", "a/www"), Failure.InvalidBackend);
         Assert.Equal(2, routes.Find().Count);
     }

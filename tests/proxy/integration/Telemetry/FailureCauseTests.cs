@@ -28,7 +28,7 @@ public sealed class FailureCauseTests
         await rig.AssertFailureAsync(rig.GetAsync(), 502, "ConnectionRefused");
         Assert.Equal(
             $"Traffic for HTTPRoute a/www failed with cause ConnectionRefused, endpoint {address}, 1 in total: "
-                + "Cannot connect: Connection refused.",
+                + $"The endpoint refused the connection to port {address.Split(':')[^1]}.",
             Assert.Single(rig.Logs.Warnings));
         var output = new ArrayBufferWriter<byte>();
         metrics.Write(output);

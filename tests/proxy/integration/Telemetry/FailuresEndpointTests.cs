@@ -61,7 +61,7 @@ public sealed class FailuresEndpointTests : IDisposable
         Assert.Equal([new ProviderProblemView("a/id", "Down.")], view.ProviderProblems!);
         Assert.Empty(view.QuietOutages!);
         Assert.Empty(view.SuccessAges!);
-        Assert.Null(view.Traffic);
+        Assert.Empty(view.Traffic!);
         Assert.Contains("\"traffic\":[", (await QueryAsync(port, token, "www&traffic")).Body, StringComparison.Ordinal);
         await stopSource.CancelAsync();
         await server;

@@ -35,10 +35,15 @@ public sealed class ObservationTests : ProxyTest
         Assert.Contains("route , rule , backend , pod , reason NoRoute,", lines[2], StringComparison.Ordinal);
 
         var metrics = Scrape(metricsText);
-        foreach (var labels in new[] { "\"a/www\",code=\"2xx\"", "\"a/www\",code=\"5xx\"", "\"\",code=\"4xx\"" })
-            Assert.Contains($"clarion_gateway_requests_total{{route={labels}}} 1\n", metrics, StringComparison.Ordinal);
-        Assert.Contains("duration_seconds_bucket{route=\"a/www\",le=\"+Inf\"} 2\n", metrics, StringComparison.Ordinal);
-        Assert.Contains("request_duration_seconds_count{route=\"\"} 1\n", metrics, StringComparison.Ordinal);
+        string[] series =
+        [
+            """requests_total{route="a/www",code="2xx",status="200",backend="pod"} 1""",
+            """requests_total{route="a/www",code="5xx",status="503",backend="none"} 1""",
+            """requests_total{route="",code="4xx",status="404",backend=""} 1""",
+            """request_duration_seconds_bucket{route="a/www",backend="pod",le="+Inf"} 1""",
+            """request_duration_seconds_count{route="",backend=""} 1""",
+        ];
+        Assert.All(series, line => Assert.Contains($"clarion_gateway_{line}\n", metrics, StringComparison.Ordinal));
         Assert.Contains("clarion_gateway_request_duration_seconds_sum{", metrics, StringComparison.Ordinal);
         Assert.Contains("clarion_gateway_request_duration_seconds histogram\n", metrics, StringComparison.Ordinal);
     }
@@ -79,16 +84,36 @@ public sealed class ObservationTests : ProxyTest
         using var statistics = new RequestStatistics(TimeProvider.System);
         using var metricsText = new MetricsText(statistics.Meter);
         for (var route = 0; route < 1_200; route++)
-            statistics.RecordRequest($"a/{route}", 200, TimeSpan.Zero);
+            statistics.Requests.Record($"a/{route}", "pod", 200, TimeSpan.Zero);
 
         var counts = Scrape(metricsText).Split('\n')
             .Where(line => line.StartsWith("clarion_gateway_requests_total{", StringComparison.Ordinal)).ToList();
         Assert.Equal(1_001, counts.Count);
-        Assert.Contains("clarion_gateway_requests_total{route=\"others\",code=\"2xx\"} 200", counts);
+        Assert.Contains(
+            """clarion_gateway_requests_total{route="others",code="2xx",status="200",backend="others"} 200""", counts);
         var durations = Scrape(metricsText).Split('\n')
             .Where(line => line.Contains("duration_seconds_count{", StringComparison.Ordinal)).ToList();
         Assert.Equal(1_001, durations.Count);
-        Assert.Contains("clarion_gateway_request_duration_seconds_count{route=\"others\"} 200", durations);
+        Assert.Contains(
+            """clarion_gateway_request_duration_seconds_count{route="others",backend="others"} 200""", durations);
+    }
+
+    [Fact]
+    public void Statuses_and_backends_beyond_their_limits_keep_their_route_and_class()
+    {
+        using var statistics = new RequestStatistics(TimeProvider.System);
+        using var metricsText = new MetricsText(statistics.Meter);
+        foreach (var status in new[] { 429, 460, 461, 499 })
+            statistics.Requests.Record("a/www", "0", status, TimeSpan.Zero);
+        for (var backend = 1; backend < RequestMetrics.MaxBackends + 5; backend++)
+            statistics.Requests.Record("a/www", $"{backend}", 200, TimeSpan.Zero);
+
+        const string Prefix = "clarion_gateway_requests_total{route=\"a/www\",";
+        var counts = Scrape(metricsText).Split('\n').Where(line => line.StartsWith(Prefix, StringComparison.Ordinal))
+            .Select(line => line[Prefix.Length..]).ToList();
+        Assert.Equal(3 + RequestMetrics.MaxBackends, counts.Count);
+        Assert.Contains("""code="4xx",status="others",backend="0"} 2""", counts);
+        Assert.Contains("""code="2xx",status="200",backend="others"} 5""", counts);
     }
 
     /// <summary>

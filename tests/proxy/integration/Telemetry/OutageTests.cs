@@ -1,4 +1,5 @@
 using Clarion.Api.Gateways;
+using Clarion.Api.Views;
 using Clarion.Proxy.Configuration;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Collections;
@@ -58,7 +59,7 @@ public sealed class OutageTests
         await using var rig = new UpstreamRig(UpstreamProtocol.Http1, time: time) { StreamProtocol = protocol };
         await rig.SetEndpointsAsync();
         var failedAt = time.GetUtcNow();
-        await SendAsync(rig, FailingRoutes.MinFailures, () => rig.Statistics.FailingRoutes.Find().Count > 0);
+        await SendAsync(rig, FailingRouteView.MinFailures, () => rig.Statistics.FailingRoutes.Find().Count > 0);
         time.Advance(TimeSpan.FromHours(1));
         var outage = Assert.Single(rig.Statistics.FailingRoutes.FindQuietOutages()).Outage!;
         Assert.Equal((protocol is null ? "*" : "a/www", failedAt), (outage.Site, outage.LastFailureTime));
@@ -78,12 +79,12 @@ public sealed class OutageTests
         var listener = new GatewayListener("main", "", [rig.Rule]) { Streams = [new StreamRule("a/www", [""], [])] };
         var sites = rig.Statistics.Sites;
         sites.Sample([new GatewayPort("a/front", 80, 80, [listener])]);
-        Assert.Empty(sites.GetSuccessAges(time));
+        Assert.Empty(sites.GetSuccessAges());
 
-        await SendAsync(rig, 1, () => sites.GetSuccessAges(time).Count > 0);
+        await SendAsync(rig, 1, () => sites.GetSuccessAges().Count > 0);
         time.Advance(TimeSpan.FromHours(1));
 
-        Assert.Equal(KeyValuePair.Create(site, 3_600_000L), Assert.Single(sites.GetSuccessAges(time)));
+        Assert.Equal(KeyValuePair.Create(site, 3_600_000L), Assert.Single(sites.GetSuccessAges()));
     }
 
     [Fact]
@@ -104,7 +105,7 @@ public sealed class OutageTests
     {
         var routes = new FailingRoutes(time);
         var partial = new SiteRoute("HTTPRoute", "a/partial", "a.example");
-        for (var i = 0; i < FailingRoutes.MinFailures; i++)
+        for (var i = 0; i < FailingRouteView.MinFailures; i++)
         {
             routes.RecordFailure(partial with { Name = "a/down" }, Failure.InvalidBackend);
             routes.RecordFailure(partial, Failure.InvalidBackend);

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Clarion.Api.Views;
 using Clarion.Api.Vocabulary;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
@@ -61,10 +62,10 @@ public sealed partial class RouteResultTests : ProxyTest
         await ServeAsync(new ProxyPolicy { RateLimits = [limit] });
 
         await SendRawAsync(Get);
-        for (var i = 0; i < FailingRoutes.MinFailures; i++)
+        for (var i = 0; i < FailingRouteView.MinFailures; i++)
             Assert.StartsWith("HTTP/1.1 503 ", await SendRawAsync(Get), StringComparison.Ordinal);
 
-        Assert.Null(await GetReportAsync(requests: FailingRoutes.MinFailures + 1));
+        Assert.Null(await GetReportAsync(requests: FailingRouteView.MinFailures + 1));
     }
 
     [Theory]
@@ -166,7 +167,7 @@ public sealed partial class RouteResultTests : ProxyTest
     /// <summary>Makes the route's report visible, so that it shows the effect of the next request.</summary>
     private static void RecordFailures(RequestStatistics statistics)
     {
-        for (var i = 0; i < FailingRoutes.MinFailures; i++)
+        for (var i = 0; i < FailingRouteView.MinFailures; i++)
             statistics.FailingRoutes.RecordFailure(new SiteRoute("HTTPRoute", "a/www", "*"), Failure.InvalidBackend);
     }
 

@@ -144,13 +144,15 @@ public sealed class SiteTrafficTests : ProxyTest
         using var metricsText = new MetricsText(Statistics.Meter);
         var ports = CreatePorts("b.example", "*.example");
         var listener = ports[0].Listeners[0];
+        var backend = listener.Rules[0].Backends[0].Name!;
         Traffic.Sample(ports);
         void Record()
         {
-            Statistics.RecordRequest("a/www", 500, TimeSpan.FromSeconds(1));
+            Statistics.Requests.Record("a/www", "a/web:80", 500, TimeSpan.FromSeconds(1));
             var site = Traffic.Find(SiteNames.Find(listener, listener.Rules[0], "a.example"))!;
             site.Count(200, TimeSpan.FromSeconds(1));
             site.RecordResult(isFailure: false);
+            site.FindOrAddBackend(backend)!.CountSuccess(default(RequestTimes));
         }
 
         Record();

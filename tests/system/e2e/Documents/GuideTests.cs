@@ -63,7 +63,7 @@ public sealed partial class GuideTests(ClusterFixture fixture) : InstalledCluste
         foreach (var document in documents)
         {
             // Gateway commands are excluded because they need a Gateway. GatewayGuideTests runs them. Likewise,
-            // IngressTests runs the commands for Ingresses and TrafficPolicies.
+            // IngressTests runs the commands for Ingresses, TrafficPolicies and logs.
             var blocks = Guide.ReadBlocks(document)
                 .Select(block => TrailingExplanation().Replace(block.Text, ""))
                 .Distinct()
@@ -123,7 +123,7 @@ public sealed partial class GuideTests(ClusterFixture fixture) : InstalledCluste
     private Task<string> RunBlock(string block) => RunShell(Guide.CreateScript(block, folder.FullName));
 
     /// <summary>Matches a command that needs an Ingress or a TrafficPolicy.</summary>
-    [GeneratedRegex("clarion gateway | (ingress|trafficpolicy)/NAME")]
+    [GeneratedRegex("clarion (gateway|logs) | (ingress|trafficpolicy)/NAME")]
     private static partial Regex ProxyCommand();
 
     /// <summary>Matches the explanation that follows a command on the same line.</summary>

@@ -77,7 +77,11 @@ public sealed class NodePoweredOffTests(ClusterFixture fixture) : InstalledClust
             // With an API server, the node boots after it has become NotReady. Without one, the node boots before
             // Kubernetes has detected the failure.
             if (hasApiServer)
+            {
                 await RunShell($"kubectl wait --for=condition=Ready=Unknown node/{node.Name} --timeout=60s");
+                var finding = $"Node {node.Name} is down.*{FirstAddress}.* moved to {newOwner.Name}";
+                await WaitForOutput("1", $"clarion warnings -o json | grep -c '{finding}'; :", seconds: 60);
+            }
         }
         finally
         {

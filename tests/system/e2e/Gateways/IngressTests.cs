@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Clarion.Testing.Clusters;
 using Clarion.Testing.Waiting;
 using Clarion.Tests.E2E.Documents;
@@ -41,11 +42,7 @@ public sealed class IngressTests(ClusterFixture fixture) : InstalledClusterTest(
     {
         var crds = await RunShell("kubectl get crd -o name");
         Assert.DoesNotContain("gateways.gateway.networking", crds, StringComparison.Ordinal);
-        var address = await Eventually.WaitUntilAsync(
-            "the Ingress has an address", TimeSpan.FromSeconds(120),
-            _ => RunShell("kubectl get ingress -n web shop -o jsonpath='{.status.loadBalancer.ingress[0].ip}'"),
-            text => text.Length > 0, Cancellation);
-        await RunShell("kubectl rollout status -n clarion-gateway daemonset/gateway-proxy --timeout=90s");
+        var address = await WaitForAddress();
 
         await WaitForOutcome($"308 https://{Host}/", "http", address);
         await WaitForOutcome("200", "https", address);
@@ -66,12 +63,49 @@ public sealed class IngressTests(ClusterFixture fixture) : InstalledClusterTest(
         await AssertComponentsRaiseOpenFileLimit();
     }
 
+    [Trait("level", "full")]
+    [Fact]
+    public async Task Logs_show_and_count_the_requests_of_a_client_with_default_values()
+    {
+        const int Requests = 30;
+        var address = await WaitForAddress();
+        await WaitForOutcome("200", "https", address);
+        var source = await Client.CreateCommand(
+            "curl", "-sS", "-m", "30", "-A", "burst-agent", "-w", "\nsource=%{local_ip}\n", "--cacert",
+            $"{folder}/tls.crt", "--connect-to", $"::{address}:", $"https://{Host}/burst?token=secret[1-{Requests}]")
+            .RunOrThrowAsync(Cancellation);
+        var client = Regex.Escape(Regex.Match(source, @"source=(\S+)").Groups[1].Value);
+
+        await Eventually.WaitUntilAsync(
+            $"clarion logs counts {Requests} requests of {client}", TimeSpan.FromSeconds(30),
+            _ => RunShell("clarion logs --top client --since 15m --path /burst"),
+            table => Regex.IsMatch(table, $@"\b{Requests} +100% .* {client}\n"), Cancellation);
+        var lines = await RunShell($"clarion logs {Host} 2>&1");
+        Assert.Equal(Requests, Regex.Count(lines, $"{client} +GET /burst  web/page:80  \"burst-agent\""));
+        Assert.Matches("reach(es)? back to", lines);
+        Assert.DoesNotMatch("secret|are missing|another format|is off", lines);
+        var followed = await RunShell($"timeout 5 clarion logs {Host} -f 2>&1 || true");
+        Assert.Equal(10, Regex.Count(followed, "GET /burst"));
+        Assert.Contains("Following", followed, StringComparison.Ordinal);
+    }
+
     private static (string Soft, string Hard) GetOpenFileLimits(string containerId)
     {
         var fields = File.ReadLines($"/proc/{LabCluster.GetProcessIds(containerId)[0]}/limits")
             .Single(line => line.StartsWith("Max open files", StringComparison.Ordinal))
             .Split(' ', StringSplitOptions.RemoveEmptyEntries);
         return (fields[3], fields[4]);
+    }
+
+    /// <summary>Waits until the Ingress has an IP and all proxies are ready, and returns the IP.</summary>
+    private async Task<string> WaitForAddress()
+    {
+        var address = await Eventually.WaitUntilAsync(
+            "the Ingress has an address", TimeSpan.FromSeconds(120),
+            _ => RunShell("kubectl get ingress -n web shop -o jsonpath='{.status.loadBalancer.ingress[0].ip}'"),
+            text => text.Length > 0, Cancellation);
+        await RunShell("kubectl rollout status -n clarion-gateway daemonset/gateway-proxy --timeout=90s");
+        return address;
     }
 
     /// <summary>Compares the components of both products with an ordinary pod, which keeps its soft limit.</summary>

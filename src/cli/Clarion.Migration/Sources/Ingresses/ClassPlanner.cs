@@ -51,6 +51,7 @@ internal sealed class ClassPlanner
             ReportLegacyClass(plan, ingresses.Except(plan.Ingresses));
         }
 
+        NginxLogKeys.Reconcile([.. nginxPlans.Select(plan => plan.Reports[^1])]);
         new OtherControllers(context).Convert(
             plans.FindAll(plan => plan is { Installation: null, Reports.Count: > 0 }));
         var kept = plans.SelectMany(plan => plan.KeptServices).Select(service => service.Key).ToHashSet();

@@ -11,8 +11,7 @@ internal sealed class NginxAnnotationReview(IEnumerable<(Ingress Ingress, NginxS
     /// <summary>The unsupported annotations whose loss clients do not notice.</summary>
     private static readonly string[] UnsupportedTuning =
     [
-        "enable-access-log", "enable-opentelemetry", "opentelemetry-operation-name",
-        "opentelemetry-trust-incoming-span", "load-balance",
+        "enable-opentelemetry", "opentelemetry-operation-name", "opentelemetry-trust-incoming-span", "load-balance",
     ];
 
     private readonly ILookup<string?, (Ingress Ingress, NginxSettings Settings)> byHost = ingresses

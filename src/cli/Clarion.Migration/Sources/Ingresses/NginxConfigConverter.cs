@@ -49,6 +49,7 @@ internal sealed class NginxConfigConverter(
         }
 
         NginxRequestSettings.CheckForwardedHeaders(reader);
+        NginxLogKeys.Convert(reader, report, writesDefaults);
         reader.ReportUnreadKeys();
 
         // The owner of a Service chooses its type, so the type must not make the output grant a permission.

@@ -40,11 +40,9 @@ internal static class NginxConfigKeys
 
     private static readonly HashSet<string> LogKeys =
     [
-        "access-log-params", "access-log-path", "disable-access-log", "disable-http-access-log",
-        "disable-stream-access-log", "enable-access-log-for-default-backend", "enable-auth-access-log", "enable-syslog",
-        "error-log-level", "error-log-path", "http-access-log-path", "log-format-escape-json", "log-format-escape-none",
-        "log-format-stream", "log-format-upstream", "skip-access-log-urls", "stream-access-log-path", "syslog-host",
-        "syslog-port",
+        "access-log-params", "access-log-path", "enable-access-log-for-default-backend", "enable-auth-access-log",
+        "enable-syslog", "error-log-level", "error-log-path", "http-access-log-path", "stream-access-log-path",
+        "syslog-host", "syslog-port",
     ];
 
     private static readonly string[] TracingPrefixes =
@@ -106,7 +104,7 @@ internal static class NginxConfigKeys
         if (key == "limit-conn-zone-variable")
             return (LossImpact.Setting, NotApplied, "Use a TrafficPolicy whose limits have a header.");
         if (LogKeys.Contains(key))
-            return (LossImpact.Tuning, NotApplied, "Configure the access log in Clarion's Helm values.");
+            return (LossImpact.Tuning, NotApplied, "Collect the logs from the standard output of the proxies.");
         if (TracingPrefixes.Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal)))
             return (LossImpact.Tuning, NotApplied, "Configure OTLP export for the proxy.");
         if (MatchingValues.ContainsKey(key))

@@ -10,7 +10,7 @@ namespace Clarion.Migration.Sources.Proxies;
 internal sealed class CniPolicyCheck(MigrationContext context, List<Workload> proxies)
 {
     /// <summary>The prefix under which Cilium matches the labels of a namespace.</summary>
-    private const string NamespaceLabelPrefix = "io.cilium.k8s.namespace.labels.";
+    public const string NamespaceLabelPrefix = "io.cilium.k8s.namespace.labels.";
 
     /// <summary>The labels whose values many unrelated pods share.</summary>
     private static readonly string[] GenericLabels = ["app.kubernetes.io/component", "app.kubernetes.io/managed-by"];

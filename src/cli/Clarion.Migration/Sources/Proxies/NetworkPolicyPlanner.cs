@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Clarion.Model.Legacy.Migration;
 using Clarion.Primitives.Selectors;
 using Clarion.Schemas;
+using static Clarion.Migration.Sources.Proxies.NetworkPolicyRules;
 
 namespace Clarion.Migration.Sources.Proxies;
 
@@ -11,13 +12,9 @@ namespace Clarion.Migration.Sources.Proxies;
 /// </summary>
 internal sealed class NetworkPolicyPlanner(MigrationContext context, List<Workload> proxies)
 {
-    private const string NameLabel = "kubernetes.io/metadata.name";
-
     private const string EgressWarning = "The proxies' target ports vary, so the egress rule has no ports, and the "
         + "pods can reach the sites of every class and Gateway.";
 
-    private static readonly Direction Inbound = new("Ingress", "ingress", "from");
-    private static readonly Direction Outbound = new("Egress", "egress", "to");
     private static readonly long[] WebPorts = [80, 443, 8000, 8080, 8443, 10080, 10443];
 
     private readonly ILookup<string, InputObject> namespaces = context.Find(Namespaces).ToLookup(item => item.Name);
@@ -116,8 +113,6 @@ internal sealed class NetworkPolicyPlanner(MigrationContext context, List<Worklo
         ? "Apply the additional NetworkPolicy in the output."
         : $"Apply the additional NetworkPolicy in the output. {EgressWarning}";
 
-    private static JsonObject CreateClarionLabels() => new() { ["app"] = "metallb", ["component"] = "gateway-proxy" };
-
     private JsonObject CreateRule(Direction direction, JsonObject oldRule)
     {
         var peer = new JsonObject();
@@ -175,41 +170,6 @@ internal sealed class NetworkPolicyPlanner(MigrationContext context, List<Worklo
     private bool Selects(InputObject policy, JsonObject peer, Workload proxy) =>
         Selects(policy, peer, proxy.Item.Namespace, proxy.PodMetadata.GetObject("labels"));
 
-    private bool Selects(InputObject policy, JsonObject peer, string ns, JsonObject? podLabels)
-    {
-        if (peer["ipBlock"] is not null || !Matches(peer.GetObject("podSelector"), podLabels))
-            return false;
-        if (peer.GetObject("namespaceSelector") is not { } selector)
-            return policy.Namespace == ns;
-        var labels = namespaces[ns].FirstOrDefault()?.Labels.DeepClone().AsObject() ?? [];
-        labels[NameLabel] = ns;
-        return Matches(selector, labels);
-    }
-
-    private static bool Matches(JsonObject? selector, JsonObject? labels) => ReadSelector(selector)
-        .Matches(LabelSet.From(labels?.Select(label => KeyValuePair.Create(label.Key, $"{label.Value}"))));
-
-    private static Selector ReadSelector(JsonObject? selector)
-    {
-        var labels = (selector.GetObject("matchLabels") ?? [])
-            .Select(label => new Requirement(label.Key, SelectorOperator.In, [$"{label.Value}"]));
-        var expressions = selector.GetArray("matchExpressions").EnumerateObjects().Select(entry => new Requirement(
-            $"{entry["key"]}",
-            Enum.TryParse<SelectorOperator>(entry.GetString("operator"), out var parsed) ? parsed : SelectorOperator.In,
-            [.. entry.GetArray("values").EnumerateStrings()]));
-        return new Selector([.. labels, .. expressions]);
-    }
-
-    /// <summary>The policy type and the field names of one direction of traffic.</summary>
-    private sealed record Direction(string Type, string Rules, string Peers)
-    {
-        /// <summary>Returns the rules that are in effect.</summary>
-        public IEnumerable<JsonObject> GetRules(InputObject policy)
-        {
-            var types = policy.Spec.GetArray("policyTypes").EnumerateStrings().ToList();
-            return types.Count == 0 || types.Contains(Type) ? policy.Spec.GetArray(Rules).EnumerateObjects() : [];
-        }
-
-        public List<JsonObject> GetPeers(JsonObject rule) => [.. rule.GetArray(Peers).EnumerateObjects()];
-    }
+    private bool Selects(InputObject policy, JsonObject peer, string ns, JsonObject? podLabels) =>
+        SelectsPeer(policy, peer, new LabeledPod(ns, podLabels, namespaces[ns].FirstOrDefault()?.Labels));
 }

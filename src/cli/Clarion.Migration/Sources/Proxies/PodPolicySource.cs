@@ -17,13 +17,13 @@ internal sealed class PodPolicySource : IMigrationSource
     private static readonly SourceResource[] NetworkPolicies =
     [
         NetworkPolicyPlanner.Policies,
-        Create("cilium.io", "CiliumNetworkPolicy", "ciliumnetworkpolicies", "v2"),
+        PodIsolation.CiliumPolicies,
         Create("crd.projectcalico.org", "NetworkPolicy", "networkpolicies", "v1"),
     ];
 
     private static readonly SourceResource[] ClusterPolicies =
     [
-        Create("cilium.io", "CiliumClusterwideNetworkPolicy", "ciliumclusterwidenetworkpolicies", "v2"),
+        PodIsolation.CiliumClusterPolicies,
         Create("crd.projectcalico.org", "GlobalNetworkPolicy", "globalnetworkpolicies", "v1"),
         Create("policy.networking.k8s.io", "AdminNetworkPolicy", "adminnetworkpolicies", "v1alpha1"),
         Create("crd.antrea.io", "ClusterNetworkPolicy", "clusternetworkpolicies", "v1beta1"),
@@ -62,8 +62,7 @@ internal sealed class PodPolicySource : IMigrationSource
 
         void CheckPolicy(ObjectReport report, SourceResource resource)
         {
-            // Cilium also accepts a list of specs.
-            foreach (var spec in report.Input.Json.GetArray("specs").EnumerateObjects().Append(report.Input.Spec))
+            foreach (var spec in NetworkPolicyRules.GetSpecs(report.Input))
             {
                 if (resource == NetworkPolicyPlanner.Policies)
                     planner.Check(report);

@@ -48,6 +48,7 @@ internal static class CheckCommand
         };
         command.RemoveWatchOption();
         command.Add(subject);
+        command.Completions[subject] = CompletedNames.Hosts | CompletedNames.Services;
         command.Options.Insert(0, noConnect);
         command.AddVerboseOption();
         namespaceFilter.AddTo(command);

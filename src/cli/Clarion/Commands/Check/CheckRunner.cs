@@ -104,7 +104,7 @@ internal sealed class CheckRunner(
         if (ns is not null)
         {
             // The objects on the path of a namespace's sites, such as a shared Gateway, can be in other namespaces.
-            var onPath = Site.FindAll(gateways).Where(site => site.Namespaces.Contains(ns))
+            var onPath = Site.FindAll(cluster, gateways).Where(site => site.Namespaces.Contains(ns))
                 .SelectMany(site => TrafficPath.ForSite(cluster, gateways, site).Findings, (_, item) => item.Subject)
                 .ToHashSet();
             findings = findings.FindAll(finding => Concerns([finding.Subject, .. finding.Affected], onPath));

@@ -1,5 +1,6 @@
 using System.Net;
 using Clarion.Api.Views;
+using Clarion.Api.Vocabulary;
 using Clarion.Components;
 using Clarion.Hosting.Http;
 using Clarion.Hosting.Metrics;
@@ -54,9 +55,23 @@ internal sealed class GatewayProxyCommand : DocumentedCommand
         HelpName = "PERCENT",
     };
 
-    private readonly Option<bool> accessLog = new("--access-log")
+    private readonly Setting<AccessLogFormat> accessLogFormat = new(
+        AccessLogSettings.FormatOption, null,
+        "Format of the access log on standard output: json, ingress-nginx or off. Default: json.",
+        AccessLogFormat.Json,
+        text => AccessLogSettings.FindFormat(text) ?? throw new FormatException("Use json, ingress-nginx or off."))
     {
-        Description = "Write an access log line for each request.",
+        HelpName = "FORMAT",
+    };
+
+    private readonly Option<bool> accessLogQueries = new(AccessLogSettings.QueriesOption)
+    {
+        Description = "Include the queries of targets and referers in the access log. They can contain tokens.",
+    };
+
+    private readonly Option<bool> accessLog = new(AccessLogSettings.LegacyOption)
+    {
+        Description = $"The same as {AccessLogSettings.QueriesOption}.",
     };
 
     private readonly Setting<int> healthProbePort = new(
@@ -85,8 +100,8 @@ internal sealed class GatewayProxyCommand : DocumentedCommand
     {
         Option[] options =
         [
-            controller, credentials, snapshotFile, minFreeDiskPercent, accessLog, healthProbePort, otlpEndpoint,
-            tracePercent, logLevel,
+            controller, credentials, snapshotFile, minFreeDiskPercent, accessLogFormat, accessLogQueries, accessLog,
+            healthProbePort, otlpEndpoint, tracePercent, logLevel,
         ];
         foreach (var option in options)
             Add(option);
@@ -101,13 +116,16 @@ internal sealed class GatewayProxyCommand : DocumentedCommand
         var logger = loggers.CreateLogger("Clarion");
         ComponentProcess.Initialize(Name, logger);
         var controllerEndpoint = parsed.GetRequiredValue(controller);
-        using var accessLogOutput = parsed.GetValue(accessLog) ? Logging.OpenOutput() : null;
+        using var accessLogOutput = Logging.OpenOutput();
         using var proxy = new GatewayProxy(
             controllerEndpoint, parsed.GetRequiredValue(credentials),
             parsed.GetRequiredValue(snapshotFile) is { Length: > 0 } file ? file : null, accessLogOutput,
             TimeProvider.System, logger)
         {
             MinFreeDiskPercent = parsed.GetValue(minFreeDiskPercent),
+            AccessLogSettings = AccessLogSettings.FromOptions(
+                parsed.GetValue(accessLogFormat), parsed.GetValue(accessLogQueries),
+                parsed.GetResult(accessLog) is { Implicit: false } ? parsed.GetValue(accessLog) : null),
         };
         var otlp = new OtlpOptions(parsed.GetRequiredValue(otlpEndpoint), Name, Logging.Version)
         {

@@ -59,7 +59,8 @@ internal sealed class DashboardCommand : DocumentedCommand
         session.Progress.Dispose();
         if (failure is not null)
             return invocation.Print(failure, OutputFormat.Table);
-        var handler = new DashboardHandler(session, overview);
+        await using var requests = new RecentRequests(session);
+        var handler = new DashboardHandler(session, overview, requests);
         ListenOptions? listenOptions = null;
         try
         {

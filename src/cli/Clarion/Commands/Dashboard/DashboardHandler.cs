@@ -9,11 +9,13 @@ namespace Clarion.Commands.Dashboard;
 /// Handles the dashboard's HTTP requests. Only clients that know the secret URL are served,
 /// because other local users and, through DNS rebinding, websites can also reach the loopback interface.
 /// </summary>
-internal sealed class DashboardHandler(ClusterSession session, LiveOverview overview)
+internal sealed class DashboardHandler(ClusterSession session, LiveOverview overview, RecentRequests requests)
 {
     private const string ContentSecurityPolicy =
         "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; "
         + "img-src data:; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
+
+    private readonly ExplanationPages explanations = new(session, overview);
 
     /// <summary>
     /// The secret path prefix of every URL. It has 128 random bits, so other users of this machine cannot guess it.
@@ -52,48 +54,29 @@ internal sealed class DashboardHandler(ClusterSession session, LiveOverview over
     /// </summary>
     private async Task SendPageAsync(HttpContext context, PageQuery query)
     {
-        var current = await overview.WaitForNextAsync(context.Request.Query["after"], context.RequestAborted);
+        var after = context.Request.Query["after"];
+        var (current, outage) = await overview.WaitForNextAsync(after, context.RequestAborted);
         var page = query.IsVerbose ? null : current.FindPage(query);
+        if (outage is not null)
+            page = page?.MarkStale(outage, session.Time.GetUtcNow());
         if (page is null && query.Page == PageQuery.ExplainPage && ExplainCommand.IsValidSubject(query.Subject))
-            page = await ExplainAsync(context, query.Subject);
+        {
+            // An explanation takes additional API requests, so it is refreshed on a timer instead of on every change.
+            if (after.Count > 0)
+                await Task.Delay(LiveOverview.RefreshInterval, session.Time, context.RequestAborted);
+            page = await explanations.GetAsync(query.Subject, context.RequestAborted);
+        }
+
         if (page is null)
         {
             await SendErrorAsync(context, StatusCodes.Status404NotFound, "Page not found.");
             return;
         }
 
+        page = await requests.AddToAsync(page, current.Sites, isStale: outage is not null, context.RequestAborted);
         context.Response.ContentType = "text/html; charset=utf-8";
         await context.Response.WriteAsync(
             page.ToHtml($"{session.Client.ServerHost} · {session.Namespace}", query), context.RequestAborted);
-    }
-
-    /// <summary>
-    /// Runs <c>clarion explain</c>. That takes additional API requests, so the page refreshes on a timer instead of on
-    /// every change.
-    /// </summary>
-    private async Task<PageContent> ExplainAsync(HttpContext context, string subject)
-    {
-        if (context.Request.Query.ContainsKey("after"))
-            await Task.Delay(LiveOverview.RefreshInterval, session.Time, context.RequestAborted);
-        var result = await ExplainCommand.ExplainAsync(session, subject, null, context.RequestAborted);
-        var sections = result.Document?.Sections ?? [];
-        var (tone, summary) = Summarize(result);
-        var orderedSections = sections.OrderByDescending(section => section.Key == "whatToDo");
-        return new PageContent(tone, subject, summary, new Document([.. orderedSections]), session.Time.GetUtcNow());
-    }
-
-    /// <summary>Summarizes an explanation. The summary is good only if no advice or gap qualifies it.</summary>
-    internal static (Tone Tone, string Summary) Summarize(CommandOutcome result)
-    {
-        if (result.ExitCode != ExitCode.Success)
-            return (Tone.Bad, result.ErrorMessage ?? "Problems found.");
-        var sections = result.Document?.Sections ?? [];
-        var advice = sections.OfType<TextSection>().Where(section => section.Key == "whatToDo");
-        if (advice.SelectMany(section => section.Lines).Any(line => line.Tone is Tone.Warning or Tone.Bad))
-            return (Tone.Warning, "Review the notices below.");
-        if (sections.Any(section => section is { Key: "notChecked", IsEmpty: false }))
-            return (Tone.Warning, "No problems found, but some checks could not be run.");
-        return (Tone.Good, "No problems found.");
     }
 
     private static async Task SendFileAsync(HttpContext context, string name, string contentType)

@@ -8,22 +8,6 @@ namespace Clarion.Commands.Dashboard;
 /// <summary>Creates the dashboard's tables that differ from a command's output.</summary>
 internal static class DetailTables
 {
-    /// <summary>
-    /// Creates the table of all findings. A backend Service has no link, because <c>clarion explain</c> would only
-    /// report that it is not of type LoadBalancer.
-    /// </summary>
-    public static TableSection CreateFindings(ClusterView cluster, List<Diagnostic> findings)
-    {
-        var loadBalancers = cluster.Services.Select(service => service.Object).Concat(cluster.UnmanagedServices)
-            .Select(service => service.Metadata.Key.ToObjectId("Service")).ToHashSet();
-        var table = PathCells.CreateFindings(findings);
-        var rows = table.Rows.Zip(findings, (row, finding) =>
-            finding.Subject.Kind != "Service" || loadBalancers.Contains(finding.Subject)
-                ? row
-                : Array.ConvertAll(row, cell => cell with { Subject = null }));
-        return table with { Rows = [.. rows] };
-    }
-
     public static TableSection CreateBgpSessions(ClusterView cluster, PolledState polled) =>
         GetTable(BgpCommand.ReportSessions(cluster, polled.Bgp, polled.SpeakerErrors)) with
         {

@@ -14,6 +14,15 @@ internal sealed class LiveOverview : IAsyncDisposable
     public static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(5);
 
     /// <summary>
+    /// The time without a refresh after which the overview is stale. A request whose packets are dropped takes longer
+    /// to fail.
+    /// </summary>
+    public static readonly TimeSpan StaleAfter = 2 * RefreshInterval;
+
+    /// <summary>The time after which the overview is refreshed even if the poll is still running.</summary>
+    private static readonly TimeSpan MaxIdleTime = TimeSpan.FromSeconds(6);
+
+    /// <summary>
     /// The delay before a refresh. It batches bursts of changes and hides transient states, such as a new Service that
     /// has no address yet.
     /// </summary>
@@ -54,22 +63,43 @@ internal sealed class LiveOverview : IAsyncDisposable
             var hasResponses = poll.IsCompleted;
             if (hasResponses)
             {
-                polled = await poll;
+                // The responses from an outage are errors, so the first refresh after it polls again.
+                var responses = await poll;
+                polled = publication!.Error is null ? responses : null;
                 poll = PollAfterDelayAsync(cancellationToken);
             }
 
-            var hasChanges = cache.ConsumeChanges();
-            if ((hasChanges || hasResponses) && await RefreshAsync(cancellationToken) is { } error)
-                Publish(new Overview(error.Message, session.Time.GetUtcNow()));
+            // A slow poll must not make the overview stale while the API server responds.
+            var isDue = hasResponses || GetAge(publication!) > MaxIdleTime;
+            if ((cache.ConsumeChanges() || isDue) && await RefreshAsync(cancellationToken) is { } error)
+                Publish(publication!.Overview, CommandOutcome.ToSentence(error.Message));
         }
     }
 
-    /// <summary>Returns the overview as soon as its version differs from the browser's version.</summary>
-    public async Task<Overview> WaitForNextAsync(string? version, CancellationToken cancellationToken)
+    /// <summary>
+    /// Returns the overview as soon as its version differs from the browser's version, or it becomes stale. A stale
+    /// overview is returned again after <see cref="RefreshInterval"/>, so that the browser updates its age.
+    /// </summary>
+    /// <returns>The last overview, and a sentence that explains why it is stale, or null if it is current.</returns>
+    public async Task<(Overview Overview, string? Outage)> WaitForNextAsync(
+        string? version, CancellationToken cancellationToken)
     {
-        if (publication is { } current && current.Overview.Version == version)
-            await current.Replaced.Task.WaitAsync(cancellationToken);
-        return publication!.Overview;
+        if (publication is { } known && known.Overview.Version == version)
+            await WaitForChangeAsync(known, cancellationToken);
+        var current = publication!;
+        return (current.Overview, FindOutage(current));
+    }
+
+    /// <summary>Waits until the overview is stale, and returns a sentence with the cause.</summary>
+    public async Task<string> WaitForOutageAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var current = publication!;
+            if (FindOutage(current) is { } outage)
+                return outage;
+            await WaitForChangeAsync(current, cancellationToken);
+        }
     }
 
     public async ValueTask DisposeAsync()
@@ -96,7 +126,7 @@ internal sealed class LiveOverview : IAsyncDisposable
         var events = await ListEventsAsync(cancellationToken);
         var current = new ClusterView(snapshot);
         polled ??= await PolledState.QueryAsync(session, current, cancellationToken);
-        Publish(new Overview(current, polled, events));
+        Publish(new Overview(current, polled, events), error: null);
         cluster = current;
         return null;
     }
@@ -116,13 +146,30 @@ internal sealed class LiveOverview : IAsyncDisposable
         return new ListResult<Event>(events, null);
     }
 
-    private void Publish(Overview overview)
+    private TimeSpan GetAge(Publication item) => session.Time.GetElapsedTime(item.PublishedAt);
+
+    private string? FindOutage(Publication item) =>
+        item.Error ?? (GetAge(item) >= StaleAfter ? "The API server has not responded since then." : null);
+
+    private async Task WaitForChangeAsync(Publication known, CancellationToken cancellationToken)
+    {
+        var untilStale = StaleAfter - GetAge(known) + DebounceInterval;
+        var timeout = known.Error is null && untilStale > DebounceInterval ? untilStale : RefreshInterval;
+        await known.Replaced.Task.WaitAsync(timeout, session.Time, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
+    }
+
+    private void Publish(Overview overview, string? error)
     {
         var previous = publication;
-        publication = new Publication(
-            overview, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        publication = new Publication(overview, error, session.Time.GetTimestamp());
         previous?.Replaced.SetResult();
     }
 
-    private sealed record Publication(Overview Overview, TaskCompletionSource Replaced);
+    /// <param name="Error">Why the last refresh has failed, or null if it has produced the overview.</param>
+    private sealed record Publication(Overview Overview, string? Error, long PublishedAt)
+    {
+        public TaskCompletionSource Replaced { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
 }

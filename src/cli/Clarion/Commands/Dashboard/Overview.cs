@@ -20,13 +20,9 @@ internal sealed class Overview
     private readonly List<SitePage> sites = [];
     private readonly List<ServicePage> services = [];
     private readonly Dictionary<string, Section[]> sectionsByPage = [];
-    private readonly ClusterSnapshot? snapshot;
-    private readonly TableSection? events;
-    private readonly Section? notChecked;
-
-    /// <summary>Creates an overview in which every page shows an error.</summary>
-    public Overview(string error, DateTimeOffset now) =>
-        verdict = new PageContent(Tone.Bad, "The cluster cannot be read", error, new Document(), now);
+    private readonly ClusterSnapshot snapshot;
+    private readonly TableSection events;
+    private readonly Section notChecked;
 
     public Overview(ClusterView cluster, PolledState polled, ListResult<Event> recentEvents)
     {
@@ -40,17 +36,20 @@ internal sealed class Overview
             .. polled.Vips.Unchecked,
         ]);
         var findCauses = Finding.CreateCauseFinder(cluster, gateways);
-        var traffic = gateways.Failures.Traffic.ToLookup(report => report.Site);
+        var traffic = gateways.Failures.Traffic;
         sites.AddRange(
-            from site in Site.FindAll(gateways)
-            select new SitePage(site, Trace(TrafficPath.ForSite(cluster, gateways, site)), [.. traffic[site.Host]]));
+            from site in Site.FindAll(cluster, gateways)
+            select new SitePage(site, Trace(TrafficPath.ForSite(cluster, gateways, site)), [.. traffic[site.Host]])
+            {
+                Addresses = site.GetAddresses(gateways),
+            });
         services.AddRange(
             from service in cluster.Services
             select new ServicePage(service, Trace(TrafficPath.ForService(cluster, service))));
         events = DetailTables.CreateEvents(recentEvents, now);
         var siteTable = SitePage.CreateTable(sites, now);
         var serviceTable = ServicePage.CreateTable(services);
-        var findingTable = DetailTables.CreateFindings(cluster, findings);
+        var findingTable = PathCells.CreateFindings(findings);
         sectionsByPage = new Dictionary<string, Section[]>
         {
             [""] = [siteTable with { EmptyText = null }, serviceTable, findingTable, notChecked],
@@ -73,7 +72,8 @@ internal sealed class Overview
             ["events"] = [events],
         };
         var paths = sites.Select(site => site.Path).Concat(services.Select(service => service.Path));
-        var (tone, headline, detail) = Summarize(findings, paths.MaxBy(path => path.State), notChecked.IsEmpty);
+        var (tone, headline, detail) =
+            Summarize(cluster, findings, paths.MaxBy(path => path.State), notChecked.IsEmpty);
         var namespaces = sectionsByPage.Values.SelectMany(sections => sections).OfType<TableSection>()
             .SelectMany(table => table.Rows.SelectMany(row => RowSelector.GetNamespaces(table, row)));
         verdict = new PageContent(tone, headline, detail, new Document(), now)
@@ -87,11 +87,11 @@ internal sealed class Overview
     /// <inheritdoc cref="PageContent.Version"/>
     public string Version => verdict.Version;
 
+    public IEnumerable<Site> Sites => sites.Select(page => page.Site);
+
     /// <summary>Returns a tab or the page of a site or Service, or null if the query names none of these.</summary>
     public PageContent? FindPage(PageQuery query)
     {
-        if (snapshot is null || events is null || notChecked is null)
-            return verdict;
         if (query.Page == PageQuery.ExplainPage)
         {
             var now = verdict.Timestamp;
@@ -107,10 +107,20 @@ internal sealed class Overview
     }
 
     /// <param name="worst">The site or Service in the worst state, or null if there is none.</param>
-    private static (Tone, string, string) Summarize(List<Diagnostic> findings, TrafficPath? worst, bool isComplete)
+    private static (Tone, string, string) Summarize(
+        ClusterView cluster, List<Diagnostic> findings, TrafficPath? worst, bool isComplete)
     {
         var problems = findings.FindAll(finding => finding.IsError);
         var headline = Cell.FormatCount(Math.Max(problems.Count, 1), "problem");
+        if (problems.Find(IsAboutDownNode) is { Subject.Name: var node })
+        {
+            List<string> sentences = [DownNodes.Describe(cluster, new NodeName(node))];
+            if (worst is { Tone: Tone.Bad })
+                sentences.Add($"{worst.Name} is {worst.Verdict.ToLowerInvariant()}.");
+            var others = problems.Count > 1 ? $", and {Cell.FormatCount(problems.Count - 1, "more problem")}" : "";
+            return (Tone.Bad, $"Node {node} is down{others}", string.Join(' ', sentences));
+        }
+
         if (worst is { Tone: Tone.Bad })
         {
             var cause = worst.Findings is [var main, ..] ? $"{main.Subject}: {main.Message}" : "";
@@ -131,6 +141,9 @@ internal sealed class Overview
             ? "Clarion's components report no fault."
             : $"See the findings for {Cell.FormatCount(findings.Count, "notice")}.");
     }
+
+    private static bool IsAboutDownNode(Diagnostic finding) =>
+        finding is { Code: nameof(FindingReason.NodeDown), Subject.Name.Length: > 0 };
 
     /// <summary>Creates the totals above the tables. They are omitted if there are no sites.</summary>
     /// <param name="ns">The namespace to summarize, or empty for the whole cluster.</param>

@@ -17,10 +17,27 @@ internal sealed record PageContent(
     /// <summary>The choices of the namespace filter, or null for a page without filters.</summary>
     public IReadOnlyList<string>? Namespaces { get; init; }
 
+    /// <summary>The age of the content and why it cannot be refreshed, or null if it is current.</summary>
+    private (string Age, string Cause)? Staleness { get; init; }
+
     /// <summary>The icon, which shows the health while the browser's tab is in the background.</summary>
     private string Icon => "data:image/svg+xml," + Uri.EscapeDataString(
         "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 2 2'><circle cx='1' cy='1' r='0.8' "
-        + $"fill='{Tone switch { Tone.Good => "seagreen", Tone.Bad => "crimson", _ => "orange" }}'/></svg>");
+        + $"fill='{IconColor}'/></svg>");
+
+    private string IconColor => Tone switch
+    {
+        _ when Staleness is not null => "orange",
+        Tone.Good => "seagreen",
+        Tone.Bad => "crimson",
+        Tone.Warning => "orange",
+        _ => "gray",
+    };
+
+    /// <summary>Returns a copy that shows its age, because the cluster cannot be read.</summary>
+    /// <param name="cause">A complete sentence.</param>
+    public PageContent MarkStale(string cause, DateTimeOffset now) =>
+        this with { Staleness = (Cell.FromAge(Timestamp, now).Text, cause) };
 
     /// <summary>
     /// Renders the complete page. The script in the browser only refetches this HTML and applies the differences to the
@@ -32,7 +49,7 @@ internal sealed record PageContent(
         html.Append($"""
             <!doctype html><html lang="en"><head><meta charset="utf-8">
             <meta name="viewport" content="width=device-width, initial-scale=1">
-            <title>{Headline} · Clarion</title><link rel="icon" href="{Icon}">
+            <title>{(Staleness is null ? Headline : "Stale")} · Clarion</title><link rel="icon" href="{Icon}">
             <link rel="stylesheet" href="page.css"><script type="module" src="page.js"></script></head>
             <body><header><a class="skip" href="#content">Skip to content</a><span class="name">Clarion</span>
             <nav aria-label="Pages">
@@ -46,8 +63,16 @@ internal sealed record PageContent(
         html.Append($"""
             </nav><button id="pause" hidden>Pause</button><p id="connection" role="alert"></p></header>
             <main id="content" data-version="{Version}">
-            <div id="verdict" class="{Tone}" role="status"><h1>{Headline}</h1><p>{Detail}</p></div>
             """);
+
+        // The age is outside the alert, so that a screen reader does not announce each update.
+        if (Staleness is var (age, cause))
+        {
+            html.Append($"<p id='stale'><strong>Stale: this page is {age} old.</strong> ");
+            html.Append($"<span role='alert'>{cause}</span></p>");
+        }
+
+        html.Append($"<div id='verdict' class='{Tone}' role='status'><h1>{Headline}</h1><p>{Detail}</p></div>");
         if (Namespaces is not null)
             WriteFilters(html, query, Namespaces);
         if (Path is not null)
@@ -63,7 +88,7 @@ internal sealed record PageContent(
     {
         html.Append($"""
             <form id="filters" role="search"><input type="search" name="filter" value="{query.Filter}"
-             autocomplete="off" aria-label="Filter" placeholder="Filter by name, IP or node">
+             autocomplete="off" aria-label="Filter" placeholder="Filter by name, URL, IP or node">
             <select name="namespace" aria-label="Namespace">
             """);
         foreach (var ns in namespaces.Prepend("").Union([query.Namespace]))

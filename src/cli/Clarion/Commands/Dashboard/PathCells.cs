@@ -9,7 +9,7 @@ internal static class PathCells
 {
     /// <summary>Creates the cell with the verdict. In ascending order, the worst comes first.</summary>
     public static Cell CreateHealth(TrafficPath path) =>
-        new(path.Verdict, JsonValue.Create(-(int)path.State)) { Tone = path.Tone };
+        new(path.Summary, JsonValue.Create(-(int)path.State)) { Tone = path.Tone };
 
     /// <summary>Counts the worst verdict and all bad ones, such as <c>1 of 12 down, 3 degraded</c>.</summary>
     public static Cell Count(IReadOnlyList<TrafficPath> paths)
@@ -28,7 +28,7 @@ internal static class PathCells
 
     /// <summary>Creates a page with a path, its findings and further sections.</summary>
     public static PageContent CreateContent(TrafficPath path, DateTimeOffset now, params Section[] sections) =>
-        new(path.Tone, path.Name, path.Verdict, new Document([CreateFindings(path.Findings), .. sections]), now)
+        new(path.Tone, path.Name, path.Summary, new Document([CreateFindings(path.Findings), .. sections]), now)
         {
             Path = path,
         };

@@ -2,6 +2,8 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Clarion.Inspection.Sites;
+using Clarion.Routing.Patterns;
 
 namespace Clarion.Commands.Dashboard;
 
@@ -13,13 +15,14 @@ internal static partial class RowSelector
 
     public static List<Cell[]> Select(TableSection table, PageQuery query)
     {
-        var rows =
-            table.Rows.Where(row => MatchesText(row, query.Filter) && MatchesNamespace(table, row, query.Namespace));
+        var host = SiteArgument.Parse(query.Filter)?.Host.Trim('[', ']');
+        var rows = table.Rows.Where(
+            row => MatchesText(row, query.Filter, host) && MatchesNamespace(table, row, query.Namespace));
         var column = table.Columns.ToList().FindIndex(item => GetSortName(table, item) == query.Sort.TrimStart('-'));
 
         // By default, rows with errors come first, so that the row limit does not hide them.
         if (column < 0)
-            return [.. rows.OrderByDescending(row => row.Any(cell => cell.Tone == Tone.Bad))];
+            return [.. rows.OrderByDescending(row => !table.KeepsOrder && row.Any(cell => cell.Tone == Tone.Bad))];
         var order = query.Sort.StartsWith('-') ? -1 : 1;
         return
         [
@@ -48,9 +51,15 @@ internal static partial class RowSelector
     private static Cell? FindCell(TableSection table, Cell[] row, string key) =>
         table.Columns.Zip(row).FirstOrDefault(entry => entry.First.Key == key).Second;
 
-    private static bool MatchesText(Cell[] row, string filter) =>
-        row.Any(cell => cell.Text.Contains(filter, StringComparison.OrdinalIgnoreCase)
-        || cell.Subject?.Contains(filter, StringComparison.OrdinalIgnoreCase) == true);
+    /// <param name="host">The hostname or IP if the filter is one or is a URL, and otherwise null.</param>
+    private static bool MatchesText(Cell[] row, string filter, string? host) => row.SelectMany(GetTexts).Any(
+        text => text.Contains(filter, StringComparison.OrdinalIgnoreCase)
+            || (host is not null && ListsHost(text, host)));
+
+    private static bool ListsHost(string text, string host) =>
+        text.Split(", ", StringSplitOptions.RemoveEmptyEntries).Any(name => HostnameMatcher.Covers(name, host));
+
+    private static IEnumerable<string> GetTexts(Cell cell) => [cell.Text, cell.Subject ?? "", .. cell.Keywords ?? []];
 
     private static bool MatchesNamespace(TableSection table, Cell[] row, string ns) =>
         ns.Length == 0 || GetNamespaces(table, row).DefaultIfEmpty(ns).Contains(ns);

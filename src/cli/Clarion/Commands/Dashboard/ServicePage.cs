@@ -21,8 +21,19 @@ internal sealed record ServicePage(ServiceView Service, TrafficPath Path)
     };
 
     /// <param name="events">The Events of all objects.</param>
-    public PageContent CreateContent(TableSection events, DateTimeOffset now) => PathCells.CreateContent(
-        Path, now, events with { Rows = [.. events.Rows.Where(row => row.Any(cell => cell.Subject == Path.Name))] });
+    public PageContent CreateContent(TableSection events, DateTimeOffset now)
+    {
+        var ownEvents = events.Rows.Where(row => row.Any(cell => cell.Subject == Path.Name));
+        var page = PathCells.CreateContent(Path, now, events with { Rows = [.. ownEvents] });
+        if (Path.Tone != Tone.Good || !Path.Steps.Any(step => step.IsUntested))
+            return page;
+        return page with
+        {
+            Tone = Tone.Plain,
+            Detail = $"{page.Detail}, but {ServicePath.DescribeTargetPorts(Service)} was not tested. To test it, run "
+                + $"clarion check {Path.Name}.",
+        };
+    }
 
     private Cell[] CreateRow() =>
     [

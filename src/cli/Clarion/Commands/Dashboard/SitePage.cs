@@ -29,6 +29,9 @@ internal sealed record SitePage(Site Site, TrafficPath Path, IReadOnlyList<SiteT
         new Column("ACTION", "action"), new Column("BACKENDS", "backends"), new Column("PROTECTION", "protection"),
     ];
 
+    /// <summary>The IPs by which the filter finds the site.</summary>
+    public IReadOnlyList<IpAddress> Addresses { get; init; } = [];
+
     /// <summary>Creates the table of sites, which starts with those that are broken and those with traffic.</summary>
     public static TableSection CreateTable(IEnumerable<SitePage> sites, DateTimeOffset now) => new(
         "sites", Columns,
@@ -56,6 +59,7 @@ internal sealed record SitePage(Site Site, TrafficPath Path, IReadOnlyList<SiteT
         });
         return PathCells.CreateContent(
             Path, snapshot.Timestamp, new FactsSection("tiles", TrafficCells.Create(Reports).ToFacts()),
+            BackendTable.Create(Reports),
             new TableSection("failures", FailureColumns, [.. failures]) { Title = "Last failed requests" },
             new TableSection("rules", RuleColumns, [.. rules]) { Title = "Rules" });
     }
@@ -79,7 +83,8 @@ internal sealed record SitePage(Site Site, TrafficPath Path, IReadOnlyList<SiteT
         var traffic = TrafficCells.Create(Reports);
         return
         [
-            (Cell)Site.Host with { Subject = Site.Host }, PathCells.CreateHealth(Path), Cell.FromList(Site.Namespaces),
+            (Cell)Site.Host with { Subject = Site.Host, Keywords = [.. Addresses.Select(address => $"{address}")] },
+            PathCells.CreateHealth(Path), Cell.FromList(Site.Namespaces),
             PathSections.CreateCertificateCell(Site, Path, now), Site.Protection,
             Site.ReadyEndpoints is { } count ? count : Cell.None, traffic.Requests, traffic.Errors, traffic.Latency,
         ];

@@ -1,6 +1,6 @@
-using System.Globalization;
 using System.Text.Json.Nodes;
 using Clarion.Api.Views;
+using static Clarion.Inspection.TrafficNumbers;
 
 namespace Clarion.Commands.Dashboard;
 
@@ -13,11 +13,6 @@ namespace Clarion.Commands.Dashboard;
 /// <param name="Latency">The 95th percentile of the durations.</param>
 internal sealed record TrafficCells(Cell Requests, Cell Errors, Cell Statuses, Cell Latency)
 {
-    /// <summary>The share of errors from which the chart's alert fires.</summary>
-    private const double HighErrorShare = 0.05;
-
-    private const double Percentile = 0.95;
-
     private const int ErrorClass = 5;
 
     /// <param name="reports">The proxies' reports. Without any, the traffic is unknown rather than zero.</param>
@@ -31,17 +26,12 @@ internal sealed record TrafficCells(Cell Requests, Cell Errors, Cell Statuses, C
         var intervals = Math.Clamp(reports.Max(report => report.Intervals.Count), 1, SiteTrafficView.RecentIntervals);
         var rate = CountRequests(recent) / (intervals * SiteTrafficView.Interval.TotalSeconds);
         var rateCell = new Cell($"{FormatNumber(rate)}/s", JsonValue.Create(rate));
-        var errorTone = GetShare(recent, ErrorClass) switch
-        {
-            >= HighErrorShare => Tone.Bad,
-            > 0 => Tone.Warning,
-            _ => Tone.Plain,
-        };
         return new TrafficCells(
             rateCell with { History = [.. history.Select(CountRequests)] },
-            CreateCell(interval => GetShare(interval, ErrorClass), FormatShare).WithTone(errorTone),
+            CreateCell(interval => GetShare(interval, ErrorClass), FormatShare)
+                .WithTone(GetErrorTone(GetShare(recent, ErrorClass))),
             DescribeStatuses(recent),
-            CreateCell(GetLatency, milliseconds => $"{FormatNumber(milliseconds)} ms"));
+            CreateCell(interval => GetP95(interval.Latencies), FormatP95));
 
         Cell CreateCell(Func<TrafficInterval, double> measure, Func<double, string> format)
         {
@@ -59,17 +49,10 @@ internal sealed record TrafficCells(Cell Requests, Cell Errors, Cell Statuses, C
 
     private static TrafficInterval Sum(IEnumerable<TrafficInterval?> intervals)
     {
-        var statuses = new int[TrafficInterval.StatusClasses];
-        var latencies = new int[TrafficInterval.LatencyBuckets];
-        foreach (var interval in intervals.OfType<TrafficInterval>())
-        {
-            foreach (var (index, count) in interval.Statuses.Take(statuses.Length).Index())
-                statuses[index] += count;
-            foreach (var (index, count) in interval.Latencies.Take(latencies.Length).Index())
-                latencies[index] += count;
-        }
-
-        return new TrafficInterval(statuses, latencies);
+        var known = intervals.OfType<TrafficInterval>().ToList();
+        return new TrafficInterval(
+            TrafficNumbers.Sum(known.Select(interval => interval.Statuses), TrafficInterval.StatusClasses),
+            TrafficNumbers.Sum(known.Select(interval => interval.Latencies), TrafficInterval.LatencyBuckets));
     }
 
     private static double CountRequests(TrafficInterval interval) => interval.Statuses.Sum();
@@ -90,28 +73,4 @@ internal sealed record TrafficCells(Cell Requests, Cell Errors, Cell Statuses, C
             ? Cell.None
             : new Cell(string.Join(", ", parts), JsonValue.Create(GetShare(interval, 2)));
     }
-
-    /// <summary>Returns the percentile in milliseconds. Like Prometheus, it interpolates within a bucket.</summary>
-    private static double GetLatency(TrafficInterval interval)
-    {
-        var rank = interval.Latencies.Sum() * Percentile;
-        foreach (var (bucket, count) in interval.Latencies.Index())
-        {
-            var upper = 1 << bucket;
-            var lower = upper / 2;
-            if (count > 0 && rank <= count)
-                return lower + ((upper - lower) * rank / count);
-            rank -= count;
-        }
-
-        return 0;
-    }
-
-    private static string FormatShare(double share) => $"{FormatNumber(share * 100)}%";
-
-    private static string FormatNumber(double value) => value switch
-    {
-        > 0 and < 0.1 => "<0.1",
-        _ => value.ToString(value < 10 ? "0.#" : "N0", CultureInfo.InvariantCulture),
-    };
 }

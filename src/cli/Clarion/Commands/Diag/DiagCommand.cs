@@ -30,7 +30,7 @@ internal sealed class DiagCommand : DocumentedCommand
         Details =
         [
             "The archive contains Kubernetes objects, Events, the logs of Clarion's pods, version information, the "
-            + "output of the inspection commands and the state of the speakers.",
+            + "output of the inspection commands and the state of the speakers. The logs omit the access log.",
             "The archive contains no Secrets. Passwords in BGPPeers, the legacy ConfigMap and environment variables "
             + "are redacted, as are third-party annotations, the arguments of snippets, the header values in "
             + "TrafficPolicies, and the user information and queries of URLs. Names, addresses, paths and labels are "

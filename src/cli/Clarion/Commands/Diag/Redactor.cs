@@ -60,7 +60,7 @@ internal sealed partial class Redactor
         return UrlCredentials.RemoveAll(text);
     }
 
-    /// <summary>Removes the queries from the request targets in a log, because clients put tokens there.</summary>
+    /// <summary>Removes the queries from the messages about health checks, because they can contain tokens.</summary>
     public static string RedactLog(string text) => LoggedQueryPattern().Replace(text, $"${{1}}{Placeholder}");
 
     /// <summary>
@@ -75,12 +75,15 @@ internal sealed partial class Redactor
         return YamlText.Write(root);
     }
 
+    /// <summary>The kubelet copies the end of a crashed container's log into the status of its pod.</summary>
+    private static string RedactTerminationMessage(string text) =>
+        RecordedText.Redact(RedactLog(string.Join('\n', AccessLogFilter.GetOwnMessages(text))));
+
     /// <summary>The legacy ConfigMap has no schema, so the name of its password field can be misspelled.</summary>
     private static bool IsSecretField(string name) => SecretFields.Contains(name)
         || (name.Contains("passw", StringComparison.OrdinalIgnoreCase) && name != "passwordSecret");
 
-    /// <summary>Matches the field of the access log, and the message about a failed health check.</summary>
-    [GeneratedRegex("""("target":"[^"?]*\?)(?:[^"\\]|\\.)+|(?<1>responded to /[^\s?]*\?)\S+""")]
+    [GeneratedRegex(@"(responded to /[^\s?]*\?)\S+")]
     private static partial Regex LoggedQueryPattern();
 
     private void RedactObject(JsonObject mapping)
@@ -94,6 +97,8 @@ internal sealed partial class Redactor
         {
             if (IsSecretField(name) && value is not null)
                 mapping[name] = RememberAndRedact(value);
+            else if (name == "message" && value is JsonValue && mapping.ContainsKey("exitCode"))
+                mapping[name] = RedactTerminationMessage(value.ToString());
             else if (name == "message" && value is JsonValue)
                 mapping[name] = RecordedText.Redact(value.ToString());
             else

@@ -19,6 +19,8 @@ internal sealed class SupportBundleCollector(ClusterSession session, SupportBund
     /// <summary>The number of log lines per container. It covers a few hours and keeps the bundle small.</summary>
     private const int MaxLogLines = 5_000;
 
+    private const string ProxyContainer = "gateway-proxy";
+
     private const string MetalLbGroup = "metallb.io";
 
     private static readonly string[] ConfigMapNames = ["config", "metallb-excludel2"];
@@ -103,6 +105,8 @@ internal sealed class SupportBundleCollector(ClusterSession session, SupportBund
 
         foreach (var pod in pods.EnumerateObjects().Where(pod => pod["spec"]?["nodeName"] is not null))
             await CollectPodLogsAsync(pod, cancellationToken);
+        foreach (var pod in gatewayPods ?? [])
+            await CollectProxyMessagesAsync(new ComponentPod(pod), cancellationToken);
         await CollectCommandOutputAsync(root, cancellationToken);
         await CollectSpeakerStateAsync(cancellationToken);
     }
@@ -177,13 +181,21 @@ internal sealed class SupportBundleCollector(ClusterSession session, SupportBund
     private async Task CollectContainerLogAsync(
         Api.Meta.ObjectKey pod, string container, bool isPreviousInstance, CancellationToken cancellationToken)
     {
+        Func<string, bool>? filter = container == ProxyContainer ? AccessLogFilter.IsOwnMessage : null;
         var result = await session.Client.Raw.GetLogAsync(
-            pod, container, isPreviousInstance, MaxLogLines, cancellationToken);
+            pod, container, isPreviousInstance, MaxLogLines, filter, cancellationToken);
         var name = $"logs/{pod.Name}.{container}{(isPreviousInstance ? ".before" : "")}.log";
         if (result.TryGet(out var text, out var error))
             Add(name, Redactor.RedactLog(text));
         else
             RecordMissing(name, error.Message);
+    }
+
+    /// <summary>Adds the messages from a proxy's memory, which can be older than the kubelet's log file.</summary>
+    private async Task CollectProxyMessagesAsync(ComponentPod pod, CancellationToken cancellationToken)
+    {
+        if (await ProxyFailures.QueryMessagesAsync(session, pod, cancellationToken) is [_, ..] messages)
+            Add($"logs/{pod.Name}.messages.log", Redactor.RedactLog(string.Join('\n', messages) + "\n"));
     }
 
     /// <summary>

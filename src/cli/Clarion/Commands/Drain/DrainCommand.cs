@@ -59,6 +59,7 @@ internal static class DrainCommand
             ],
         };
         command.Add(node);
+        command.Completions[node] = CompletedNames.Nodes;
         command.RemoveWatchOption();
         return command;
     }

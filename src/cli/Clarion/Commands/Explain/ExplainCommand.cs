@@ -1,12 +1,9 @@
 using Clarion.Api;
-using Clarion.Api.Core;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Api.Policies;
-using Clarion.Inspection.Findings;
 using Clarion.Inspection.Sites;
-using Clarion.Ipam.Reasons;
 using Clarion.Kubernetes.Client;
 using Clarion.Translation.Views;
 
@@ -48,6 +45,7 @@ internal static class ExplainCommand
                 ExplainAsync(
                     session, parsed.GetRequiredValue(subject), namespaceFilter.GetValue(parsed), cancellationToken));
         command.Add(subject);
+        command.Completions[subject] = CompletedNames.Hosts | CompletedNames.Services;
         command.AddVerboseOption();
         namespaceFilter.AddTo(command);
         return command;
@@ -148,7 +146,7 @@ internal static class ExplainCommand
         var key = unmanaged?.Metadata.Key ?? new ObjectKey(subject.Namespace ?? session.CurrentNamespace, subject.Name);
         var result = await session.Client.GetAsync(Kinds.Service, key, cancellationToken);
         if (result.TryGet(out var unmanagedService, out var error))
-            return ReportUnmanaged(cluster, unmanagedService);
+            return await UnmanagedServiceReport.CreateAsync(session, cluster, unmanagedService, cancellationToken);
         return error.Reason == ApiErrorReason.NotFound
             ? CommandOutcome.Failed(
                 $"Service {key} not found. Run \"kubectl get services -n {key.Namespace}\" to list the Services.",
@@ -194,31 +192,5 @@ internal static class ExplainCommand
         return (null, CommandOutcome.Failed(
             $"{subject} exists in namespaces {string.Join(", ", matches.Select(getNamespace))}. Choose one with -n.",
             ExitCode.UsageError));
-    }
-
-    /// <summary>Builds the report for a Service that Clarion does not manage.</summary>
-    private static CommandOutcome ReportUnmanaged(ClusterView cluster, Service service)
-    {
-        var isLoadBalancer = service.Spec.Type == "LoadBalancer";
-        var hasOtherClass = isLoadBalancer && !cluster.IsLeftToCilium(service);
-        var reason = isLoadBalancer ? AllocationReason.AssignedByCilium : AllocationReason.NotLoadBalancer;
-        var finding = hasOtherClass
-            ? UnmanagedServiceFindings.DescribeOtherClass(cluster, service)
-            : UnmanagedServiceFindings.CheckLeftToCilium(cluster, service);
-        var cause = finding ?? new Diagnostic(AllocationReasons.Catalog[reason]);
-        return CommandOutcome.FromDocument(
-            new Document(
-                new FactsSection("service",
-                [
-                    new Fact("Type", "type", service.Spec.Type),
-                    new Fact("Class", "loadBalancerClass", service.Spec.LoadBalancerClass),
-                    new Fact("Not managed because", "reason", cause.Message),
-                ])
-                {
-                    Title = $"Service {service.Metadata.Key}",
-                },
-                new TextSection("whatToDo", [cause.Fix]) { Title = "What to do" },
-                cluster.CreateNotCheckedSection()),
-            hasProblem: finding is { IsError: true });
     }
 }

@@ -169,7 +169,8 @@ internal static class RouteReport
     {
         if (findings.Length == 0 && failures.Failures.Count == 0 && view.ReadErrors.Count > 0)
             return ["No problems found, but some checks could not be run."];
-        if (failures.Failures is not [var newest, ..])
+        var hasRecovered = Array.Exists(findings, finding => finding.Code == nameof(FindingReason.RequestsRecovered));
+        if (failures.Failures is not [var newest, ..] || hasRecovered)
             return ServiceReport.GetAdvice(cluster, view, findings);
         Cell failureAdvice = $"Traffic failed in the last hour, most recently with the cause {newest.Cause}. "
             + "See \"Failure causes\" in https://clarion-lb.dev/reference/errors/.";
@@ -211,7 +212,7 @@ internal static class RouteReport
             return row;
         if (view.LacksProxies)
             row[^1] = ((Cell)"accepted, but no proxy is Ready").WithTone(Tone.Bad);
-        else if (TrafficFindings.CheckRequests(view, kind, route.Metadata).Any())
+        else if (TrafficFindings.CheckRequests(view, kind, route.Metadata).Any(finding => finding.IsError))
             row[^1] = ((Cell)"accepted, but most traffic fails").WithTone(Tone.Bad);
         return row;
     }

@@ -19,10 +19,11 @@ internal static class SiteReport
         view = view with
         {
             Failures = await ProxyFailures.QueryAsync(
-                session, view, site.Routes.Select(route => route.Id), cancellationToken),
+                session, view, site.Routes.Select(route => route.Id), cancellationToken, site.Host),
         };
         var path = await FollowAsync(session, cluster, view, site, argument, cancellationToken);
-        Diagnostic[] findings = [.. path.Findings];
+        var (findings, gaps) = await new SilentPods(session, cluster.Snapshot, view, cancellationToken)
+            .AddBarrierAsync(path.Findings, view.Served.GetBackends(site.Rules).Select(entry => entry.Name));
         var hasProblem = path.State >= StepState.Degraded || findings.Any(finding => finding.IsError);
         var notes = await TargetPortNotes.ReadAsync(session, cluster, site, cancellationToken);
         if (!findings.Any(finding => finding.Effect == DiagnosticEffect.FailsClosed))
@@ -31,8 +32,9 @@ internal static class SiteReport
             notes = [.. notes, .. advice.Distinct().Select(text => $"The auth-url is resolved with DNS. {text}")];
         }
 
+        var title = site.Host == argument.Host ? $"{argument}" : $"{argument} (as {site.Host})";
         return ExplainCommand.CreateOutcome(
-            PathSections.Create(site.Host == argument.Host ? $"{argument}" : $"{argument} (as {site.Host})", path),
+            [.. PathSections.Create(title, path), BackendTable.Create(view.Failures.Traffic[site.Host])],
             RouteReport.GetAdvice(cluster, view, findings, view.Failures),
             [
                 HealthCells.CreateTable(path.Services.SelectMany(service => service.Health.Addresses)),
@@ -43,7 +45,7 @@ internal static class SiteReport
             ],
             [
                 new TextSection("notes", [.. notes.Select(note => (Cell)note)]) { Title = "Notes" },
-                cluster.CreateNotCheckedSection([.. cluster.Health.Unchecked, .. view.ReadErrors]),
+                cluster.CreateNotCheckedSection([.. cluster.Health.Unchecked, .. view.ReadErrors, .. gaps]),
                 ClusterView.CreateUntestedPathSection(hasProblem),
             ],
             hasProblem);

@@ -39,6 +39,7 @@ internal static class GatewayRoutesCommand
                 return Report(await reader.AddServedAsync(await reader.ReadObjectsAsync(), argument.Query), argument);
             });
         command.Add(url);
+        command.Completions[url] = CompletedNames.Hosts;
         return command;
     }
 

@@ -78,6 +78,7 @@ internal static class CompletionCommand
         {
             Details =
             [
+                "Besides commands and options, the script completes the hosts, Services and nodes of your cluster.",
                 "To enable completion for the kubectl plugin, save the output of \"clarion completion kubectl\" as "
                 + "an executable named kubectl_complete-clarion in your PATH.",
             ],
@@ -93,22 +94,29 @@ internal static class CompletionCommand
         var words = new Argument<string[]>("words") { Arity = ArgumentArity.ZeroOrMore };
         var command = new Command("__complete") { words };
         command.Hidden = true;
-        command.SetAction(parsed =>
+        command.SetAction(async (parsed, cancellationToken) =>
         {
-            var root = parsed.RootCommandResult.Command;
-            foreach (var (word, description) in GetCandidates(root, parsed.GetValue(words) ?? []))
-                invocation.Terminal.Output.Write($"{word}\t{description}\n");
+            // Bash splits --option=value into three words.
+            string[] typed = [.. (parsed.GetValue(words) ?? []).Where(word => word != "=")];
+            var (known, names) = GetCandidates(parsed.RootCommandResult.Command, typed);
+            var found = await ClusterCompletion.FindAsync(names, typed, invocation.Time, cancellationToken);
+            var lines = known.Concat(found)
+                .Where(candidate => candidate.Word.StartsWith(typed.LastOrDefault(""), StringComparison.Ordinal))
+                .Select(candidate => $"{candidate.Word}\t{candidate.Description}\n");
+            await invocation.Terminal.Output.WriteAsync(string.Concat(lines).AsMemory(), cancellationToken);
         });
         return command;
     }
 
-    /// <summary>Returns the possible completions of the last word.</summary>
+    /// <summary>Returns what can stand in the place of the last word: known words, and names in the cluster.</summary>
     /// <param name="root">The root of the command tree.</param>
     /// <param name="words">The words after the program name. The last word can be empty.</param>
-    private static IEnumerable<(string Word, string Description)> GetCandidates(Command root, string[] words)
+    private static (IEnumerable<(string Word, string Description)> Known, CompletedNames Names) GetCandidates(
+        Command root, string[] words)
     {
         var command = root;
         Option? optionAwaitingValue = null;
+        var argumentCount = 0;
         foreach (var word in words.SkipLast(1))
         {
             if (optionAwaitingValue is not null)
@@ -118,20 +126,28 @@ internal static class CompletionCommand
             else if (command.Subcommands.FirstOrDefault(child => child.Name == word) is { } subcommand)
                 command = subcommand;
             else if (command.Subcommands.Count > 0 && command.Arguments.Count == 0)
-                return [];
+                return ([], CompletedNames.None);
+            else
+                argumentCount++;
         }
 
-        var prefix = words.LastOrDefault("");
-        IEnumerable<(string Word, string Description)> candidates;
         if (optionAwaitingValue is not null)
-            candidates = GetValues(optionAwaitingValue);
-        else if (prefix.StartsWith('-'))
-            candidates = CommandText.GetVisibleOptions(command).Select(
-                option => (option.Name, option.Description ?? ""));
-        else
-            candidates = CommandText.DescribeSubcommands(command).Concat(command.Arguments.SelectMany(GetValues));
-        return candidates.Where(candidate => candidate.Word.StartsWith(prefix, StringComparison.Ordinal));
+            return (GetValues(optionAwaitingValue), GetNames(command, optionAwaitingValue));
+        if (words.LastOrDefault("").StartsWith('-'))
+        {
+            var options = CommandText.GetVisibleOptions(command);
+            return (options.Select(option => (option.Name, option.Description ?? "")), CompletedNames.None);
+        }
+
+        return (
+            CommandText.DescribeSubcommands(command).Concat(command.Arguments.SelectMany(GetValues)),
+            GetNames(command, command.Arguments.ElementAtOrDefault(argumentCount)));
     }
+
+    private static CompletedNames GetNames(Command command, Symbol? symbol) =>
+        command is DocumentedCommand documented && symbol is not null
+            ? documented.Completions.GetValueOrDefault(symbol)
+            : CompletedNames.None;
 
     private static Option? FindOptionWithValue(Command command, string name) =>
         CommandText.GetVisibleOptions(command).Where(CommandText.TakesValue)

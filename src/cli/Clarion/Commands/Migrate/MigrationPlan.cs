@@ -78,7 +78,7 @@ internal sealed class MigrationPlan(MigrationReport report, IReadOnlyList<InputG
         {
             var keys = path.Split('.');
             var section = keys[..^1].Aggregate(values, (parent, key) => parent.GetOrAddObject(key));
-            section[keys[^1]] = value;
+            section[keys[^1]] = value.DeepClone();
         }
 
         return values;

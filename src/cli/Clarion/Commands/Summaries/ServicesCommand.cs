@@ -50,6 +50,7 @@ internal static class ServicesCommand
                 return Inspector.InspectAsync(session, cluster => Report(cluster, ns, subject), cancellationToken);
             });
         command.Add(name);
+        command.Completions[name] = CompletedNames.Services;
         command.Options.Insert(0, allNamespaces);
         namespaceFilter.AddTo(command);
         return command;

@@ -85,7 +85,7 @@ internal static class StatusCommand
         return CommandOutcome.FromDocument(
             new Document(
                 summary,
-                PathSections.CreateSitesTable(cluster, gateways, Site.FindAll(gateways)),
+                PathSections.CreateSitesTable(cluster, gateways, Site.FindAll(cluster, gateways)),
                 PoolsCommand.CreateTable(cluster) with { Title = "Pools" },
                 cluster.Snapshot.IsProxyOnly ? nodes with { Rows = [], EmptyText = null } : nodes,
                 LimitRows(WarningsCommand.CreateTable(findings), "Warnings", "clarion warnings"),

@@ -24,11 +24,12 @@ internal static class Finding
     /// <summary>Returns one finding for each cause, errors first. It is about the object that must be edited.</summary>
     public static List<Diagnostic> FindAll(ClusterView cluster, GatewayView gateways, VipView vips)
     {
-        var findings = Collect(cluster, gateways, vips);
+        var downNodes = new DownNodes(cluster, gateways);
+        var findings = Collect(cluster, gateways, vips, downNodes);
         var routing = new RoutingCauses(cluster, gateways, findings);
         var merged = FindingGroups.Merge(
             findings.Where(finding => !EndpointFindings.IsScaledToZero(finding)).Select(routing.AddRoutes),
-            CreateRule(cluster, routing, findings));
+            CreateRule(cluster, routing, downNodes, findings));
         return merged.ConvertAll(cluster.Snapshot.WithNamespace);
     }
 
@@ -42,29 +43,33 @@ internal static class Finding
     public static Func<IEnumerable<Diagnostic>, List<Diagnostic>> CreateCauseFinder(
         ClusterView cluster, GatewayView gateways)
     {
-        var candidates = Collect(cluster, gateways, VipView.Empty);
-        var rule = CreateRule(cluster, new RoutingCauses(cluster, gateways, candidates), candidates);
+        var downNodes = new DownNodes(cluster, gateways);
+        var candidates = Collect(cluster, gateways, VipView.Empty, downNodes);
+        var rule = CreateRule(cluster, new RoutingCauses(cluster, gateways, candidates), downNodes, candidates);
         return findings =>
             FindingGroups.Merge(findings, rule, isComplete: false).ConvertAll(cluster.Snapshot.WithNamespace);
     }
 
-    private static Diagnostic[] Collect(ClusterView cluster, GatewayView gateways, VipView vips) =>
+    private static Diagnostic[] Collect(ClusterView cluster, GatewayView gateways, VipView vips, DownNodes downNodes) =>
     [
+        .. downNodes.Findings,
         .. FindInObjects(cluster),
         .. ServiceFindings.FindInVerdicts(cluster),
         .. vips.Findings,
         .. UnmanagedServiceFindings.Find(cluster, gateways),
         .. MissingClassFindings.Find(cluster, gateways),
         .. GatewayFindings.Find(gateways),
+        .. BackendFindings.FindFailing(gateways),
+        .. CertificateFindings.Find(gateways),
         .. GatewayFindings.CheckDeadEndpointRemoval(cluster.Snapshot, gateways),
     ];
 
     /// <summary>Returns the function that finds the direct cause of a finding among the candidates.</summary>
     private static Func<Diagnostic, Diagnostic?> CreateRule(
-        ClusterView cluster, RoutingCauses routing, Diagnostic[] candidates)
+        ClusterView cluster, RoutingCauses routing, DownNodes downNodes, Diagnostic[] candidates)
     {
         var loadBalancer = new LoadBalancerCauses(cluster, candidates);
-        return finding =>
-            routing.FindCause(finding) ?? loadBalancer.FindCause(finding) ?? routing.FindRequester(finding);
+        return finding => routing.FindCause(finding) ?? downNodes.FindCause(finding)
+            ?? loadBalancer.FindCause(finding) ?? routing.FindRequester(finding);
     }
 }

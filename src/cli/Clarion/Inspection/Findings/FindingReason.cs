@@ -8,6 +8,7 @@ internal enum FindingReason
     NoSpeakers,
     NoNodeCanAnnounce,
     SpeakerNotReady,
+    NodeDown,
     VersionMismatch,
     CiliumPoolExists,
     PoolExhausted,
@@ -29,6 +30,10 @@ internal enum FindingReason
     ClassNotFound,
     RolloutStuck,
     RequestsFailing,
+    RequestsRecovered,
+    SlowBackend,
+    SlowLogin,
+    SlowClients,
     AuthFailing,
     OpenLogin,
     LoginSkipOff,
@@ -39,6 +44,7 @@ internal enum FindingReason
     EndpointRedirectLoop,
     RedirectUnreachable,
     CertificateRejected,
+    CertificatePending,
     BackendUsesTls,
     BackendOnLocalhost,
     NameLeadsElsewhere,
@@ -87,6 +93,9 @@ internal static class FindingReasons
 
     private static (string Sentence, string Remedy) GetEnvironmentText(FindingReason reason) => reason switch
     {
+        FindingReason.NodeDown => (
+            "A node with Clarion's pods does not respond to the other speakers, or its kubelet has stopped reporting.",
+            "Check the power and the network connection of the node."),
         FindingReason.NoNodeSelected => (
             "The advertisement's nodeSelectors match no node, so it has no effect.",
             "Correct spec.nodeSelectors or the node labels (kubectl get nodes --show-labels)."),
@@ -176,6 +185,18 @@ internal static class FindingReasons
                 + "many TCP connections reached no endpoint. If all of them failed, the finding lasts until a "
                 + "request succeeds or the site changes. Otherwise, it ends 70 seconds after the last failure.",
             "Check the backend's targetPort, protocol and log."),
+        FindingReason.RequestsRecovered => (
+            "The recent requests succeeded, after earlier ones had failed.",
+            "This notice ends about a minute after the last failure."),
+        FindingReason.SlowBackend => (
+            "A quarter or more of a backend's recent requests took over 1 s, mostly because of the backend.",
+            "Check the load and the CPU limits of its pods, and what they wait for, such as a database."),
+        FindingReason.SlowLogin => (
+            "A quarter or more of a backend's recent requests took over 1 s, mostly because of the login server.",
+            "Check the load of the external authorization server, which every request waits for."),
+        FindingReason.SlowClients => (
+            "A quarter or more of a backend's recent requests took over 1 s, mostly because of their clients.",
+            "This is normal for large uploads and downloads. Otherwise, check the clients' connections."),
         FindingReason.AuthFailing => (
             "Requests fail before they reach the application, because its login cannot be verified.",
             "Check the host, port and path in auth-url or externalAuth, or the JWKS URL, and that server's log."),
@@ -203,6 +224,9 @@ internal static class FindingReasons
         FindingReason.CertificateRejected => (
             "Clients reject the certificate chain that the site serves.",
             "Put a valid certificate for the hostname in the site's TLS Secret, followed by its intermediates."),
+        FindingReason.CertificatePending => (
+            "A site's TLS Secret has no usable certificate, because cert-manager has not issued it yet.",
+            "Run kubectl describe certificates,challenges in the Secret's namespace."),
         FindingReason.BackendUsesTls => (
             "The pods expect TLS on the Service's targetPort, but the proxy sends cleartext HTTP.",
             "Use the pods' HTTP port. Otherwise, annotate the Ingress with "

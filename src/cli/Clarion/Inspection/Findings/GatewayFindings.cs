@@ -19,8 +19,7 @@ internal static class GatewayFindings
     public static IEnumerable<Diagnostic> Find(GatewayView view)
     {
         // A route can name a missing Gateway even if Clarion has none.
-        var hasClass = view.GatewayClasses.Any(item => item.Spec.ControllerName == ControllerNames.Gateway);
-        var gatewayApi = hasClass ? FindInGatewayApi(view) : [];
+        var gatewayApi = view.HasGatewayClass ? FindInGatewayApi(view) : [];
         if (!view.IsInUse)
             return gatewayApi;
         return
@@ -141,10 +140,10 @@ internal static class GatewayFindings
         return
         [
             .. from parent in route.ParentRefs
-               where parent.Kind is null or "Gateway" && view.FindParent(route, parent) is null
+               where view.IsParentMissing(route, parent)
                select Finding.Create(
                    DiagnosticSeverity.Error, FindingReason.ParentNotFound, subject,
-                   $"Parent Gateway \"{parent.Name}\" not found"),
+                   $"Parent {parent.Kind ?? "Gateway"} \"{parent.Name}\" not found"),
             .. FindProblems(view, subject, conditions).Where(IsReported),
             .. FindBackendsWithoutEndpoints(view, subject),
             .. TrafficFindings.CheckAuthServers(view, subject),

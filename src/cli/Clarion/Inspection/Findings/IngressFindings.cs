@@ -44,7 +44,8 @@ internal static class IngressFindings
             .. TrafficFindings.CheckProxies(view, subject),
             .. TrafficFindings.CheckAuthServers(view, subject),
             .. SignInFindings.FindForRoute(view, subject),
-            .. TrafficFindings.CheckRequests(view, IngressNames.Kind, ingress.Metadata),
+            .. TrafficFindings.CheckRequests(
+                view, IngressNames.Kind, ingress.Metadata, Canaries.FindMains(view, ingress)),
         ];
     }
 

@@ -103,12 +103,12 @@ internal static class PodCauses
     }
 
     /// <summary>
-    /// Quotes the end of a termination message, without the indented lines of a stack trace. A usage error takes two
-    /// lines, of which the first has the cause.
+    /// Quotes the end of a termination message, without requests and the indented lines of a stack trace. A usage error
+    /// takes two lines, of which the first has the cause.
     /// </summary>
     private static string QuoteLog(string? message)
     {
-        var lines = (message ?? "").Split('\n').Where(line => line is [not (' ' or '\t'), ..]).TakeLast(2)
+        var lines = AccessLogFilter.GetOwnMessages(message).Where(line => line is [not (' ' or '\t'), ..]).TakeLast(2)
             .Select(line => line[..Math.Min(line.Length, MaxLogLength)]).ToList();
         return lines.Count > 0 ? $": {string.Join(' ', lines)}" : "";
     }

@@ -46,6 +46,8 @@ internal sealed class RoutingCauses(ClusterView cluster, GatewayView view, IRead
             errorsBySubject[finding.Subject].FirstOrDefault(other => ExplainsFailures(other, finding)),
         nameof(FindingReason.SignInFailing) when !finding.Related.IsEmpty =>
             finding with { Subject = finding.Related, Related = default },
+        nameof(RoutingReason.InvalidCertificateRef) =>
+            CertificateFindings.FindPending(view, finding.Related) ?? FindSharedReference(finding),
         _ when finding.Related.Kind == "TrafficPolicy" => errorsBySubject[finding.Related].FirstOrDefault(),
         _ => FindSharedReference(finding),
     };

@@ -11,6 +11,12 @@ internal static class TrafficFindings
     /// <summary>The time that a proxy may need to receive a corrected configuration.</summary>
     private const int MaxPropagationSeconds = 5;
 
+    /// <summary>The probability below which a run of successes is not attributed to chance.</summary>
+    private const double MaxLuck = 0.001;
+
+    /// <summary>The successes that a recovery needs, because a single one can be for another path.</summary>
+    private const int MinSuccesses = 3;
+
     /// <summary>Reports a Gateway or an Ingress if no proxy can serve it.</summary>
     public static IEnumerable<Diagnostic> CheckProxies(GatewayView view, ObjectId subject) =>
         view.LacksProxies ? [ProxyHealth.NoProxyReady with { Subject = subject }] : [];
@@ -38,48 +44,95 @@ internal static class TrafficFindings
     };
 
     /// <summary>Reports an object if many of its latest requests failed on at least one proxy.</summary>
-    public static IEnumerable<Diagnostic> CheckRequests(GatewayView view, string kind, ObjectMeta metadata)
+    /// <param name="mains">The Ingresses under whose names the proxies report the requests of a canary.</param>
+    public static IEnumerable<Diagnostic> CheckRequests(
+        GatewayView view, string kind, ObjectMeta metadata, params IEnumerable<ObjectId> mains)
     {
         var subject = metadata.Key.ToObjectId(kind);
         // Failures from before the object's creation belong to a deleted object with the same name. SignInFindings
         // has the failures of an identity provider, and ends them without waiting for a user to sign in.
         var createdAt = metadata.CreationTimestamp ?? DateTimeOffset.MinValue;
-        var reports = view.Failures.FindReports(subject)
-            .Where(report => view.Now.AddSeconds(-report.Route.AgeSeconds) >= createdAt)
-            .Where(report => report.Route.Reason != LocalReplyReason.SignInFailed)
-            .Where(report => !IsRepaired(view, subject, report.Route)).ToList();
+        var routes = mains.Append(subject).Distinct().ToList();
+        var reports = (
+            from route in routes
+            from report in view.Failures.FindReports(route)
+            where view.Now.AddSeconds(-report.Route.AgeSeconds) >= createdAt
+                && report.Route.Reason != LocalReplyReason.SignInFailed && !IsRepaired(view, route, report.Route)
+                && Canaries.FindOwner(view, route, FindOnlyFailedBackend(report.Route)) == subject
+            select report).ToList();
         if (reports.Count == 0)
-            yield break;
+            return [];
+        var unit = kind is "TCPRoute" or "TLSRoute" ? "connection" : "request";
+        var failing = reports.FindAll(
+            report => !HasRecovered(report.Route.Failures, report.Route.Total, report.Route.Successes));
+        return failing.Count > 0
+            ? DescribeFailures(view, subject, routes, unit, failing)
+            : [DescribeRecovery(subject, unit, reports.ConvertAll(report => report.Route))];
+    }
 
+    /// <summary>Returns whether the latest successes are too many for requests that still fail as often.</summary>
+    /// <param name="successes">The number of requests among <paramref name="total"/> since the last failure.</param>
+    public static bool HasRecovered(int failures, int total, int successes) =>
+        successes >= MinSuccesses
+        && Math.Pow(1 - ((double)failures / Math.Max(total - successes, failures)), successes) < MaxLuck;
+
+    /// <summary>Returns the backend of the last failure, or null if the request failed before it got there.</summary>
+    private static BackendId? FindFailedBackend(FailingRouteView report) =>
+        Classify(report.Reason, report.Cause) is FindingReason.RequestsFailing or FindingReason.EndpointRedirectLoop
+            ? report.Backend
+            : null;
+
+    private static BackendId? FindOnlyFailedBackend(FailingRouteView report) =>
+        report.HasSeveralBackends ? null : FindFailedBackend(report);
+
+    private static Diagnostic DescribeRecovery(ObjectId subject, string unit, List<FailingRouteView> reports)
+    {
+        var recent = $"The last {reports.Sum(report => report.Successes)} {unit}s";
+        return Finding.Create(
+            DiagnosticSeverity.Warning, FindingReason.RequestsRecovered, subject,
+            $"{recent} succeeded, after {reports.Sum(report => report.Failures)} had failed "
+            + $"({reports.MinBy(report => report.AgeSeconds)!.Cause})");
+    }
+
+    private static IEnumerable<Diagnostic> DescribeFailures(
+        GatewayView view, ObjectId subject, List<ObjectId> routes, string unit,
+        List<(string? Node, FailingRouteView Route)> reports)
+    {
         // The requests for an application that was scaled to zero are expected to fail.
-        var emptyBackends = GatewayFindings.FindBackendsWithoutEndpoints(view, subject).ToList();
+        var emptyBackends = routes.SelectMany(route => GatewayFindings.FindBackendsWithoutEndpoints(view, route))
+            .ToList();
         var lacksEndpoints = emptyBackends.Count > 0
             && reports.TrueForAll(item => item.Route.Cause == FailureCause.NoEndpoints);
         if (lacksEndpoints && emptyBackends.TrueForAll(EndpointFindings.IsScaledToZero))
             yield break;
 
         var (node, newest) = reports.MinBy(report => report.Route.AgeSeconds);
-        var unit = kind is "TCPRoute" or "TLSRoute" ? "connection" : "request";
         var lastFailure = newest.Outage is { LastFailureTime.UtcDateTime: var time }
             ? $"The last {unit} failed at {time:yyyy-MM-dd HH':'mm':'ss} UTC. "
             : "";
         var proxyCount = reports.DistinctBy(report => report.Node).Count();
         var location = proxyCount == 1 ? $"the proxy on {node}" : $"{proxyCount} proxies";
+        var backend = FindFailedBackend(newest);
+        var target = backend is null || newest.Endpoint is null
+            ? ""
+            : $", most recently at {view.Failures.Pods.Describe(backend, newest.Endpoint)}";
         var finding = Finding.Create(
             DiagnosticSeverity.Error, Classify(newest.Reason, newest.Cause), subject,
             $"{reports.Sum(report => report.Route.Failures)} of the last {reports.Sum(report => report.Route.Total)} "
-            + $"{unit}s through {location} failed ({newest.Cause}). {lastFailure}{newest.Detail}");
+            + $"{unit}s through {location} failed ({newest.Cause}){target}. {lastFailure}{newest.Detail}");
         ObjectId origin = default;
         if (lacksEndpoints)
             origin = emptyBackends.First(item => item.IsError).Related;
         else if (newest.Cause == FailureCause.ConnectionRefused)
-            origin = FindOnlyBackend(view, subject);
+            origin = FindOnlyFailedBackend(newest)?.Service ?? FindOnlyBackend(view, subject);
         var isMisconfigured = newest.Cause is FailureCause.InvalidBackend or LocalReplyReason.InvalidPolicy;
+        var port = newest.Cause == FailureCause.ConnectionRefused ? $". {newest.Detail}" : "";
         yield return finding with
         {
             Cause = newest.Outage is null
-                ? $"Many of the latest {unit}s failed ({newest.Cause})"
-                : $"The last {unit} failed ({newest.Cause})",
+                ? $"Many of the latest {unit}s failed ({newest.Cause}){port}"
+                : $"The last {unit} failed ({newest.Cause}){port}",
+            Fix = SilentPods.IsSilence(newest.Cause) ? SilentPods.Fix : null,
             Related = origin,
             Effect = isMisconfigured || CheckAuthServers(view, subject).Any()
                 ? DiagnosticEffect.Rejected

@@ -20,7 +20,7 @@ internal static class PathSections
             "path", [new Column("", "step"), new Column("", "state"), new Column("", "observed")],
             [.. path.Steps.Select(CreateRow)])
         {
-            Title = $"{title}: {path.Verdict}",
+            Title = $"{title}: {path.Summary}",
         },
     ];
 

@@ -12,11 +12,6 @@ internal static class ServicePath
     public static TrafficPath Create(ClusterView cluster, ServiceView service)
     {
         var findings = ServiceFindings.Find(service).Select(cluster.Snapshot.WithNamespace).ToLookup(GetStage);
-        var podState = StepState.Ok;
-        if (service.Endpoints is null)
-            podState = StepState.Unverified;
-        else if (service.Endpoints.Usable == 0)
-            podState = findings[PathStage.Pods].Any(finding => finding.IsError) ? StepState.Down : StepState.Idle;
 
         // No node announces a Service without endpoints, which is then not a fault of the nodes.
         var hasEarlierCause = !service.HasAddress || service.Endpoints is { Usable: 0 };
@@ -27,14 +22,20 @@ internal static class ServicePath
                 TrafficStep.Create(
                     PathStage.Nodes, hasEarlierCause ? StepState.Idle : GetState([service]),
                     DescribeNodes([service]), findings[PathStage.Nodes]),
-                TrafficStep.Create(
-                    PathStage.Pods, podState, [service.Endpoints is { } counts ? $"{counts} ready" : "unknown"],
-                    findings[PathStage.Pods]),
+                CreatePodsStep(service, [.. findings[PathStage.Pods]]),
             ],
             [service])
         {
             ServiceState = service.Health.State,
         };
+    }
+
+    /// <summary>Returns text such as <c>targetPort 8080</c>, or null if Clarion provides the endpoints.</summary>
+    public static string? DescribeTargetPorts(ServiceView service)
+    {
+        var ports = (service.Object.Spec.Ports ?? [])
+            .Select(port => port.TargetPort?.Name ?? $"{port.TargetPort?.Number ?? port.Port}").Distinct().ToList();
+        return ports.Count == 0 || service.Object.IsGenerated() ? null : $"targetPort {Cell.FormatList(ports)}";
     }
 
     /// <summary>Returns the step to which a finding about a Service belongs.</summary>
@@ -79,5 +80,24 @@ internal static class ServicePath
             if (service.BgpNodes.Count > 0)
                 yield return $"{Cell.FormatList(service.BgpNodes)} (BGP)";
         }
+    }
+
+    /// <summary>A pod is ready even if nothing listens on the Service's target port.</summary>
+    private static TrafficStep CreatePodsStep(ServiceView service, List<Diagnostic> findings)
+    {
+        if (service.Endpoints is not { } counts)
+            return TrafficStep.Create(PathStage.Pods, StepState.Unverified, ["unknown"], findings);
+        List<string> lines = [$"{counts} ready"];
+        if (counts.Usable == 0)
+        {
+            var state = findings.Exists(finding => finding.IsError) ? StepState.Down : StepState.Idle;
+            return TrafficStep.Create(PathStage.Pods, state, lines, findings);
+        }
+
+        var ports = DescribeTargetPorts(service);
+        if (ports is not null)
+            lines.Add($"{ports} not tested");
+        var step = TrafficStep.Create(PathStage.Pods, StepState.Ok, lines, findings);
+        return step with { IsUntested = ports is not null };
     }
 }

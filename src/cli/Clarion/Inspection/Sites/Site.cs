@@ -25,11 +25,15 @@ internal sealed record Site(
     public IReadOnlyList<string> Namespaces =>
         [.. Routes.Select(route => route.Id.Namespace).Distinct().Order(StringComparer.Ordinal)];
 
-    /// <summary>The rules that do more than redirect or respond, or all rules if there is no such rule.</summary>
-    public IReadOnlyList<ServedRule> MainRules =>
-        Rules.Where(rule => rule.Action is not (RuleAction.Redirect or RuleAction.Respond)).ToList() is [_, ..] rules
-            ? rules
-            : Rules;
+    /// <summary>The rules that do more than redirect or respond, or all if none leads to an application.</summary>
+    public IReadOnlyList<ServedRule> MainRules
+    {
+        get
+        {
+            var rules = Rules.Where(rule => rule.Action is not (RuleAction.Redirect or RuleAction.Respond)).ToList();
+            return rules.TrueForAll(rule => rule.ServesChallenges) ? Rules : rules;
+        }
+    }
 
     /// <summary>The certificate that a client gets for the host, or null if the proxies present none.</summary>
     public CertificateSummary? Certificate
@@ -79,9 +83,20 @@ internal sealed record Site(
     public ImmutableArray<IpAddress> GetAddresses(GatewayView view) =>
         IpAddress.ParseDistinct(Rules.Select(rule => rule.Owner).Distinct().SelectMany(view.GetAddresses));
 
-    /// <summary>Returns Clarion's sites, sorted by host. There are none unless the controller has responded.</summary>
-    public static IReadOnlyList<Site> FindAll(GatewayView view) =>
-        [.. Create(view).Where(site => site.Routes.Any(route => view.Served.Find(route.Id) is not null))];
+    /// <summary>Returns the sites that Clarion serves, and those that no controller serves, sorted by host.</summary>
+    public static IReadOnlyList<Site> FindAll(ClusterView cluster, GatewayView view)
+    {
+        var sites = Create(view).ToList();
+        var controllers = new ServingControllers(cluster, view, sites.SelectMany(site => site.Routes));
+        return sites.FindAll(site => site.FindController(controllers) != ServedBy.Other);
+    }
+
+    /// <summary>Returns the sites for which the proxies have rules.</summary>
+    public static IReadOnlyList<Site> FindServed(GatewayView view) =>
+        [.. Create(view).Where(site => site.Rules.Count > 0)];
+
+    /// <summary>Returns who serves the site. One working object is enough, and Clarion takes precedence.</summary>
+    public ServedBy FindController(ServingControllers controllers) => Routes.Min(controllers.Find);
 
     /// <summary>Returns the sites of one route or Ingress. They have no rules without the controller's view.</summary>
     public static IReadOnlyList<Site> FindAll(GatewayView view, ObjectId route) =>
@@ -159,8 +174,8 @@ internal sealed record Site(
 
         ILookup<string, ObjectId> IndexHosts(Func<ObjectId, bool> isIncluded) =>
             objects.Where(entry => isIncluded(entry.Key))
-                .SelectMany(entry => GetHosts(entry.Value), (entry, host) => (Host: host, Id: entry.Key))
-                .ToLookup(entry => entry.Host, entry => entry.Id);
+                .SelectMany(entry => GetHosts(view, entry.Key, entry.Value), (entry, host) => (host, entry.Key))
+                .ToLookup(entry => entry.host, entry => entry.Key);
 
         IEnumerable<ObjectId> FindWildcardRoutes(string host) =>
             rulesByHost[HostKey.GetWildcard(host)].Select(rule => rule.Route);
@@ -174,9 +189,24 @@ internal sealed record Site(
             || seen.Add((rule.Owner, rule.Listener, rule.Match)));
     }
 
-    private static IEnumerable<string> GetHosts(IObject item) => item is Ingress ingress
-        ? ingress.Spec.Rules.Select(rule => rule.Host).OfType<string>().Where(host => host.Length > 0)
-        : ((IRoute)item).Hostnames;
+    /// <summary>Returns the hosts in a spec. Without any, only the gateway controller's rules are exact.</summary>
+    private static IEnumerable<string> GetHosts(GatewayView view, ObjectId id, IObject item)
+    {
+        IEnumerable<string> hosts = item is Ingress ingress
+            ? ingress.Spec.Rules.Select(rule => rule.Host).OfType<string>().Where(host => host.Length > 0)
+            : ((IRoute)item).Hostnames;
+        if (hosts.Any() || view.Served.View is not null || id.Kind is "TCPRoute" or "UDPRoute"
+            || !view.IsClarions(id, item))
+            return hosts.Distinct();
+        return item is IRoute route
+            ? route.ParentRefs.SelectMany(parent => GetListenerHosts(view.FindParent(route, parent), parent)).Distinct()
+            : [ServedRule.AnyHost];
+    }
+
+    private static IEnumerable<string> GetListenerHosts(Gateway? gateway, ParentReference parent) =>
+        from listener in gateway?.Spec.Listeners ?? []
+        where (parent.SectionName ?? listener.Name) == listener.Name
+        select listener.Hostname ?? ServedRule.AnyHost;
 
     /// <summary>The wildcard of an Ingress matches exactly one label, and that of a route matches several.</summary>
     private bool Matches(string host) => Host == host || Host == ServedRule.AnyHost || Host == HostKey.GetWildcard(host)

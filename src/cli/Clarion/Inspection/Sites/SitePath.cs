@@ -31,26 +31,12 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
     public TrafficPath Create()
     {
         var routeFindings = FindInRoutes().Select(cluster.Snapshot.WithNamespace).ToList();
-        if (view.Served.View is null)
-        {
-            var path = CreateRuleOnly(StepState.Unverified, ["not checked"], routeFindings);
-            var nodes = TrafficStep.Create(
-                PathStage.Nodes, StepState.Unverified, ["not checked"], GatewayFindings.CheckPods(view));
-            return path with { Steps = [nodes, .. path.Steps] };
-        }
-
         if (site.Rules.Count == 0)
-        {
-            var isOwn = site.Routes.Any(route => view.Served.Find(route.Id) is not null);
-            var state = isOwn || routeFindings.Exists(finding => finding.IsError)
-                ? StepState.Down
-                : StepState.Unverified;
-            var lines = site.Routes.Select(route => $"no rule of {route.Id} applies");
-            return CreateRuleOnly(state, lines, routeFindings);
-        }
+            return CreateWithoutRules(routeFindings);
 
         var services = owners.Select(owner => view.FindService(cluster, owner)).OfType<ServiceView>().ToList();
-        var findings = FindInOwners().Concat(routeFindings).Where(AffectsSite)
+        var findings = FindInOwners().Concat(routeFindings).Concat(BackendFindings.Find(view, site.Host, rules))
+            .Where(AffectsSite)
             .Select(finding => (Stage: GetStage(finding), Finding: finding))
             .Concat(
                 from finding in services.SelectMany(ServiceFindings.Find)
@@ -79,16 +65,36 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
     {
         var target = rule.Action switch
         {
-            RuleAction.Redirect => "a redirect",
-            RuleAction.Respond => "a fixed response",
+            RuleAction.Redirect => rule.RedirectsSomePaths ? "no backend" : "a redirect",
+            RuleAction.Respond => rule.FixedStatus is { } status ? $"a fixed {status} response" : "a fixed response",
             _ => string.Join(", ", rule.Backends.Select(share => share.Name?.Text ?? "an invalid backend")
                 .DefaultIfEmpty("no backend")),
         };
-        return $"{rule.Match ?? "TLS"} to {target} ({rule.Route})";
+        var exception = rule.RedirectsSomePaths ? ", or a redirect for some paths" : "";
+        return $"{rule.Match ?? "TLS"} to {target}{exception} ({rule.Route})";
     }
 
-    private TrafficPath CreateRuleOnly(StepState state, IEnumerable<string> lines, IEnumerable<Diagnostic> findings) =>
-        new(site.Host, [TrafficStep.Create(PathStage.Rule, state, lines, findings)], []);
+    private TrafficPath CreateWithoutRules(List<Diagnostic> findings)
+    {
+        var controller = site.FindController(new ServingControllers(cluster, view, site.Routes));
+        if (view.Served.View is null && controller != ServedBy.None)
+        {
+            // The proxies keep serving their last configuration while no gateway controller runs.
+            var isDown = controller == ServedBy.Clarion && view.LacksProxies;
+            var nodes = new TrafficStep(
+                PathStage.Nodes, isDown ? StepState.Down : StepState.Unverified, [DescribeProxies() ?? "not checked"],
+                [.. GatewayFindings.CheckPods(view)]);
+            var rule = TrafficStep.Create(PathStage.Rule, StepState.Unverified, ["not checked"], findings);
+            return new TrafficPath(site.Host, [nodes, rule], []);
+        }
+
+        var isUnserved = controller == ServedBy.Clarion
+            || (controller == ServedBy.None && findings.Exists(finding => finding.IsError));
+        var step = TrafficStep.Create(
+            PathStage.Rule, isUnserved ? StepState.Down : StepState.Unverified,
+            site.Routes.Select(route => $"no rule of {route.Id} applies"), findings);
+        return new TrafficPath(site.Host, [step], []);
+    }
 
     private PathStage GetStage(Diagnostic finding) => finding.Code switch
     {
@@ -105,7 +111,9 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
         nameof(RoutingReason.BackendNotFound) when finding.Effect == DiagnosticEffect.Ignored => PathStage.Rule,
         nameof(FindingReason.BackendUnavailable) or nameof(RoutingReason.BackendNotFound) => PathStage.Pods,
         nameof(RoutingReason.TargetNotFound) when finding.Effect == DiagnosticEffect.Degraded => PathStage.Protection,
-        nameof(FindingReason.LoginSkipOff) => PathStage.Protection,
+        nameof(FindingReason.LoginSkipOff) or nameof(FindingReason.SlowLogin) => PathStage.Protection,
+        nameof(FindingReason.SlowBackend) or nameof(FindingReason.SlowClients)
+            or nameof(FindingReason.RequestsRecovered) => PathStage.Pods,
         _ when finding.Effect == DiagnosticEffect.FailsClosed => PathStage.Protection,
         _ when finding.Subject.Kind == "TrafficPolicy" && HasClosedRule => PathStage.Protection,
         _ => PathStage.Rule,
@@ -148,6 +156,7 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
     private IEnumerable<Diagnostic> FindInOwners() =>
     [
         .. GatewayFindings.CheckPods(view),
+        .. CertificateFindings.CheckChain(certificate),
         .. owners.SelectMany(owner => UnmanagedServiceFindings.FindForOwner(cluster, view, owner)),
         .. from gateway in view.Gateways
            let id = gateway.Metadata.Key.ToObjectId("Gateway")
@@ -212,10 +221,15 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
     {
         var state = services.Count > 0 ? ServicePath.GetState(services) : StepState.Unverified;
         var lines = services.Count > 0 ? ServicePath.DescribeNodes(services) : ["not announced by Clarion"];
-        if (view.Pods?.Where(pod => pod.Component == "gateway-proxy").ToList() is { } proxies)
-            lines = lines.Append($"{proxies.Count(pod => pod.IsReady)} of {proxies.Count} proxies ready");
+        if (DescribeProxies() is { } proxies)
+            lines = lines.Append(proxies);
         return TrafficStep.Create(PathStage.Nodes, view.LacksProxies ? StepState.Down : state, lines, findings);
     }
+
+    private string? DescribeProxies() =>
+        view.Pods?.Where(pod => pod.Component == "gateway-proxy").ToList() is { } proxies
+            ? $"{proxies.Count(pod => pod.IsReady)} of {proxies.Count} proxies ready"
+            : null;
 
     /// <summary>Returns whether a finding is about an invalid Secret whose last valid certificate is served.</summary>
     private bool IsAboutKeptCertificate(Diagnostic finding) =>
@@ -239,6 +253,10 @@ internal sealed class SitePath(ClusterView cluster, GatewayView view, Site site)
                 source = $"earlier certificate of Secret {certificate.Secret}";
             var names = certificate.Covers(site.Host) ? "" : $", only for {Cell.FormatList(certificate.Names)}";
             line = $"{source}, valid until {certificate.NotAfter.UtcDateTime:yyyy-MM-dd}{names}";
+
+            // A private root cannot be distinguished from an unknown intermediate.
+            if (certificate is { UnsentIssuer: { } issuer, LacksIntermediate: false })
+                line += $", for clients that trust \"{issuer}\"";
         }
         else if (rules.Any(rule => rule.Protocol == ServedProtocol.Tls))
         {

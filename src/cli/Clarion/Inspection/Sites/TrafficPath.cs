@@ -1,3 +1,5 @@
+using Clarion.Inspection.Findings;
+
 namespace Clarion.Inspection.Sites;
 
 /// <summary>The way from a client to the pods of a site or a Service, with the findings of each step.</summary>
@@ -25,6 +27,10 @@ internal sealed record TrafficPath(string Name, IReadOnlyList<TrafficStep> Steps
         _ => State.ToString(),
     };
 
+    /// <summary>The verdict for a title, which also shows if a working site is slow.</summary>
+    public string Summary =>
+        State < StepState.Degraded && Findings.Any(BackendFindings.IsAboutLatency) ? $"{Verdict}, slow" : Verdict;
+
     /// <summary>The findings in the order of the steps. A caller can replace them with their causes.</summary>
     public IReadOnlyList<Diagnostic> Findings
     {
@@ -44,6 +50,9 @@ internal sealed record TrafficPath(string Name, IReadOnlyList<TrafficStep> Steps
 internal sealed record TrafficStep(
     PathStage Stage, StepState State, IReadOnlyList<string> Lines, IReadOnlyList<Diagnostic> Findings)
 {
+    /// <summary>Whether a fault that Clarion cannot observe is common, so that the step is not shown as good.</summary>
+    public bool IsUntested { get; init; }
+
     public string Label => Stage switch
     {
         PathStage.Dns => "DNS",
@@ -53,7 +62,7 @@ internal sealed record TrafficStep(
 
     public Tone Tone => State switch
     {
-        StepState.Ok => Tone.Good,
+        StepState.Ok => IsUntested ? Tone.Plain : Tone.Good,
         StepState.Idle => Tone.Faint,
         StepState.Notice or StepState.Unverified => Tone.Warning,
         _ => Tone.Bad,

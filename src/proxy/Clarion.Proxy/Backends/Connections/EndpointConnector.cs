@@ -52,6 +52,8 @@ internal static class EndpointConnector
         catch (SocketException exception)
         {
             failure = Failure.FromConnectError(exception);
+            if (failure.Cause == FailureCause.ConnectionRefused)
+                failure = failure.WithDetail($"The endpoint refused the connection to port {GetPort(endpoint)}.");
         }
 
         // Other routes share the endpoint, so a timeout that a healthy endpoint can miss must not eject it.
@@ -78,6 +80,8 @@ internal static class EndpointConnector
             throw;
         }
     }
+
+    private static string GetPort(BackendEndpoint endpoint) => endpoint.Address.Split(':')[^1];
 
     /// <returns>The connected socket, or null if the endpoint did not reply.</returns>
     private static async Task<UpstreamSocket?> TryConnectAsync(

@@ -17,7 +17,8 @@ internal static class StreamRelay
 
     /// <param name="stream">The endpoint's socket, or a TLS stream on top of it.</param>
     /// <returns>The error that ended the data from the endpoint, or null if the endpoint caused no error.</returns>
-    public static async Task<Failure?> RunAsync(ClientSocket client, UpstreamSocket endpoint, Stream stream)
+    public static async Task<Failure?> RunAsync(
+        ClientSocket client, UpstreamSocket endpoint, Stream stream, ClientTransfer transfer)
     {
         Failure? failure = null;
         // Nothing uses the client's socket while the relay waits for a stalled endpoint.
@@ -29,7 +30,7 @@ internal static class StreamRelay
         {
             try
             {
-                await CopyAsync(source, destination, stream, null, CancellationToken.None);
+                await CopyAsync(source, destination, stream, transfer, CancellationToken.None);
                 if (destination is SslStream encrypted)
                     await encrypted.ShutdownAsync();
                 await destinationSocket.ShutdownSendAsync();
@@ -48,13 +49,13 @@ internal static class StreamRelay
 
     /// <summary>Copies until the source stream ends.</summary>
     /// <param name="endpoint">The stream to the endpoint, which is either the source or the destination.</param>
-    /// <param name="transfer">The progress of an upgraded request, or null for a relayed connection.</param>
+    /// <param name="transfer">The progress of the upgraded request or the relayed connection.</param>
     /// <exception cref="UpstreamException">The stream to the endpoint failed.</exception>
     public static async Task CopyAsync(
         Stream source,
         Stream destination,
         Stream endpoint,
-        ClientTransfer? transfer,
+        ClientTransfer transfer,
         CancellationToken cancellationToken)
     {
         var connection = ClientConnection.Current;
@@ -77,7 +78,7 @@ internal static class StreamRelay
                     length = await source.ReadAsync(buffer, cancellationToken);
                     if (length == 0)
                         return;
-                    transfer?.OnActivity();
+                    transfer.OnActivity();
                     backlog = buffer.Length;
                     connection?.AddBufferBytes(backlog);
                     current = destination;
@@ -85,6 +86,10 @@ internal static class StreamRelay
                     // An HTTP/2 stream to an endpoint holds data back until it is flushed.
                     await destination.FlushAsync(cancellationToken);
                     current = source;
+                    if (source == endpoint)
+                        transfer.ResponseBytes += length;
+                    else
+                        transfer.RelayedUploadBytes += length;
                 }
                 finally
                 {

@@ -7,7 +7,7 @@ namespace Clarion.Proxy.Filters.Access;
 /// <summary>Fails closed: rejects every request with 500 while an access control cannot be enforced.</summary>
 internal sealed class DenyAllFilter : IFilter
 {
-    public static DenyAllFilter? Create(EffectivePolicy policy) => policy.DeniesAll ? new DenyAllFilter() : null;
+    public static DenyAllFilter? Create(LocalResponses responses) => responses.DeniesAll ? new DenyAllFilter() : null;
 
     public Task InvokeAsync(Exchange exchange, FilterChain next) => exchange.FailAsync(Failure.InvalidPolicy);
 }

@@ -10,10 +10,8 @@ namespace Clarion.Proxy.Filters.Access;
 /// </summary>
 internal sealed class HttpsRedirectFilter : IFilter
 {
-    public static HttpsRedirectFilter? Create(EffectivePolicy policy, GatewayPort port) =>
-        port.Protocol != PortProtocol.Tls && policy.Find(entry => entry.RedirectsToHttps) == true
-            ? new HttpsRedirectFilter()
-            : null;
+    public static HttpsRedirectFilter? Create(LocalResponses responses) =>
+        responses.RedirectsToHttps ? new HttpsRedirectFilter() : null;
 
     public Task InvokeAsync(Exchange exchange, FilterChain next) =>
         exchange.Context.Request.IsHttps || AcmeChallenges.IsChallenge(exchange)

@@ -36,7 +36,8 @@ internal sealed class BodyEncoder : IDisposable
 
     /// <summary>Writes everything that the client needs to decode the input so far.</summary>
     /// <param name="isFinal">Whether to end the compressed stream.</param>
-    public void Encode(ReadOnlySpan<byte> input, bool isFinal, PipeWriter output)
+    /// <returns>The number of bytes that were written.</returns>
+    public int Encode(ReadOnlySpan<byte> input, bool isFinal, PipeWriter output)
     {
         for (var start = 0; start < input.Length; start += SliceBytes)
             stream.Write(input.Slice(start, Math.Min(SliceBytes, input.Length - start)));
@@ -47,8 +48,10 @@ internal sealed class BodyEncoder : IDisposable
         hasOutput |= compressed.Length > 0;
         if (isFinal && !hasOutput && stream is GZipStream)
             compressed.Write(EmptyGzip);
-        ResponseBody.Write(output, compressed.GetBuffer().AsSpan(0, (int)compressed.Length));
+        var length = (int)compressed.Length;
+        ResponseBody.Write(output, compressed.GetBuffer().AsSpan(0, length));
         compressed.SetLength(0);
+        return length;
     }
 
     public void Dispose()

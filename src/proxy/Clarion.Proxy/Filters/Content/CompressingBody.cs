@@ -72,7 +72,8 @@ internal sealed class CompressingBody(
         if (hasNothingToSend || exchange.IsAborted)
             return;
         exchange.Transfer.OnBlocked();
-        await SendAsync(isFinal: true, CancellationToken.None);
+        if ((await SendAsync(isFinal: true, CancellationToken.None)).IsCompleted)
+            exchange.Abort();
     }
 
     public async Task StartAsync(CancellationToken cancellationToken = default)
@@ -162,7 +163,8 @@ internal sealed class CompressingBody(
     private void Encode(bool isFinal)
     {
         encoder ??= new BodyEncoder(coding);
-        encoder.Encode(buffer.AsSpan(0, pendingBytes), isFinal, output);
+        var length = encoder.Encode(buffer.AsSpan(0, pendingBytes), isFinal, output);
+        exchange.Transfer.CompressionSavings += pendingBytes - length;
         ReturnBuffer();
         // Release the encoder before waiting for the client to read the end of the response.
         if (isFinal)

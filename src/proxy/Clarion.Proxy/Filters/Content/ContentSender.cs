@@ -59,10 +59,15 @@ internal sealed class ContentSender(Quota pages)
         var output = context.Response.BodyWriter;
         for (var start = 0; start < body.Length; start += SliceBytes)
         {
-            ResponseBody.Write(output, body.Span.Slice(start, Math.Min(SliceBytes, body.Length - start)));
+            var length = Math.Min(SliceBytes, body.Length - start);
+            ResponseBody.Write(output, body.Span.Slice(start, length));
+            exchange.Transfer.ResponseBytes += length;
             exchange.Transfer.OnBlocked();
             if ((await output.FlushAsync(CancellationToken.None)).IsCompleted)
+            {
+                exchange.Abort();
                 return;
+            }
         }
     }
 

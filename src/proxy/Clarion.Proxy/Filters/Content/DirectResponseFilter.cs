@@ -9,10 +9,8 @@ namespace Clarion.Proxy.Filters.Content;
 /// <param name="owner">See <see cref="RequestRoute.Owner"/>.</param>
 internal sealed class DirectResponseFilter(DirectResponseRule rule, string owner, ContentSender sender) : IFilter
 {
-    public static DirectResponseFilter? Create(EffectivePolicy policy, RequestRoute route, ContentSender sender) =>
-        policy.Find(entry => entry.DirectResponse) is { } rule
-            ? new DirectResponseFilter(rule, route.Owner, sender)
-            : null;
+    public static DirectResponseFilter? Create(LocalResponses responses, RequestRoute route, ContentSender sender) =>
+        responses.DirectResponse is { } rule ? new DirectResponseFilter(rule, route.Owner, sender) : null;
 
     public Task InvokeAsync(Exchange exchange, FilterChain next)
     {

@@ -10,10 +10,8 @@ namespace Clarion.Proxy.Filters.Rewriting;
 /// <summary>Implements the HTTPRoute <c>RequestRedirect</c> filter.</summary>
 internal sealed class RedirectFilter(HttpRule rule, HttpRequestRedirect redirect) : IFilter
 {
-    public static RedirectFilter? Create(HttpRule rule) =>
-        rule.Filters.FirstOrDefault(filter => filter.RequestRedirect is not null)?.RequestRedirect is { } redirect
-            ? new RedirectFilter(rule, redirect)
-            : null;
+    public static RedirectFilter? Create(LocalResponses responses, HttpRule rule) =>
+        responses.Redirect is { } redirect ? new RedirectFilter(rule, redirect) : null;
 
     public Task InvokeAsync(Exchange exchange, FilterChain next)
     {

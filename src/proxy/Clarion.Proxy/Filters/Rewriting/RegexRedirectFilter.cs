@@ -10,8 +10,8 @@ internal sealed class RegexRedirectFilter(
     RegexSubstitution? substitution, int status, string owner, NamespaceQueue queue)
     : RegexFilter(substitution, owner, queue)
 {
-    public static RegexRedirectFilter? Create(EffectivePolicy policy, RequestRoute route, NamespaceQueue queue) =>
-        policy.Find(entry => entry.RegexRedirect) is { } rule
+    public static RegexRedirectFilter? Create(LocalResponses responses, RequestRoute route, NamespaceQueue queue) =>
+        responses.RegexRedirect is { } rule
             ? new RegexRedirectFilter(RegexSubstitution.Get(rule), rule.StatusCode, route.Owner, queue)
             : null;
 

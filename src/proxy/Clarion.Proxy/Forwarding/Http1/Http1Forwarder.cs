@@ -87,6 +87,7 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
             ResponseStatusLine statusLine;
             while (!TryReadFinalHeaders(connection, attempt.Upgrade is not null, out statusLine))
                 connection.CommitReceived(await connection.ReceiveAsync());
+            attempt.EndWait(statusLine.Status);
             if (attempt.RetriableStatusCodes?.Contains(statusLine.Status) == true
                 && (body is null || body.TryReserveReplay()))
                 return AttemptResult.RetriableStatus;

@@ -49,6 +49,7 @@ internal static class ResponseBody
         var buffered = (int)Math.Min(connection.Unread.Length, remaining);
         Write(output, connection.Unread[..buffered]);
         connection.Advance(buffered);
+        exchange.Transfer.ResponseBytes += buffered;
         var received = buffered;
         for (remaining -= buffered; remaining > 0;)
         {
@@ -63,6 +64,7 @@ internal static class ResponseBody
             if (received == 0)
                 throw UpstreamException.CreateClosed();
             output.Advance(received);
+            exchange.Transfer.ResponseBytes += received;
             remaining -= received;
             // After a response has started, Kestrel does not flush its last part automatically.
             if (remaining == 0)

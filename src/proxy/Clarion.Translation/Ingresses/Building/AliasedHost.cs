@@ -110,6 +110,7 @@ internal sealed class AliasedHost
         {
             Policies =
                 [ingress.IsUsable ? ingress.Policies!.GetHostRedirectName(alias.Source) : IngressNames.DenyAllPolicy],
+            IsUnlogged = ingress.Settings.IsUnlogged,
         };
         return new HostPart(source.Gateway, Rename(new GatewayListener("", "", [rule]) { Tls = ingress.Class.Tls }));
 

@@ -51,6 +51,7 @@ internal static class HostPassthrough
         {
             Policies =
                 [.. winner.PolicyParts.Select(part => part.Name).Prepend(winner.Policies!.Main).OfType<string>()],
+            IsUnlogged = winner.Settings.IsUnlogged,
         };
     }
 

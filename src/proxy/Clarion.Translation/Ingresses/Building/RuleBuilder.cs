@@ -72,6 +72,7 @@ internal sealed class RuleBuilder(MergedHost host, Dictionary<IngressState, stri
             Matches = [.. GetMatches(location).Select(match => new HttpRouteMatch(match))],
             PrefixPrecedence = location.IsExpression ? location.Length : null,
             Policies = policies.Count > 0 ? policies : null,
+            IsUnlogged = IsUnlogged(location.Ingress),
         };
     }
 
@@ -87,7 +88,7 @@ internal sealed class RuleBuilder(MergedHost host, Dictionary<IngressState, stri
             Index = ingress.Root.Index,
             WinsTies = true,
             IsScoped = isScoped,
-            IsUnlogged = rule.IsUnlogged,
+            IsUnlogged = rule.IsUnlogged || IsUnlogged(ingress),
             Policies = [.. names.OfType<string>(), .. ingress.PolicyParts.Select(part => part.Name)],
         };
     }
@@ -100,6 +101,9 @@ internal sealed class RuleBuilder(MergedHost host, Dictionary<IngressState, stri
             && location.Ingress.IsNginxClass && !ExactPaths.Contains(location.Match.Value);
         return needsExactMatch ? [location.Match, location.Match with { Type = "Exact" }] : [location.Match];
     }
+
+    private bool IsUnlogged(IngressState ingress) =>
+        ingress.Settings.IsUnlogged || host.Snippets.Server is { IsUnlogged: true };
 
     private bool IsClosed(IngressState ingress) =>
         !ingress.IsUsable || hostPolicies.GetValueOrDefault(ingress) == IngressNames.DenyAllPolicy;

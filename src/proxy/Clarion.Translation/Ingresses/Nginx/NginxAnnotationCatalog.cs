@@ -26,6 +26,7 @@ public static class NginxAnnotationCatalog
         Support("use-regex", "Treats the paths as regular expressions that match a prefix and ignore case."),
         Support(
             "x-forwarded-prefix", "Sets the header X-Forwarded-Prefix to a fixed path.", requires: "rewrite-target"),
+        Support("enable-access-log", "With false, omits the requests for the Ingress from the access log."),
         Support("server-alias", "Serves the rules under up to 64 further hostnames."),
         Support("ssl-passthrough", "Passes TLS connections to the backend without decrypting them."),
         Support("backend-protocol", "Selects HTTP (the default), HTTPS, GRPC or GRPCS."),
@@ -280,9 +281,6 @@ public static class NginxAnnotationCatalog
         .. Reject(
             "fastcgi-index fastcgi-params-configmap", "Clarion does not support FastCGI.",
             "Run a web server in the application's pod."),
-        .. Reject(
-            "enable-access-log", "The access log is a setting of the whole proxy.",
-            "Configure the access log in the Helm values."),
         .. Reject(
             "enable-opentelemetry opentelemetry-operation-name opentelemetry-trust-incoming-span",
             "Tracing is a setting of the whole proxy.", "Configure OTLP export for the proxy."),

@@ -168,7 +168,7 @@ public static class NginxDifferences
         Key(
             "enable-syslog", value => AnnotationSyntax.ParseBoolean(value) == true,
             "With the value true, the syslog server still receives no logs.",
-            "Turn on the access log of the proxy, and collect it from standard output."),
+            "Collect the access log from the standard output of the proxies."),
         Key(
             "global-auth-cache-key", _ => true,
             "The authorization server receives every request, and no cached decision covers its outages.",

@@ -48,6 +48,13 @@ public sealed record NginxSettings
     /// <summary>Whether TLS connections for the hosts are passed through to the backend.</summary>
     public bool IsPassthrough { get; init; }
 
+    /// <summary>Whether <c>enable-access-log</c> or a snippet turns the access log off for the paths.</summary>
+    public bool IsUnlogged
+    {
+        get => field || ServerSnippet is { IsUnlogged: true } || ConfigurationSnippet is { IsUnlogged: true };
+        init;
+    }
+
     public NginxBasicAuth? BasicAuth { get; init; }
 
     public NginxExternalAuth? ExternalAuth { get; init; }

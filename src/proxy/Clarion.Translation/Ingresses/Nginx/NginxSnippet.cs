@@ -28,7 +28,9 @@ internal sealed class NginxSnippet
         {
             if (ranges.TryAdd(directive.Words) || SnippetRules.ReadDefaultType(directive.Words) is not null)
                 continue;
-            if (IsServer && HeaderNames.Add(directive.Words) is { } headerNames)
+            if (directive.Words is ["access_log", "off"])
+                IsUnlogged = true;
+            else if (IsServer && HeaderNames.Add(directive.Words) is { } headerNames)
                 HeaderNames = headerNames;
             else if (Rules.Count < MaxRules && SnippetRules.Read(directive, IsServer, DefaultType) is { } rule)
                 Rules.Add(rule);
@@ -58,6 +60,9 @@ internal sealed class NginxSnippet
 
     /// <summary>The content type of a <c>return</c> with text, unless its location has another one.</summary>
     public string DefaultType { get; }
+
+    /// <summary>Whether the snippet has <c>access_log off</c> outside of locations.</summary>
+    public bool IsUnlogged { get; }
 
     /// <summary>The supported locations, rewrites and returns, in the order in which they were written.</summary>
     public List<SnippetRule> Rules { get; } = [];

@@ -5,7 +5,7 @@ using Clarion.Routing.Snapshots;
 
 namespace Clarion.Translation.Ingresses.Nginx;
 
-/// <summary>Reads the annotations for redirects, rewrites, aliases, canaries and CORS.</summary>
+/// <summary>Reads the annotations for redirects, rewrites, aliases, canaries, CORS and the access log.</summary>
 internal static class RoutingAnnotations
 {
     /// <summary>The name of a canary's cookie becomes part of an expression, whose length is limited.</summary>
@@ -47,6 +47,7 @@ internal static class RoutingAnnotations
                 reader.ReadText("app-root", IsFixedPath, "Use a path without nginx variables, such as /app."),
                 reader.ReadBoolean("from-to-www-redirect") == true),
             Rewrite = rewrite,
+            IsUnlogged = reader.ReadBoolean("enable-access-log") == false,
             // An unusable target counts too, because a protected path would otherwise stop matching its requests.
             UsesRegex = declaresRegex || reader.HasValue("rewrite-target"),
             DeclaresRegex = declaresRegex,

@@ -99,7 +99,41 @@ public sealed class OverviewTests
         Assert.Equal(Tone.Warning, await GetExplanationToneAsync());
 
         async Task<Tone> GetExplanationToneAsync() =>
-            DashboardHandler.Summarize(await ExplainCommand.ExplainAsync(session, "shop/web", null, Cancellation)).Tone;
+            ExplanationPages.Summarize(await ExplainCommand.ExplainAsync(session, "shop/web", null, Cancellation)).Tone;
+    }
+
+    [Theory]
+    [InlineData("192.0.2.1", "blog cart www")]
+    [InlineData("192.0.2.2", "")]
+    [InlineData("http://192.0.2.1:8080/", "blog cart www")]
+    [InlineData("https://Cart.shop.example/items?id=1#top", "cart")]
+    [InlineData("cart.shop.example:443", "cart")]
+    [InlineData("https://cart.shop.example.org/", "")]
+    [InlineData("https://a.preview.example/", "*")]
+    [InlineData("shop/web", "")]
+    public async Task Filter_finds_a_site_by_its_IP_or_a_URL(string filter, string expected)
+    {
+        await using var api = await EverydayCluster.StartAsync(cluster => cluster.Add("""
+            {kind: Ingress, metadata: {name: preview, namespace: shop}, spec: {rules: [{host: "*.preview.example"}]}}
+            """));
+        var table = (await CreatePageAsync(api, "sites")).Document.Sections.OfType<TableSection>().First();
+
+        var rows = RowSelector.Select(table, new PageQuery { Filter = filter, Sort = "sites.host" });
+
+        Assert.Equal(expected, string.Join(' ', rows.Select(row => row[0].Text.Split('.')[0])));
+    }
+
+    [Theory]
+    [InlineData("shop/web", false, "but targetPort 8080 was not tested. To test it, run clarion check shop/web.")]
+    [InlineData("clarion-gateway/ingress-clarion", true, "Announced")]
+    public async Task Page_of_a_Service_names_the_port_that_was_not_tested(string name, bool isGood, string ending)
+    {
+        await using var api = await EverydayCluster.StartAsync(_ => { });
+
+        var page = await CreatePageAsync(api, PageQuery.ExplainPage, name);
+
+        Assert.EndsWith(ending, page.Detail, StringComparison.Ordinal);
+        Assert.All([page.Tone, page.Path!.Steps[^1].Tone], tone => Assert.Equal(isGood ? Tone.Good : Tone.Plain, tone));
     }
 
     [Fact]
@@ -156,11 +190,13 @@ public sealed class OverviewTests
 
     private static string ToHtml(PageContent page) => page.ToHtml("", new PageQuery());
 
-    private static async Task<PageContent> CreatePageAsync(RecordedApiServer api, string page = "")
+    internal static async Task<PageContent> CreatePageAsync(
+        RecordedApiServer api, string page = "", string subject = "")
     {
         await using var session = CreateSession(api);
         var cluster = new ClusterView((await new ClusterSnapshotReader(session).ReadAsync(Cancellation)).ValueOrThrow);
         var polled = await PolledState.QueryAsync(session, cluster, Cancellation);
-        return new Overview(cluster, polled, new ListResult<Api.Core.Event>([], null)).FindPage(new PageQuery(page))!;
+        var overview = new Overview(cluster, polled, new ListResult<Api.Core.Event>([], null));
+        return overview.FindPage(new PageQuery(page) { Subject = subject })!;
     }
 }

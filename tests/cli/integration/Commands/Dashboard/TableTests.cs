@@ -46,10 +46,25 @@ public sealed class TableTests
         ]);
 
         Assert.Equal(
-            ["2/s", "2.5%", "96 ms", "2xx 75%, 4xx 18%, none 5%, 5xx 2.5%"],
+            ["2/s", "2.5%", "64-128 ms", "2xx 75%, 4xx 18%, none 5%, 5xx 2.5%"],
             traffic.ToFacts().Select(fact => fact.Value.Text.Replace('\u00a0', ' ')));
         Assert.Equal(Tone.Warning, traffic.Errors.Tone);
         Assert.Equal([500, 0, 0, 0, 0, 0, 120], traffic.Requests.History!.TakeLast(7));
+    }
+
+    [Theory]
+    [InlineData(0.4, "<1 ms")]
+    [InlineData(3, "2-4 ms")]
+    [InlineData(700, "0.5-1 s")]
+    [InlineData(1_050, "1-2 s")]
+    [InlineData(9_000, "8-16 s")]
+    [InlineData(90_000, ">16 s")]
+    public void Latency_is_the_range_that_contains_the_duration(double milliseconds, string expected)
+    {
+        var bucket = TrafficInterval.GetLatencyBucket(TimeSpan.FromMilliseconds(milliseconds));
+        var report = new SiteTrafficView("a", [new TrafficInterval([0, 0, 9], [.. new int[bucket], 9])], []);
+
+        Assert.Equal(expected, TrafficCells.Create([report]).Latency.Text);
     }
 
     [Fact]

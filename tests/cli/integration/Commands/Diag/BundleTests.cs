@@ -27,6 +27,36 @@ public sealed class BundleTests : IDisposable
     }
 
     [Fact]
+    public async Task Bundle_has_the_messages_of_a_proxy_and_none_of_the_requests_that_follow_them()
+    {
+        await using var api = await RecordedApiServer.StartAsync("healthy");
+        api.ServesAllProxyQueries = true;
+        api.AddGatewayController().Add("""
+            kind: Pod
+            metadata: {name: proxy, namespace: metallb-system, labels: {app: metallb, component: gateway-proxy}}
+            spec: {nodeName: n1, containers: [{name: gateway-proxy}]}
+            status: {phase: Running}
+            """).Add("{kind: ProxyFailuresView, node: n1, messages: [Rotated away]}");
+        string[] messages = ["""{"level":"warn","msg":"Request failed","id":1521}""", "   at Program.Main()"];
+        string[] requests =
+        [
+            """{"ts":"2027-01-04T12:00:00.000Z","level":"info","msg":"Request","id":1520,"target":"/a"}""",
+            """{"ts":"2027-01-04T12:00:00.000Z","level":"info","msg":"Connection","id":1518,"client":"::1"}""",
+            """end of a split line","bytesIn":0,"bytesOut":5}""",
+            """::1 - ann [04/Jan/2027:12:00:00 +0000] "GET /a HTTP/1.1" 200 5 "-" "-" 9 0.001 [a-b-80] [] - - - - -""",
+            """end of a split line" 9 0.001 [a-b-80] [] - - - - -""",
+            "[::1] [04/Jan/2027:12:00:00 +0000] TCP 200 9 5 0.001",
+        ];
+        api.LogLines["proxy"] = [.. messages, .. Enumerable.Repeat(requests, 2_000).SelectMany(lines => lines)];
+
+        await RecordedCli.RunAsync(api, $"diag --file {BundlePath}");
+
+        var files = await TarGzReader.ReadAsync(BundlePath, Cancellation);
+        Assert.Equal(string.Join('\n', messages) + "\n", files["fault/logs/proxy.gateway-proxy.log"]);
+        Assert.Equal("Rotated away\n", files["fault/logs/proxy.messages.log"]);
+    }
+
+    [Fact]
     public async Task Diag_command_runs_the_credential_plugin_only_once()
     {
         await using var api = await RecordedApiServer.StartAsync("healthy");

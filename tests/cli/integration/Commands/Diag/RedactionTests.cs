@@ -48,11 +48,15 @@ public sealed class RedactionTests
     }
 
     [Theory]
-    [InlineData("""{"target":"/a?key=pw\"42","status":200}""", """{"target":"/a?(removed)","status":200}""")]
     [InlineData("""{"target":"/a","cause":"b?c"}""", """{"target":"/a","cause":"b?c"}""")]
     [InlineData("The endpoint responded to /a?pw42 with", "The endpoint responded to /a?(removed) with")]
     public void Redaction_removes_the_queries_from_a_log(string line, string expected) =>
         Assert.Equal(expected, Redactor.RedactLog(line));
+
+    [Fact]
+    public void Redaction_removes_the_requests_from_the_termination_message_of_a_pod() => Assert.Equal(
+        """{"exitCode":134,"message":"Crash"}""",
+        RedactJson("""{"exitCode": 134, "message": "ann\"}\n{\"msg\":\"Request\",\"id\":1520}\nCrash"}"""));
 
     [Theory]
     [InlineData("see https://a.example/b#c and ann@a.example", "see https://a.example/b#c and ann@a.example")]

@@ -14,6 +14,7 @@ path:
   state: ok
   observed:
   - "2 of 3 ready"
+  - targetPort 80, 443 not tested
 whatToDo:
 - "L2Advertisement/lan: Node n1 cannot announce 192.0.2.10 on eth9 (Missing). Correct the L2Advertisement's spec.interfaces, or bring the interface up on that node. If this is intended, add InterfaceUnusable to the annotation clarion-lb.dev/acknowledge of IPAddressPool \"first\"."
 - "ConfigMap/kube-proxy: kube-proxy runs in IPVS mode without strictARP, so every node replies to ARP requests for every load balancer IP. Set ipvs.strictARP to true in ConfigMap kube-system/kube-proxy and restart kube-proxy."

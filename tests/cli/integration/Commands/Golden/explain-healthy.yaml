@@ -13,6 +13,7 @@ path:
   state: ok
   observed:
   - "1 of 1 ready"
+  - targetPort 80 not tested
 whatToDo:
 - Clarion observed no problems.
 service:

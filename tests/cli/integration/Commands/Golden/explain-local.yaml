@@ -13,6 +13,7 @@ path:
   state: ok
   observed:
   - "1 of 1 ready"
+  - targetPort 53 not tested
 whatToDo:
 - "Service/shop/local: externalTrafficPolicy is Local, and no eligible node has a ready endpoint. Run the Service's pods on eligible nodes, or set externalTrafficPolicy to Cluster."
 - "Pod/speaker-3: The speaker on node n3 is not Ready (CrashLoopBackOff). Run kubectl -n metallb-system describe pod, and check the speaker's log and /readyz endpoint."

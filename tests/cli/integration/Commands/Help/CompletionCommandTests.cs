@@ -13,6 +13,7 @@ public sealed class CompletionCommandTests
     [InlineData("completion ", "bash fish kubectl zsh")]
     [InlineData("validate --kube", "")]
     [InlineData("migrate --kubeconfig x --con", "--context")]
+    [InlineData("logs --top ", "agent backend client host path status user")]
     [InlineData("unknown ", "")]
     public async Task Completion_suggests_commands_options_and_values(string line, string candidates)
     {

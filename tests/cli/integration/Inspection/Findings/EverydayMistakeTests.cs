@@ -160,7 +160,7 @@ public sealed class EverydayMistakeTests
         var run = await RecordedCli.RunAsync(api, "explain shop/web");
 
         Assert.Equal(ExitCode.Success, run.ExitCode);
-        Assert.Equal(note is not null, run.Output.Contains(note ?? "targetPort", StringComparison.Ordinal));
+        Assert.Equal(note is not null, run.Output.Contains(note ?? "Notes", StringComparison.Ordinal));
     }
 
     private static async Task<(int ExitCode, JsonArray Warnings)> CheckAsync(RecordedApiServer api)

@@ -109,8 +109,8 @@ internal static class EverydayMistakes
             api => FailRequests(api.Remove("Service", "web"), "InvalidBackend")),
         new("misspelled name of a target port", "Service/shop/web", $"{AllIngresses}.*targetPort", api => api
             .Set("Service/web/spec/ports", "[{port: 80, targetPort: htpp}]").Set("EndpointSlice/web/ports", "[]")),
-        new("wrong target port", "Service/shop/web", $"ConnectionRefused.*{AllIngresses}.*targetPort",
-            api => FailRequests(api, "ConnectionRefused")),
+        new("wrong target port", "Service/shop/web", $"ConnectionRefused.*port 81.*{AllIngresses}.*targetPort",
+            api => FailRequests(api, "ConnectionRefused", "The endpoint refused the connection to port 81.")),
         new("no endpoints while clients send requests", "Service/shop/web", AllIngresses,
             api => FailRequests(api.Set("EndpointSlice/web/endpoints", "[]"), "NoEndpoints")),
         new("missing TLS Secret", Blog, "shop/blog-tls",
@@ -184,10 +184,10 @@ internal static class EverydayMistakes
     ];
 
     /// <summary>Makes the proxy report that the requests for all Ingresses fail.</summary>
-    public static RecordedApiServer FailRequests(RecordedApiServer api, string cause)
+    public static RecordedApiServer FailRequests(RecordedApiServer api, string cause, string detail = "Failed.")
     {
         var routes = ((string[])["www", "cart", "blog"]).Select(name =>
-            $"{{route: Ingress/shop/{name} (Ingress), failures: 16, total: 16, cause: {cause}, detail: Failed.}}");
+            $"{{route: Ingress/shop/{name} (Ingress), failures: 16, total: 16, cause: {cause}, detail: {detail}}}");
         return api.Set("ProxyFailuresView/n2/failingRoutes", $"[{string.Join(", ", routes)}]");
     }
 

@@ -3,8 +3,8 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using Clarion.Api.Views;
 using Clarion.Proxy.Exchanges;
-using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
 using Clarion.Testing.Clocks;
@@ -250,7 +250,7 @@ public sealed class BodyBufferFilterTests : ProxyTest
     {
         await ServeAsync(new ProxyPolicy { BodyTimeout = TimeSpan.FromMinutes(5) }, Rule);
         var uploads = await Task.WhenAll(
-            Enumerable.Range(0, FailingRoutes.MinFailures).Select(_ => StartUploadAsync(Chunk)));
+            Enumerable.Range(0, FailingRouteView.MinFailures).Select(_ => StartUploadAsync(Chunk)));
         await WaitForReceivedBytesAsync(5 * uploads.Length);
 
         await ServeOnlyAsync("other");

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Clarion.Api.Core;
+using Clarion.GatewayController.Certificates;
 
 namespace Clarion.Commands.Check.Sites;
 
@@ -9,9 +10,6 @@ namespace Clarion.Commands.Check.Sites;
 /// <param name="Issuer">The issuer of the last certificate in the chain.</param>
 internal sealed record CertificateVerdict(ChainState State, string Issuer)
 {
-    /// <summary>The extension with the proofs of Certificate Transparency (RFC 6962), which public CAs add.</summary>
-    private const string TransparencyOid = "1.3.6.1.4.1.11129.2.4.2";
-
     /// <param name="chain">The chain that <c>SslStream</c> has built. Its extra store is what the server sent.</param>
     public static CertificateVerdict Inspect(string host, X509Chain chain)
     {
@@ -35,7 +33,7 @@ internal sealed record CertificateVerdict(ChainState State, string Issuer)
             return result with { State = ChainState.StagingCa };
         if ((errors & ~(X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot)) != 0)
             return result with { State = ChainState.Invalid };
-        if (isPartial && leaf.Extensions[TransparencyOid] is not null)
+        if (isPartial && IssuerReader.IsFromPublicCa(leaf))
             return result with { State = ChainState.MissingIntermediate };
         return result with { State = isPartial && built.Count == 1 ? ChainState.UnknownIssuer : ChainState.PrivateCa };
     }

@@ -114,7 +114,7 @@ internal sealed class SiteCheck
     /// <summary>Adds the sites of a plain <c>clarion check</c>, which get no request, to a report.</summary>
     public static void AddAll(CheckReport report, ClusterView cluster, GatewayView view, string? ns)
     {
-        var sites = Site.FindAll(view).Where(site => ns is null || site.Namespaces.Contains(ns)).ToList();
+        var sites = Site.FindAll(cluster, view).Where(site => ns is null || site.Namespaces.Contains(ns)).ToList();
         report.Sections.Add(PathSections.CreateSitesTable(cluster, view, sites));
         var isUnread = view.ErrorsByKind.Keys.Any(kind => kind != "Event" && !view.IsListed(kind));
         if (isUnread || view.Served.Error is not null)
@@ -123,9 +123,11 @@ internal sealed class SiteCheck
             report.Subjects.Add(CheckedSubject.ForAllSites(SiteEvaluator.Conclude([step])));
         }
 
+        // A site that is neither served nor known to be down can belong to another controller.
         report.Subjects.AddRange(
             from site in sites
             let path = TrafficPath.ForSite(cluster, view, site)
+            where site.Rules.Count > 0 || path.State == StepState.Down
             select CheckedSubject.ForSite(site.Host, SiteEvaluator.Evaluate(path, visits: [])));
         if (sites.Count > 0)
             report.Gaps.Add("No request was sent to a site. To send one, run \"clarion check HOSTNAME\".");

@@ -1,4 +1,5 @@
 using Clarion.Api.Discovery;
+using Clarion.Inspection.Findings;
 using Clarion.Inspection.Sites;
 using Clarion.Translation.Views;
 
@@ -17,6 +18,9 @@ internal sealed record Visit(
 
     /// <summary>The state of the last request's endpoint, as seen from inside its pod.</summary>
     public PodPortState PodPort { get; init; }
+
+    /// <summary>The policies that keep the proxies from the last request's endpoint, or null.</summary>
+    public PolicyBarrier? Barrier { get; init; }
 }
 
 /// <summary>How a visit has ended.</summary>

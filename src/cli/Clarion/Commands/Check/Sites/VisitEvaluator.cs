@@ -141,7 +141,8 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
         // A site without TLS settings gets the default certificate, which its visitors never see.
         var isUnused = response == first && !RequiresHttps
             && site.Certificate?.Covers(response.Request.Url.Host) != true
-            && site.Rules.Any(rule => rule.Protocol == ServedProtocol.Http && rule.Action != RuleAction.Redirect);
+            && site.Rules.Any(rule =>
+                rule is { Protocol: ServedProtocol.Http, Action: not RuleAction.Redirect, ServesChallenges: false });
         if (isUnused || site.Host == ServedRule.AnyHost)
             return null;
         var impact = state switch
@@ -212,6 +213,7 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
             { Reason: LocalReplyReason.NoRoute } when !isOwnPage || !visit.Rule.IsConditional =>
                 BlameRoute(VisitFault.NoRule, FindingReason.RedirectUnreachable, last),
             { Reason: LocalReplyReason.Denied, Status: not 403 } => ClassifyFailure(),
+            _ when IsFixedResponse() => DoubtFixedResponse(),
             { Reason: not null } => Doubt(VisitFault.RejectedByProxy),
 
             // An API often has no page at the path of its rule.
@@ -230,11 +232,30 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
         if (!IsOnFirstHost(last))
             return BlameRoute(VisitFault.FailedElsewhere, FindingReason.RedirectUnreachable, first);
 
+        if (IsFixedResponse())
+            return DoubtFixedResponse();
+        if (SilentPods.IsSilence(last.Cause) && last.Endpoint is not null)
+            return BlameBackend(VisitFault.BackendSilent, FindingReason.RequestsFailing, last);
         if (last is not { Cause: FailureCause.ConnectionRefused, Endpoint: not null })
             return BlameRoute(VisitFault.RequestFailed, TrafficFindings.Classify(last.Reason, last.Cause), last);
         return visit.PodPort == PodPortState.Unknown
             ? BlameBackend(VisitFault.WrongTargetPort, FindingReason.RequestsFailing, last)
             : BlameBackend(VisitFault.BackendOnLocalhost, FindingReason.BackendOnLocalhost, last);
+    }
+
+    /// <summary>Without the proxy's record, the rule and the status identify a fixed response.</summary>
+    private bool IsFixedResponse() => last.Status > 0 && (last.Record is null
+        ? last == first && visit.Rule.FixedStatus == last.Status
+        : last.Reason == LocalReplyReason.DirectResponse);
+
+    private VisitProblem DoubtFixedResponse()
+    {
+        var problem = Doubt(VisitFault.FixedResponse);
+        var applied = view.Served.RulesByRoute[problem.Subject].Where(rule => rule.Action == RuleAction.Respond)
+            .SelectMany(rule => rule.Policies ?? []);
+        var candidates = view.TrafficPolicies.Where(policy => policy.Spec.DirectResponse?.StatusCode == last.Status)
+            .Select(policy => policy.Metadata.Key.ToObjectId("TrafficPolicy"));
+        return problem with { Policy = applied.Intersect(candidates).FirstOrDefault() };
     }
 
     private bool IsOnFirstHost(SiteResponse response) => response.Request.Url.IdnHost == first.Request.Url.IdnHost;

@@ -5,6 +5,7 @@ using Clarion.Api.Core;
 using Clarion.Api.Views;
 using Clarion.Api.Vocabulary;
 using Clarion.Checks.Probes;
+using Clarion.Inspection.Findings;
 using Clarion.Inspection.Sites;
 using Clarion.Kubernetes.Client;
 
@@ -19,7 +20,7 @@ internal enum PodPortState
     Tls,
 }
 
-/// <summary>Adds the proxies' records, the issuers of certificates and the state of pods' ports to visits.</summary>
+/// <summary>Adds the proxies' records, the issuers of certificates and facts about pods to visits.</summary>
 internal sealed class VisitEvidence(
     ClusterSession session, ClusterSnapshot snapshot, GatewayView view, CancellationToken cancellationToken)
 {
@@ -74,7 +75,23 @@ internal sealed class VisitEvidence(
             responses.Add(response with { Certificate = certificate, Record = record });
         }
 
-        return visit with { Responses = responses, PodPort = await ProbePodAsync(responses[^1]) };
+        var last = responses[^1];
+        return visit with
+        {
+            Responses = responses,
+            PodPort = await ProbePodAsync(last),
+            Barrier = await FindBarrierAsync(last),
+        };
+    }
+
+    private async Task<PolicyBarrier?> FindBarrierAsync(SiteResponse response)
+    {
+        if (!SilentPods.IsSilence(response.Cause) || response.Record?.Backend is not { } backend)
+            return null;
+        var (barrier, gaps) = await new SilentPods(session, snapshot, view, cancellationToken)
+            .FindBarrierAsync(response.Endpoint, [backend]);
+        gaps.ForEach(Gaps.Enqueue);
+        return barrier;
     }
 
     private async Task<IReadOnlyList<Secret>> ListTlsSecretsAsync(string host)

@@ -65,6 +65,8 @@ internal static class VisitText
             VisitFault.UnattributedLoop => DescribeLoop("A rule or the application", visit, response),
             VisitFault.RedirectUnreachable =>
                 $"{url} redirects to {Format(response.Location!)}, which visitors cannot reach",
+            VisitFault.BackendSilent when visit.Barrier is { } barrier =>
+                $"{Describe(visit)}. {Explain(problem.Fault, visit.Last)} {barrier.Cause}",
             _ => $"{Describe(visit)}. {Explain(problem.Fault, visit.Last)}".Trim(),
         };
     }
@@ -79,7 +81,7 @@ internal static class VisitText
         VisitFault.RedirectToOtherScheme => "The redirect does not lead to a web page.",
         VisitFault.ProviderRejectsRequest => "The identity provider rejects the request for a sign-in.",
         VisitFault.FailedElsewhere or VisitFault.RequestFailed or VisitFault.WrongTargetPort
-            or VisitFault.SignInFailed =>
+            or VisitFault.BackendSilent or VisitFault.SignInFailed =>
             last.Record?.Detail is { } detail ? $"The proxy reports: {detail}" : "",
         VisitFault.BackendUsesTls => $"{last.Endpoint} expects TLS.",
         VisitFault.BackendLacksTls => $"{last.Endpoint} does not use TLS.",
@@ -88,6 +90,7 @@ internal static class VisitText
         VisitFault.SourceNotAllowed =>
             $"The allow list rejects this machine, whose address at the proxy is {last.Record?.Client ?? "unknown"}.",
         VisitFault.RejectedByProxy => "The request did not reach the application.",
+        VisitFault.FixedResponse => "The proxy is configured to send this response instead of the application's.",
         VisitFault.MayBeGrpc => "The application may be a gRPC service.",
         VisitFault.RejectedAsBadRequest or VisitFault.RejectedByApplication => "The application rejects the request.",
         _ => throw new UnreachableException($"The fault {fault} has no message."),
@@ -116,6 +119,10 @@ internal static class VisitText
             "Remove backend-protocol or the BackendTLSPolicy, or select the application's TLS port.",
         VisitFault.WrongTargetPort =>
             $"Set the Service's targetPort to the port on which the pods listen. It leads to {visit.Last.Endpoint}.",
+        VisitFault.BackendSilent => visit.Barrier?.Fix ?? SilentPods.Fix,
+        VisitFault.FixedResponse when !problem.Policy.IsEmpty =>
+            $"If that is no longer intended, remove directResponse from {problem.Policy}.",
+        VisitFault.FixedResponse => $"If that is not intended, correct the paths or the snippets of {problem.Subject}.",
         VisitFault.NoRule => "Add a rule for the URL, or correct the redirect that leads to it.",
         VisitFault.SourceNotAllowed =>
             "If visitors have that address, add it to the list. Otherwise, run the check from an allowed network.",
@@ -126,7 +133,7 @@ internal static class VisitText
 
     private static string? GetFix(ChainState state)
     {
-        const string AppendFix = "Append the intermediate certificates to tls.crt, for example from fullchain.pem.";
+        const string AppendFix = CertificateFindings.AppendFix;
         return state switch
         {
             ChainState.StagingCa => "Use the production issuer.",

@@ -22,6 +22,9 @@ internal sealed record VisitProblem(VisitFault Fault, FindingReason Reason, Site
 
     /// <summary>The rule that has the login, for <see cref="VisitFault.LoginOnlyOnOtherPort"/>.</summary>
     public ServedRule? ProtectedTwin { get; init; }
+
+    /// <summary>The TrafficPolicy with the <see cref="VisitFault.FixedResponse"/>, or empty.</summary>
+    public ObjectId Policy { get; init; }
 }
 
 /// <summary>The consequence of a <see cref="VisitProblem"/> for the check.</summary>
@@ -77,6 +80,12 @@ internal enum VisitFault
     BackendLacksTls,
     BackendOnLocalhost,
     WrongTargetPort,
+
+    /// <summary>The endpoint does not reply to the TCP handshake.</summary>
+    BackendSilent,
+
+    /// <summary>The proxy has sent an error status because it is configured to.</summary>
+    FixedResponse,
 
     NoRule,
     SourceNotAllowed,

@@ -105,6 +105,7 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
         IAuthProtocol protocol = server.Settings.Protocol == "GRPC" ? GrpcProtocol : HttpProtocol;
         if (await ReadBodyAsync(exchange, server.Settings.ForwardBody?.MaxSize ?? 0) is not { } body)
             return false;
+        var start = exchange.Time.GetTimestamp();
         try
         {
             using var timeoutSource = new TimeoutSource(ResponseTimeout, exchange.Time, context.RequestAborted);
@@ -136,6 +137,10 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
             var status = server.Subrequest is null ? failure.Status : StatusCodes.Status500InternalServerError;
             exchange.SetLocalReply(failure, status);
             return false;
+        }
+        finally
+        {
+            exchange.LoginTime = exchange.LoginTime.GetValueOrDefault() + exchange.Time.GetElapsedTime(start);
         }
     }
 

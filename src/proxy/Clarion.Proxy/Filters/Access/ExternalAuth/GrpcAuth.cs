@@ -64,6 +64,7 @@ internal sealed class GrpcAuth : IAuthProtocol
             if (exchange.HasErrorPage || !ContentRules.AllowsBody(verdict.Status))
                 return false;
             exchange.HasResponseBody = true;
+            exchange.Transfer.ResponseBytes += verdict.Body.Length;
             await context.Response.BodyWriter.WriteAsync(verdict.Body, cancellationToken);
             return false;
         }

@@ -40,7 +40,7 @@ internal static class SignInPages
         var hint = lacksGroups ? " The identity provider has reported no groups for it." : "";
         return SendErrorAsync(
             exchange, Failure.UserNotAllowed, "Access denied",
-            $"You are signed in as {session.DisplayName}. This account has no access to this page.{hint}",
+            $"You are signed in as {session.Claims.DisplayName}. This account has no access to this page.{hint}",
             ("Sign out", SignInPaths.SignOut));
     }
 
@@ -124,6 +124,7 @@ internal static class SignInPages
         response.ContentType = "text/html; charset=utf-8";
         response.ContentLength = body.Length;
         exchange.HasResponseBody = true;
+        exchange.Transfer.ResponseBytes += body.Length;
         exchange.Transfer.OnBlocked();
         await response.BodyWriter.WriteAsync(body);
     }

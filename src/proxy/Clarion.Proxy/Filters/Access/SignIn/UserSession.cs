@@ -18,10 +18,6 @@ internal sealed record UserSession(DateTimeOffset CreatedAt, UserClaims Claims)
     public static string[] StandardClaims { get; } =
         [UserClaims.Subject, UserClaims.Email, UserClaims.Groups, UserClaims.PreferredUsername];
 
-    /// <summary>The name under which the user recognizes the account.</summary>
-    public string DisplayName => Claims.FindFirst(UserClaims.Email) ?? Claims.FindFirst(UserClaims.PreferredUsername)
-        ?? Claims.FindFirst(UserClaims.Subject) ?? "";
-
     /// <summary>The headers for the backend. One without a value must be absent.</summary>
     public (HeaderName Header, string? Value)[] Headers =>
         field ??= [.. IdentityHeaders.Select(entry => (entry.Header, Format(entry.Claim, Claims.Find(entry.Claim)!)))];

@@ -13,6 +13,10 @@ public sealed class SiteCheckTests
 {
     private const string ToProvider = "302|Location: https://id.invalid/authorize";
     private const string Forwarded = "request: {endpoint: '10.0.0.1:80'}";
+    private const string Silent = "request: {cause: ConnectTimeout, endpoint: '10.0.0.1:8080'}, backend: 'shop/web:80'";
+
+    private const string DenyAll =
+        "{kind: NetworkPolicy, metadata: {name: deny-all, namespace: shop}, spec: {podSelector: {}}}";
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -78,6 +82,111 @@ public sealed class SiteCheckTests
 
         Assert.True(exitCode == run.ExitCode, run.ToString());
         Assert.Matches(pattern, run.Output);
+    }
+
+    [Theory]
+    [InlineData(503, "request: {reason: DirectResponse}", ExitCode.Inconclusive)]
+    [InlineData(503, null, ExitCode.Inconclusive)]
+    [InlineData(403, "request: {reason: DirectResponse}", ExitCode.Inconclusive)]
+    [InlineData(200, "request: {reason: DirectResponse}", ExitCode.Success)]
+    public async Task Fixed_response_is_attributed_to_its_policy_and_not_to_the_pods(
+        int status, string? record, int exitCode)
+    {
+        var (run, _) = await CheckAsync("app.example", $"{status}", record, api => api.Remove("EndpointSlice").Add($$"""
+            {kind: TrafficPolicy, metadata: {name: maintenance, namespace: shop},
+             spec: {targetRefs: [{group: gateway.networking.k8s.io, kind: HTTPRoute, name: app}],
+                    directResponse: {statusCode: {{status}} } } }
+            """));
+
+        Assert.True(exitCode == run.ExitCode, run.ToString());
+        Assert.Matches($"Rule +ok +/ to a fixed {status} response", run.Output);
+        Assert.Equal(status != 200, run.Output.Contains("directResponse from TrafficPolicy/shop/maintenance"));
+        Assert.DoesNotMatch("targetPort|no ready endpoints", run.Output);
+    }
+
+    /// <param name="kind">The kind of the policy, which has the name guard.</param>
+    [Theory]
+    [InlineData("NetworkPolicy", "podSelector: {matchLabels: {app: web}}, policyTypes: [Ingress]", true)]
+    [InlineData("NetworkPolicy", "podSelector: {}, ingress: [{from: [{podSelector: {}}]}]", true)]
+    [InlineData("NetworkPolicy", "podSelector: {}, ingress: [{ports: [{port: 80}]}]", true)]
+    [InlineData("NetworkPolicy", "podSelector: {}, ingress: [{ports: [{port: 8080, protocol: UDP}]}]", true)]
+    [InlineData("NetworkPolicy", "podSelector: {matchLabels: {app: db}}, policyTypes: [Ingress]", false)]
+    [InlineData("NetworkPolicy", "podSelector: {}, policyTypes: [Egress]", false)]
+    [InlineData("NetworkPolicy", "podSelector: {}, ingress: [{ports: [{port: http}]}]", false)]
+    [InlineData("NetworkPolicy", "podSelector: {}, ingress: [{ports: [{port: 8000, endPort: 9000}]}]", false)]
+    [InlineData("NetworkPolicy",
+        "podSelector: {}, ingress: [{from: [{namespaceSelector: {matchLabels: {role: edge}}}]}]", false)]
+    [InlineData("NetworkPolicy",
+        "podSelector: {}, ingress: [{from: [{namespaceSelector: {matchLabels: {role: db}}}]}]", true)]
+    [InlineData("CiliumNetworkPolicy", "endpointSelector: {matchLabels: {'k8s:app': web}}, ingress: [{}]", true)]
+    [InlineData("CiliumNetworkPolicy", "endpointSelector: {}, ingress: [{fromEndpoints: [{}]}]", true)]
+    [InlineData("CiliumNetworkPolicy", "endpointSelector: {}, egress: [{}]", false)]
+    [InlineData("CiliumNetworkPolicy",
+        "endpointSelector: {}, ingress: [{}], enableDefaultDeny: {ingress: false}", false)]
+    [InlineData("CiliumNetworkPolicy", "endpointSelector: {}, ingress: [{fromEntities: [cluster]}]", false)]
+    [InlineData("CiliumNetworkPolicy",
+        "endpointSelector: {}, ingress: [{fromEntities: [all], toPorts: [{ports: [{port: '80'}]}]}]", true)]
+    [InlineData("CiliumNetworkPolicy", "endpointSelector: {}, "
+        + "ingress: [{fromEndpoints: [{matchLabels: {'k8s:io.kubernetes.pod.namespace': metallb-system}}]}]", false)]
+    [InlineData("CiliumNetworkPolicy",
+        "endpointSelector: {}, ingress: [{fromEntities: [all]}], ingressDeny: [{fromEntities: [cluster]}]", true)]
+    [InlineData("CiliumClusterwideNetworkPolicy", "endpointSelector: {}, ingress: [{fromEntities: [host]}]", true)]
+    [InlineData("CiliumClusterwideNetworkPolicy", "endpointSelector: {}, ingress: [{fromEndpoints: [{}]}]", false)]
+    [InlineData("CiliumClusterwideNetworkPolicy", "nodeSelector: {}, ingress: [{}]", false)]
+    public async Task Policy_is_named_for_a_silent_pod_if_it_keeps_the_proxies_out(
+        string kind, string spec, bool isNamed)
+    {
+        var ns = kind == "CiliumClusterwideNetworkPolicy" ? "" : ", namespace: shop";
+        var (run, _) = await CheckAsync("app.example", "502", Silent, api =>
+            AddPod(api).Add($"{{kind: {kind}, metadata: {{name: guard{ns}}}, spec: {{{spec}}}}}"));
+
+        Assert.True(run.ExitCode == ExitCode.ProblemFound, run.ToString());
+        Assert.Matches(
+            isNamed
+                ? $"likely cause is {kind}/(shop/)?guard, .*shop/web-1.*TCP port 8080 .*namespace metallb-system"
+                : "no network policy or firewall",
+            run.Output);
+        Assert.DoesNotContain("targetPort", run.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Default_denial_is_not_named_if_another_policy_admits_the_proxies()
+    {
+        var (run, _) = await CheckAsync("app.example", "502", Silent, api => AddPod(api).Add(DenyAll).Add("""
+            {kind: NetworkPolicy, metadata: {name: edge, namespace: shop},
+             spec: {podSelector: {}, ingress: [{ports: [{port: 8080}], from: [{
+               namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: metallb-system}},
+               podSelector: {matchLabels: {app: metallb, component: gateway-proxy}}}]}]}}
+            """));
+
+        Assert.Contains("no network policy or firewall", run.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Policies_that_cannot_be_listed_are_reported_as_not_checked()
+    {
+        var (run, _) = await CheckAsync(
+            "app.example", "502", Silent, api => AddPod(api).Add(DenyAll).Forbid("networkpolicies"));
+
+        Assert.Matches("(?s)Not checked.*Not all network policies of pod shop/web-1", run.Output);
+    }
+
+    [Theory]
+    [InlineData("ConnectTimeout", true)]
+    [InlineData("ConnectionReset", false)]
+    public async Task Explain_names_the_policy_if_the_latest_requests_met_silence(string cause, bool isNamed)
+    {
+        await using var api = await StartAsync(port: 80);
+        api.ServesAllProxyQueries = true;
+        AddPod(api).Add(DenyAll)
+            .Set("ProxyFailuresView/n1/failures", $"[{{cause: {cause}, endpoint: '10.0.0.1:8080', detail: Failed.}}]")
+            .Set("ProxyFailuresView/n1/failingRoutes",
+                $"[{{route: HTTPRoute/shop/app, failures: 9, total: 9, cause: {cause}, detail: Failed.}}]");
+
+        var run = await RecordedCli.RunAsync(api, "explain app.example");
+
+        Assert.True(run.ExitCode == ExitCode.ProblemFound, run.ToString());
+        Assert.Equal(isNamed, Regex.IsMatch(run.Output, "NetworkPolicy/shop/deny-all.*TCP port 8080"));
     }
 
     [Fact]
@@ -367,6 +476,18 @@ public sealed class SiteCheckTests
         Assert.Matches("SITE +STATE +CERTIFICATE.*\n +app.example", run.Output);
         Assert.Empty(requests);
     }
+
+    private static RecordedApiServer AddPod(RecordedApiServer api) => api
+        .Add("{kind: Namespace, metadata: {name: metallb-system, labels: {role: edge}}}")
+        .Add("""
+            {kind: Pod, metadata: {name: web-1, namespace: shop, labels: {app: web}},
+             spec: {containers: [{name: web, ports: [{name: http, containerPort: 8080}]}]}}
+            """)
+        .Add("""
+            {kind: EndpointSlice, addressType: IPv4, ports: [{port: 8080}],
+             metadata: {name: silent, namespace: shop, labels: {kubernetes.io/service-name: web}},
+             endpoints: [{addresses: [10.0.0.1], targetRef: {kind: Pod, namespace: shop, name: web-1}}]}
+            """);
 
     private static RecordedApiServer AddSignIn(RecordedApiServer api, string skip = "10.0.0.0/8") => api
         .Add(SignInCluster.ClientSecret)

@@ -45,6 +45,12 @@
     - {send: "GET http://app-root.example/?a=b", expect: {status: 302, location: "http://app-root.example/app"}}
     - {send: GET http://app-root.example/a, expect: {backend: web GET /a}}
 
+- name: site without an access log
+  ingresses:
+    - {host: unlogged.example, annotations: {enable-access-log: "false"}}
+  requests:
+    - {send: GET http://unlogged.example/a, expect: {backend: web GET /a}}
+
 - name: fixed redirects
   ingresses:
     - {host: permanent.example, annotations: {permanent-redirect: "https://new.example/a"}}
