@@ -11,7 +11,7 @@ public static class AccessLogNames
     /// <summary>The <see cref="Id"/> of the line for a connection of a TCP or TLS route.</summary>
     public const int ConnectionEventId = 1518;
 
-    /// <summary>The <see cref="Id"/> of the warning about dropped lines. It is JSON in both formats.</summary>
+    /// <summary>The <see cref="Id"/> of the error about dropped lines. It is JSON in both formats.</summary>
     public const int DroppedEventId = 1519;
 
     public const string RequestMessage = "Request";
@@ -49,6 +49,18 @@ public static class AccessLogNames
     public static readonly JsonEncodedText TraceParent = JsonEncodedText.Encode("traceParent");
     public static readonly JsonEncodedText RequestId = JsonEncodedText.Encode("requestId");
 
-    /// <summary>The number of lines that were dropped since the previous warning, as a JSON string.</summary>
+    /// <summary>The number of lines that were dropped since the previous error, as a JSON string.</summary>
     public static readonly JsonEncodedText DroppedLines = JsonEncodedText.Encode("lines");
+
+    /// <summary>Returns <c>NAMESPACE-SERVICE-PORT</c>, which names a backend in ingress-nginx's format.</summary>
+    /// <param name="buffer">Receives the name. It must be as long as the backend's text.</param>
+    public static ReadOnlySpan<char> FormatUpstream(BackendId backend, Span<char> buffer)
+    {
+        ArgumentNullException.ThrowIfNull(backend);
+        var text = backend.Text.AsSpan();
+        var name = buffer[..(text.IndexOf(' ') is >= 0 and var variant ? variant : text.Length)];
+        text[..name.Length].Replace(name, '/', '-');
+        name.Replace(':', '-');
+        return name;
+    }
 }

@@ -38,7 +38,7 @@ internal sealed record RuleBehavior(RuleAction Action)
 
     /// <summary>Returns whether the paths of a rule are those of HTTP-01 challenges, which stay on HTTP.</summary>
     public static bool ServesChallenges(HttpRule rule) =>
-        rule.Matches.Count > 0 && rule.Matches.All(match => PathSpec.IsAcmePath(match.Path?.Value ?? "/"));
+        rule.Matches.Count > 0 && rule.Matches.All(match => IsBelowChallenges(match.Path?.Value ?? "/"));
 
     /// <summary>Returns whether a substitution applies to the root and to an arbitrary path.</summary>
     public static bool MatchesAllPaths(RegexSubstitution substitution) =>
@@ -51,6 +51,11 @@ internal sealed record RuleBehavior(RuleAction Action)
         { Value: ['/', ..] path } => path,
         _ => "/",
     };
+
+    /// <param name="path">A path or a regular expression, which can escape the dot.</param>
+    private static bool IsBelowChallenges(string path) => !path.Contains('|', StringComparison.Ordinal)
+        && path.TrimStart('^').Replace(@"\.", ".", StringComparison.Ordinal)
+            .StartsWith(PathSpec.AcmePrefix, StringComparison.Ordinal);
 
     private static RuleBehavior Create(HttpRule rule, LocalResponses responses)
     {

@@ -1,3 +1,4 @@
+using Clarion.Api.Vocabulary;
 using Clarion.Inspection.Sites;
 using Clarion.Routing.Patterns;
 using Clarion.Translation.Views;
@@ -70,5 +71,5 @@ internal sealed record SiteFilter(string Host)
         from rule in site.Rules
         from share in rule.Backends
         where share.Name?.ServicePort is not null
-        select $"{share.Name!.Service.Namespace}-{share.Name.Service.Name}-{share.Name.ServicePort}";
+        select AccessLogNames.FormatUpstream(share.Name!, new char[share.Name!.Text.Length]).ToString();
 }

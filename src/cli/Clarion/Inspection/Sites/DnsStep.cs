@@ -26,16 +26,24 @@ internal static class DnsStep
                 $"does not resolve on this machine ({error}). Point the name to "
                     + $"{string.Join(" and ", siteAddresses)}.");
         var logins = view.Served.GetLogins(site.Rules);
+        var signIns = new List<string>();
         foreach (var name in logins.Select(login => login.RedirectHost).OfType<string>().Distinct())
         {
             if (await ResolveAsync(name, time, cancellationToken) is not (_, { } cause))
                 continue;
-            var line = $"the sign-in needs {name}, which does not resolve on this machine ({cause}). Point that name "
-                + $"to {string.Join(" and ", siteAddresses)}.";
-            step = step with { State = StepState.Unverified, Lines = [.. step.Lines, line] };
+            signIns.Add(
+                $"the sign-in needs {name}, which does not resolve on this machine ({cause}). Point that name to "
+                + $"{string.Join(" and ", siteAddresses)}.");
         }
 
-        return path with { Steps = [step, .. path.Steps], ResolvedAddresses = addresses };
+        var state = signIns.Count > 0 ? StepState.Unverified : step.State;
+        return path with
+        {
+            Steps = [step with { State = state, Lines = [.. step.Lines, .. signIns] }, .. path.Steps],
+            ResolvedAddresses = addresses,
+            ResolvesElsewhere = step.State != StepState.Ok,
+            UnresolvedSignIns = signIns,
+        };
     }
 
     /// <returns>The sorted addresses, or none and the resolver's error.</returns>

@@ -13,6 +13,12 @@ internal sealed record TrafficPath(string Name, IReadOnlyList<TrafficStep> Steps
     /// <summary>The IPs to which the name resolves on this machine. It is empty without a DNS step.</summary>
     public IReadOnlyList<IpAddress> ResolvedAddresses { get; init; } = [];
 
+    /// <summary>Whether the name resolves to nothing on this machine, or to an IP that is not the site's.</summary>
+    public bool ResolvesElsewhere { get; init; }
+
+    /// <summary>The lines of the DNS step about the hosts of a sign-in that do not resolve on this machine.</summary>
+    public IReadOnlyList<string> UnresolvedSignIns { get; init; } = [];
+
     /// <summary>The worst state of any step.</summary>
     public StepState State => Steps.Max(step => step.State);
 

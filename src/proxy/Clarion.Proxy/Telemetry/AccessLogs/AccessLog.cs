@@ -22,7 +22,7 @@ internal sealed partial class AccessLog : IDisposable
     private readonly ILogger logger;
     private long unreportedDrops;
 
-    /// <param name="logger">Receives the warning about dropped lines.</param>
+    /// <param name="logger">Receives the error about dropped lines.</param>
     public AccessLog(Stream output, AccessLogSettings settings, RequestStatistics statistics, ILogger logger)
     {
         Settings = settings;
@@ -62,7 +62,7 @@ internal sealed partial class AccessLog : IDisposable
         ReportDroppedLines();
     }
 
-    [LoggerMessage(AccessLogNames.DroppedEventId, LogLevel.Warning,
+    [LoggerMessage(AccessLogNames.DroppedEventId, LogLevel.Error,
         "Dropped {Lines} lines of the access log, because standard output was too slow or failed")]
     private static partial void LogDropped(ILogger logger, long lines);
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Globalization;
 using System.Text;
+using Clarion.Api.Vocabulary;
 
 namespace Clarion.Proxy.Telemetry.AccessLogs;
 
@@ -88,16 +89,11 @@ internal static class NginxLogFormat
             line.Write("- "u8);
     }
 
-    /// <summary>Writes <c>NAMESPACE/SERVICE:PORT</c> as <c>NAMESPACE-SERVICE-PORT</c>, without a variant.</summary>
     private static void WriteUpstreamName(IBufferWriter<byte> line, BackendId? backend)
     {
-        var text = (backend?.Text ?? "-").AsSpan();
-        text = text.IndexOf(' ') is >= 0 and var end ? text[..end] : text;
-        var name = line.GetSpan(text.Length);
-        name = name[..Encoding.ASCII.GetBytes(text, name)];
-        name.Replace((byte)'/', (byte)'-');
-        name.Replace((byte)':', (byte)'-');
-        line.Advance(name.Length);
+        // Kubernetes and DNS limit the parts of the text to a few hundred characters.
+        Span<char> buffer = stackalloc char[backend?.Text.Length ?? 0];
+        WriteText(line, backend is null ? [] : AccessLogNames.FormatUpstream(backend, buffer), []);
     }
 
     /// <summary>Unlike a header, the name of a user can contain any character, so its UTF-8 bytes are logged.</summary>

@@ -44,7 +44,7 @@ internal sealed record BackendSpec(IngressBackend? Source, ObjectKey? Service, s
 internal sealed record PathSpec(int Index, HttpPathMatch Match, BackendSpec Backend, bool RedirectsToSlash = false)
 {
     /// <summary>The start of the path of every HTTP-01 challenge (RFC 8555, section 8.3).</summary>
-    private const string AcmePrefix = "/.well-known/acme-challenge/";
+    public const string AcmePrefix = "/.well-known/acme-challenge/";
 
     /// <summary>The path as a regular expression, for hosts that use them.</summary>
     public PathExpression Expression { get; init; } = new("/");

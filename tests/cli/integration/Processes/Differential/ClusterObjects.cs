@@ -44,6 +44,7 @@ internal sealed class ClusterObjects(TestServer server)
 
     public async Task CreateAsync(IReadOnlyList<CaseIngress> ingresses, CertificateChains certificates)
     {
+        await CreateNodeAsync();
         await CreateClassAsync("nginx", "k8s.io/ingress-nginx", []);
         await CreateClassAsync(
             "clarion", "clarion-lb.dev/ingress", new() { ["ingress.clarion-lb.dev/serve-nginx-class"] = "true" });
@@ -59,6 +60,13 @@ internal sealed class ClusterObjects(TestServer server)
         foreach (var (index, ingress) in ingresses.Index())
             await CreateIngressAsync($"ingress-{index:000}", ingress);
     }
+
+    /// <summary>No client skips a login with <c>satisfy: any</c> until the address of a node is known.</summary>
+    private Task CreateNodeAsync() => PostAsync("/api/v1/nodes", new
+    {
+        metadata = new { name = "n1" },
+        status = new { addresses = new[] { new { type = "InternalIP", address = "198.51.100.1" } } },
+    });
 
     private Task CreateClassAsync(string name, string controller, Dictionary<string, string> annotations) => PostAsync(
         "/apis/networking.k8s.io/v1/ingressclasses",

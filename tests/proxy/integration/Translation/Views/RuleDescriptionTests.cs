@@ -97,6 +97,16 @@ public sealed class RuleDescriptionTests : IngressProxyTest
     }
 
     [Fact]
+    public async Task Expression_for_challenges_is_forwarded_although_its_host_redirects_to_HTTPS()
+    {
+        const string Pattern = @"/\.well-known/acme-challenge/[a-z]+";
+        var rules = $"rules: [{Rule(Host, $"ImplementationSpecific {Pattern} web")}]";
+        Cluster.PutIngress("a/www", rules, Nginx("use-regex=true", "force-ssl-redirect=true"));
+
+        await AssertDescriptionsAsync($"80 ~*{Pattern}: Forward (open)");
+    }
+
+    [Fact]
     public async Task Response_of_a_snippet_for_one_Ingress_leaves_the_rules_of_the_others()
     {
         Cluster.PutIngress("a/www", $"rules: [{Rule(Host, "Prefix /shop web")}]");

@@ -209,12 +209,11 @@ internal sealed class SiteCheck
 
     private IEnumerable<string> DescribeGaps(bool connects)
     {
-        if (sites.Exists(entry => entry.Path.Steps[0] is { Stage: PathStage.Dns, State: not StepState.Ok }))
+        if (sites.Exists(entry => entry.Path.ResolvesElsewhere))
             yield return "Access by name was not tested, because the name does not resolve to the site's IPs.";
 
-        // The report of an Ingress or a route shows no steps. Further lines of this one are about a sign-in.
-        var dnsSteps = sites.Select(entry => entry.Path.Steps[0]).Where(step => step.Stage == PathStage.Dns);
-        foreach (var line in argument is null ? dnsSteps.SelectMany(step => step.Lines.Skip(1)).Distinct() : [])
+        // The report of an Ingress or a route shows no steps.
+        foreach (var line in argument is null ? sites.SelectMany(site => site.Path.UnresolvedSignIns).Distinct() : [])
             yield return $"Signing in was not tested: {line}";
         if (argument is { Scheme: null, Port: null } && sites[0].Site.Rules is [_, ..] rules
             && rules.All(rule => rule.Protocol == ServedProtocol.Https))
