@@ -25,6 +25,9 @@ IDLE_SECONDS = 10
 WEBSOCKET_COUNT = 800
 # With more memory, the proxy would first reach a limit of 20,000 open files.
 CAPACITY_MEBIBYTES = 384
+UNLOGGED_SITE = "app.example.com"
+PLAIN_SITE = {"nginx.ingress.kubernetes.io/ssl-redirect": "false",
+              "nginx.ingress.kubernetes.io/proxy-request-buffering": "off"}
 
 
 def run_proxy(recorder):
@@ -42,12 +45,17 @@ def run_proxy(recorder):
 
 
 def run_access_log(recorder):
-    """Compares a proxy that writes the default log to a file with one that writes none."""
+    """Compares the requests to two sites of one proxy, of which only one writes the default log."""
     with _open_plain_site(recorder) as (clarion, proxy_core):
-        commands = {"without": clarion, "with": [item for item in clarion if item != products.NO_ACCESS_LOG]}
-        for load in (clients.SMALL_LOAD, clients.SMALL_TLS_LOADS[-1]):
-            for ratio in _measure_ratios(commands, proxy_core, recorder.choose(24, quick=1), load):
-                recorder.add(f"{load}: added CPU time", "Clarion", (ratio - 1) * 100, "%")
+        _create_tls_site(Api(), UNLOGGED_SITE, PLAIN_SITE | {"nginx.ingress.kubernetes.io/enable-access-log": "false"})
+        command = [item for item in clarion if item != products.NO_ACCESS_LOG]
+        for _ in _alternate({"Clarion": command}, proxy_core, recorder.choose(16, quick=1)):
+            _wait_until_served(UNLOGGED_SITE)
+            for load in (clients.SMALL_LOAD, clients.SMALL_TLS_LOADS[-1]):
+                *options, url = clients.LOADS[load]
+                unlogged = [*options, url.replace(products.SITE, UNLOGGED_SITE)]
+                _compare_sites(recorder, load, {"Without a log": unlogged, "With the log": clients.LOADS[load]},
+                               "the site without a log")
 
 
 def run_routes(recorder):
@@ -74,13 +82,8 @@ def run_sign_in(recorder):
     os.sched_setaffinity(0, other_cores)
     with open_cluster(recorder, "all") as api:
         sign_in.start_provider(api)
-        annotations = {products.SITE: {"nginx.ingress.kubernetes.io/ssl-redirect": "false"},
-                       sign_in.SITE: {"clarion-lb.dev/signin": f"group:{sign_in.GROUP}"}}
-        for host in annotations:
-            ingress = _create_ingress(host)
-            ingress["metadata"]["annotations"] = annotations[host]
-            ingress["spec"]["tls"] = [{"hosts": [host], "secretName": "site"}]
-            api.create(INGRESSES, ingress)
+        _create_tls_site(api, products.SITE, {"nginx.ingress.kubernetes.io/ssl-redirect": "false"})
+        _create_tls_site(api, sign_in.SITE, {"clarion-lb.dev/signin": f"group:{sign_in.GROUP}"})
         for _ in _alternate({"Clarion": products.configure_clarion(api)}, proxy_core, recorder.choose(8, quick=1)):
             wait_until("the site has a sign-in", sign_in.obtain_session, TIMEOUT_SECONDS)
             for load in clients.SMALL_TLS_LOADS:
@@ -106,12 +109,15 @@ def _open_plain_site(recorder):
     *other_cores, proxy_core = sorted(os.sched_getaffinity(0))
     os.sched_setaffinity(0, other_cores)
     with open_cluster(recorder, "all") as api:
-        ingress = _create_ingress(products.SITE)
-        ingress["metadata"]["annotations"] = {"nginx.ingress.kubernetes.io/ssl-redirect": "false",
-                                              "nginx.ingress.kubernetes.io/proxy-request-buffering": "off"}
-        ingress["spec"]["tls"] = [{"hosts": [products.SITE], "secretName": "site"}]
-        api.create(INGRESSES, ingress)
+        _create_tls_site(api, products.SITE, PLAIN_SITE)
         yield products.configure_clarion(api), proxy_core
+
+
+def _create_tls_site(api, host, annotations):
+    ingress = _create_ingress(host)
+    ingress["metadata"]["annotations"] = annotations
+    ingress["spec"]["tls"] = [{"hosts": [host], "secretName": "site"}]
+    api.create(INGRESSES, ingress)
 
 
 def _alternate(commands, core, rounds):
@@ -176,19 +182,21 @@ def _measure_load(recorder, product, load):
 
 
 def _measure_session(recorder, load, cookie):
-    """Measures in the order open, session, session, open, which cancels a steady change of the machine's speed."""
     *options, url = clients.LOADS[load]
-    arguments = {"Open": clients.LOADS[load],
-                 "With a session": [*options, f"--header=cookie: {cookie}", url.replace(products.SITE, sign_in.SITE)]}
+    session = [*options, f"--header=cookie: {cookie}", url.replace(products.SITE, sign_in.SITE)]
+    _compare_sites(recorder, load, {"Open": clients.LOADS[load], "With a session": session}, "the open site")
+
+
+def _compare_sites(recorder, load, arguments, first_site):
+    """Measures two loads in the order A, B, B, A, which cancels a steady change of the machine's speed."""
     costs = dict.fromkeys(arguments, 0)
     for name in [*arguments, *reversed(arguments)]:
         count, cpu_seconds = clients.measure_load(arguments[name], LOAD_SECONDS, find_process("proxy"))
         costs[name] += cpu_seconds / count * 1e6 / 2
+    first_cost, _ = costs.values()
     for name, cost in costs.items():
         recorder.add(f"{load}: CPU time per request", name, cost, "µs")
-    recorder.add(f"{load}: relative to the open site", "Open", 100, "%")
-    recorder.add(f"{load}: relative to the open site", "With a session", costs["With a session"] / costs["Open"] * 100,
-                 "%")
+        recorder.add(f"{load}: relative to {first_site}", name, cost / first_cost * 100, "%")
 
 
 def _measure_handshakes(recorder, product):
