@@ -9,7 +9,9 @@ namespace Clarion.Neighbors.Ndp;
 /// </summary>
 /// <remarks>
 /// Like a kernel, the responder uses the target as the source of its reply. The target is the only address that is
-/// certain to be owned and on this link, even if the interface has no link-local address.
+/// certain to be owned and on this link, even if the interface has no link-local address. As in MetalLB, a
+/// solicited reply has no Override flag. If a node's kernel also has the address and replies first, the flag would
+/// move the client to another node in the middle of its first connection.
 /// </remarks>
 public static class NdpResponder
 {
@@ -41,7 +43,7 @@ public static class NdpResponder
             destination,
             solicitation.Target,
             LinkLayer: owned.Mac,
-            solicitation.IsProbe ? NdpFlags.Override : NdpFlags.Override | NdpFlags.Solicited).Write(reply);
+            solicitation.IsProbe ? NdpFlags.Override : NdpFlags.Solicited).Write(reply);
         return true;
     }
 

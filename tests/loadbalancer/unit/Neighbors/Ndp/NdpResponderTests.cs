@@ -16,7 +16,7 @@ public sealed class NdpResponderTests
         Destination = RequesterIPv6,
         Target = OwnedIPv6,
         LinkLayer = LocalMac,
-        Flags = NdpFlags.Solicited | NdpFlags.Override,
+        Flags = NdpFlags.Solicited,
     };
 
     public static TheoryData<string, DropReason> DropCases => new()
@@ -32,11 +32,14 @@ public sealed class NdpResponderTests
     };
 
     [Fact]
-    public void Reply_is_identical_to_the_kernel_reply()
+    public void Reply_is_the_kernel_reply_without_Override()
     {
+        var expected = new byte[NdpFrame.MaxLength];
+        Assert.True(NdpFrame.TryRead(KernelFrames.Advertisement, NdpType.Advertisement, out var kernelReply, out _));
+        (kernelReply with { Flags = kernelReply.Flags & ~NdpFlags.Override }).Write(expected);
         var reply = new byte[NdpFrame.MaxLength];
         Assert.True(NdpResponder.TryReply(Owned, KernelFrames.Solicitation, reply, out var target, out var reason));
-        Assert.Equal(KernelFrames.Advertisement, reply);
+        Assert.Equal(expected, reply);
         Assert.Equal(OwnedIPv6, target);
         Assert.Equal(DropReason.None, reason);
     }
