@@ -101,6 +101,7 @@ nav:
           - Configure your router: guides/bgp-routers.md
       - Ingress and Gateway API:
           - Use Ingress: guides/ingress.md
+          - Recipes: guides/recipes.md
           - Use Gateway API: guides/gateway.md
           - Share the proxies between teams: guides/gateway-sharing.md
           - External authentication: guides/external-auth.md

@@ -265,6 +265,9 @@ ingress:
   # The Services that `auth-url` can select in another class, behind a wildcard host or from another tenant, each as
   # `NAMESPACE/NAME`.
   authServices: []
+  # Further TCP and UDP ports on the IP of the class, such as `22=git/ssh:22`, `53/UDP=dns/pihole:53` or
+  # `25=mail/smtp:25 send-proxy`.
+  ports: []
   # The Ingresses of ingress-nginx.
   nginx:
     # Also serve the Ingresses of class `nginx`, on the same IP. The IngressClass `nginx` does not need to exist.

@@ -18,6 +18,9 @@ ingress.clarion-lb.dev/default-certificate: {{ quote . }}
 {{- with .Values.ingress.authServices }}
 ingress.clarion-lb.dev/auth-services: {{ join "," . | quote }}
 {{- end }}
+{{- with .Values.ingress.ports }}
+ingress.clarion-lb.dev/ports: {{ join ", " . | quote }}
+{{- end }}
 {{- with .Values.ingress.service.loadBalancerIPs }}
 ingress.clarion-lb.dev/load-balancer-ips: {{ join "," . | quote }}
 {{- end }}

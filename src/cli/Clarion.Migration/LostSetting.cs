@@ -9,6 +9,9 @@ public sealed record LostSetting(Diagnostic Diagnostic, LossImpact Impact = Loss
     /// <summary>Whether the site would not respond. Accepting that leaves the site behind.</summary>
     public bool IsDown { get; init; }
 
+    /// <summary>Whether the setting cannot keep any client from a site, although it was not checked.</summary>
+    public bool CannotProtect { get; init; }
+
     /// <summary>The loss of another object with which this one is listed and reviewed, or null.</summary>
     public LossCause? Cause { get; init; }
 

@@ -63,7 +63,7 @@ public sealed class ObjectReport(InputObject input)
     internal bool AppliesToProxy { get; set; }
 
     internal bool MayLoseAccessControl =>
-        Lost.Exists(setting => setting.Impact is LossImpact.AccessControl or LossImpact.NotChecked);
+        LosesAccessControl || Lost.Exists(loss => loss is { Impact: LossImpact.NotChecked, CannotProtect: false });
 
     public void Add(LostSetting loss) => Lost.Add(loss);
 
@@ -98,6 +98,10 @@ public sealed class ObjectReport(InputObject input)
     internal void Lose(string field, string detail, string fix, LossImpact impact = LossImpact.Setting) =>
         Add(LostSetting.Create(field, detail, fix, impact));
 
+    /// <summary>Reports a setting that was not checked, but that is no reason to withhold a class.</summary>
+    internal void LoseUnprotective(string field, string detail, string fix) =>
+        Add(LostSetting.Create(field, detail, fix, LossImpact.NotChecked) with { CannotProtect = true });
+
     /// <summary>Reports each field that is set and that the caller does not handle.</summary>
     internal void LoseOtherFields(JsonObject? value, string path, params IReadOnlyList<string> handled)
     {
@@ -111,7 +115,7 @@ public sealed class ObjectReport(InputObject input)
 
 /// <summary>The objects that take part in the cutover to an IngressClass.</summary>
 /// <param name="OwnService">The Service on which the class can be verified first.</param>
-/// <param name="Services">The Services that still select the old proxy.</param>
+/// <param name="Services">The Services that still select the old proxy. A proxy on host ports has none.</param>
 public sealed record Cutover(
     string ClassName, ObjectKey OwnService, IReadOnlyList<ObjectKey> Services, bool HasLoadBalancerIP);
 

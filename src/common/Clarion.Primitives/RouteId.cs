@@ -5,23 +5,33 @@ namespace Clarion.Primitives;
 
 /// <summary>
 /// Identifies the route or Ingress to which a rule of the proxies belongs. The text is <c>NAMESPACE/NAME</c> for a
-/// route, so routes of different kinds can share it, and <c>NAMESPACE/NAME (Ingress)</c> for an Ingress.
+/// route, so routes of different kinds can share it, <c>NAMESPACE/NAME (Ingress)</c> for an Ingress, and
+/// <c>/NAME (IngressClass)</c> for the TCP and UDP ports of a class.
 /// </summary>
 [JsonConverter(typeof(RouteIdConverter))]
 public sealed record RouteId
 {
     private const string IngressKind = "Ingress";
+    private const string ClassKind = "IngressClass";
 
     private RouteId(string text)
     {
         Text = text;
-        IsIngress = Parts.Kind is IngressKind;
+        Kind = Parts.Kind switch
+        {
+            IngressKind => IngressKind,
+            ClassKind => ClassKind,
+            _ => null,
+        };
     }
 
     /// <summary>The identifier as it appears in snapshots, logs and metrics.</summary>
     public string Text { get; }
 
-    public bool IsIngress { get; }
+    /// <summary>The kind of the object, or null for a route.</summary>
+    public string? Kind { get; }
+
+    public bool IsIngress => Kind == IngressKind;
 
     public ReadOnlySpan<char> Namespace => Parts.Namespace;
 
@@ -41,8 +51,10 @@ public sealed record RouteId
     public static RouteId ForIngress(string ns, string name) =>
         new(QualifiedName.AddKind(ForRoute(ns, name).Text, IngressKind));
 
-    /// <param name="routeKind">The kind to use unless this is an Ingress, such as <c>HTTPRoute</c>.</param>
-    public ObjectId ToObjectId(string routeKind) => Parts.ToObjectId(IsIngress ? IngressKind : routeKind);
+    public static RouteId ForClass(string name) => new(QualifiedName.AddKind($"/{name}", ClassKind));
+
+    /// <param name="routeKind">The kind to use for a route, such as <c>HTTPRoute</c>.</param>
+    public ObjectId ToObjectId(string routeKind) => Parts.ToObjectId(Kind ?? routeKind);
 
     public override string ToString() => Text;
 }

@@ -12,13 +12,16 @@ namespace Clarion.Distribution;
 public static class SnapshotFormat
 {
     /// <summary>The format that this version of the proxy reports. The first format is 0.</summary>
-    public const int Current = 3;
+    public const int Current = 4;
 
     /// <summary>
-    /// The fields of a port, a policy's <c>upstream</c> or a host's stream rule, with the first format that has each.
+    /// The fields of a port, a policy, its <c>upstream</c> or a host's stream rule, with the first format of each.
     /// </summary>
     private static readonly (string Name, int Format)[] OptionalFields =
-        [("failoverAfter", 1), ("failoverAttempts", 1), ("hidesClientIP", 2), ("isUnlogged", 3)];
+    [
+        ("failoverAfter", 1), ("failoverAttempts", 1), ("hidesClientIP", 2), ("isUnlogged", 3), ("substitution", 4),
+        ("locationRewrite", 4),
+    ];
 
     /// <summary>Returns an encoded snapshot message as a proxy with the given format can read it.</summary>
     public static byte[] Convert(byte[] message, int format)
@@ -32,7 +35,7 @@ public static class SnapshotFormat
         {
             JsonNode?[] owners =
             [
-                part!["policy"]?["upstream"], .. part["ports"]?.AsArray() ?? [],
+                part!["policy"], part["policy"]?["upstream"], .. part["ports"]?.AsArray() ?? [],
                 .. part["host"]?["tlsListener"]?["streams"]?.AsArray() ?? [],
             ];
             foreach (var owner in owners.OfType<JsonObject>())

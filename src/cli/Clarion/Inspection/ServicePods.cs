@@ -35,6 +35,11 @@ internal sealed class ServicePods(
     public IReadOnlyDictionary<string, string>? FindSelector(ObjectKey service) =>
         services[service].FirstOrDefault()?.Spec.Selector is { Count: > 0 } selector ? selector : null;
 
+    /// <summary>Returns the port of a backend, or null if it does not exist or the Service was not listed.</summary>
+    public ServicePort? FindPort(BackendId backend) =>
+        services[new ObjectKey(backend.Service.Namespace, backend.Service.Name)]
+            .SelectMany(service => service.Spec.Ports ?? []).FirstOrDefault(port => port.Port == backend.ServicePort);
+
     /// <inheritdoc cref="Service.IsGenerated"/>
     public bool IsGenerated(ObjectKey service) => services[service].Any(item => item.IsGenerated());
 

@@ -31,6 +31,8 @@ public static class AnnotationSyntax
 
     public static bool HasVariable(string text) => text.Contains('$', StringComparison.Ordinal);
 
+    public static bool IsVariableCharacter(char character) => char.IsAsciiLetterOrDigit(character) || character == '_';
+
     /// <summary>Splits an HTTP or HTTPS URL, which can contain nginx variables. Returns null for other text.</summary>
     public static UrlParts? ParseUrl(string text)
     {

@@ -70,6 +70,9 @@ public sealed record TlsPolicy(
 /// ErrorOrTimeout. Unless the value is Never, any request leaves an endpoint that is unreachable.
 /// </param>
 /// <param name="FailoverAttempts">The number of different endpoints that a request tries. Defaults to 3.</param>
+/// <param name="ProxyProtocol">
+/// The version of the PROXY protocol header with which each connection of a TCP or TLS route starts.
+/// </param>
 public sealed record UpstreamPolicy(
     [property: Length(1, 32), Rule(1, PolicyRules.Duration, PolicyRules.DurationMessage)] string? ConnectTimeout = null,
     [property: Length(1, 32), Rule(1, PolicyRules.Duration, PolicyRules.DurationMessage)] string? ReadTimeout = null,
@@ -80,7 +83,8 @@ public sealed record UpstreamPolicy(
     [property: Items(1, 8)] IReadOnlyList<HashByPolicy>? HashBy = null,
     bool? BufferRequestBody = null,
     [property: OneOf("ErrorOrTimeout", "Error", "Timeout", "Never")] string? FailoverAfter = null,
-    [property: Between(1, 10)] int? FailoverAttempts = null);
+    [property: Between(1, 10)] int? FailoverAttempts = null,
+    [property: OneOf("V1", "V2")] string? ProxyProtocol = null);
 
 /// <summary>An active health check.</summary>
 /// <param name="Path">

@@ -14,9 +14,12 @@ public sealed record ReportedRouteId(string Kind, RouteId Name)
         ? new ReportedRouteId(kind, RouteId.Parse(name))
         : new ReportedRouteId("", RouteId.Parse(text));
 
-    public static ReportedRouteId ForObject(ObjectId id) => new(
-        id.Kind,
-        id.Kind == "Ingress" ? RouteId.ForIngress(id.Namespace, id.Name) : RouteId.ForRoute(id.Namespace, id.Name));
+    public static ReportedRouteId ForObject(ObjectId id) => new(id.Kind, id.Kind switch
+    {
+        "Ingress" => RouteId.ForIngress(id.Namespace, id.Name),
+        "IngressClass" => RouteId.ForClass(id.Name),
+        _ => RouteId.ForRoute(id.Namespace, id.Name),
+    });
 
     public override string ToString() => $"{Kind}/{Name}";
 }

@@ -48,6 +48,12 @@ public static class IngressClassAnnotations
     /// </summary>
     public const string AuthServices = Prefix + "auth-services";
 
+    /// <summary>If <c>false</c>, the annotation <c>ssl-passthrough</c> of the Ingresses is ignored.</summary>
+    public const string SslPassthrough = Prefix + "ssl-passthrough";
+
+    /// <summary>The further TCP and UDP ports with their Services, separated by commas or line breaks.</summary>
+    public const string Ports = Prefix + "ports";
+
     /// <summary>The comma-separated IPs that the class's Service requests.</summary>
     public const string LoadBalancerIPs = Prefix + "load-balancer-ips";
 

@@ -32,8 +32,8 @@ internal sealed class ClientTransfer(TimeProvider time, long startTimestamp)
     /// <summary>The bytes of the response body or of a relay that have been written, before any compression.</summary>
     public long ResponseBytes { get; set; }
 
-    /// <summary>The number of bytes by which compression has reduced <see cref="ResponseBytes"/>.</summary>
-    public long CompressionSavings { get; set; }
+    /// <summary>The bytes that filters have added to <see cref="ResponseBytes"/>. Compression removes some.</summary>
+    public long AddedBytes { get; set; }
 
     /// <summary>The bytes from the client that a relay has passed on.</summary>
     public long RelayedUploadBytes { get; set; }

@@ -18,6 +18,9 @@ internal sealed record ConnectionGrant(int ProxyPort, string Gateway, PortProtoc
     /// <summary>Whether the connection started with a PROXY protocol header, with or without an address.</summary>
     public bool HasProxyHeader { get; init; }
 
+    /// <summary>The ports in that header, or null.</summary>
+    public (int? Client, int? Destination) ProxiedPorts { get; init; }
+
     /// <summary>The TLS version and cipher suite, or null unless the proxy has completed a handshake.</summary>
     public NegotiatedTls? Negotiated { get; init; }
 

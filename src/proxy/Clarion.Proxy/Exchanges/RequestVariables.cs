@@ -1,8 +1,11 @@
 using System.Globalization;
+using System.Net.Http.Headers;
 using System.Text;
 using System.Text.RegularExpressions;
 using Clarion.Api.Gateways;
 using Clarion.Proxy.Protocols.Http;
+using Clarion.Routing.Matching;
+using Clarion.Routing.Snapshots;
 
 namespace Clarion.Proxy.Exchanges;
 
@@ -37,8 +40,9 @@ internal static partial class RequestVariables
         });
     }
 
+    /// <param name="authHeaders">The response headers of an authorization server, or null.</param>
     /// <returns>The filter with expanded values, or null if they are too long.</returns>
-    public static HttpHeaderFilter? Expand(HttpHeaderFilter filter, Exchange exchange)
+    public static HttpHeaderFilter? Expand(HttpHeaderFilter filter, Exchange exchange, HttpHeaders? authHeaders = null)
     {
         var growth = 0;
         var expanded = filter with
@@ -52,7 +56,8 @@ internal static partial class RequestVariables
 
         string Evaluate(Match match)
         {
-            var value = GetValue(match.Groups["name"].Value, exchange) ?? match.Value;
+            var name = match.Groups["name"].Value;
+            var value = GetValue(name, exchange) ?? FindResponseValue(name, authHeaders) ?? match.Value;
             growth += value.Length;
             return growth <= MaxHeaderGrowth ? value : "";
         }
@@ -85,8 +90,26 @@ internal static partial class RequestVariables
         "remote_addr" => exchange.Client.Text,
         "server_port" => exchange.Downstream.DestinationPort.ToString(CultureInfo.InvariantCulture),
         "req_id" or "request_id" => GetOrCreateRequestId(exchange.Headers),
+        "namespace" => exchange.Rule?.Route.Namespace.ToString() ?? "",
+        "ingress_name" => exchange.Rule?.Route.Name.ToString() ?? "",
+        "service_name" => FindBackend(exchange)?.Service.Name ?? "",
+        "service_port" => $"{FindBackend(exchange)?.ServicePort}",
         _ => null,
     };
+
+    /// <summary>The headers of a response and of an authorization request are expanded before the selection.</summary>
+    private static BackendId? FindBackend(Exchange exchange) =>
+        exchange.Backend?.Name ?? (exchange.Rule?.Backends is [var first, ..] ? first.Name : null);
+
+    private static string? FindResponseValue(string name, HttpHeaders? headers)
+    {
+        if (headers is null || !name.StartsWith(AuthSubrequest.ResponseVariable, StringComparison.Ordinal))
+            return null;
+        var headerName = name[AuthSubrequest.ResponseVariable.Length..];
+        return string.Join(", ", headers.NonValidated
+            .Where(header => CanonicalHeaderName.Comparer.Equals(header.Key, headerName))
+            .SelectMany(header => header.Value));
+    }
 
     private static string GetOrCreateRequestId(RequestHeaders headers)
     {

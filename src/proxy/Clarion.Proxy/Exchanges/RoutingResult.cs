@@ -40,7 +40,11 @@ internal readonly record struct RoutingResult(CanonicalRequest Request, string F
         this with { Route = Route with { IsSignInStep = true }, Target = Request.NormalizedPath.ToString() };
 
     /// <summary>Returns the result with a matched rule, and with the targets that are safe for that rule.</summary>
-    public RoutingResult WithRule(RouteSelection match)
+    public RoutingResult WithRule(RouteSelection match) => match.ForBackend is { } request
+        ? WithSpelling(match) with { UpstreamTarget = request.MatchedTarget }
+        : WithSpelling(match);
+
+    private RoutingResult WithSpelling(RouteSelection match)
     {
         var result = this with { Route = Route with { Rule = match.Rule } };
         if (match.Spelling == SafeSpelling.None)

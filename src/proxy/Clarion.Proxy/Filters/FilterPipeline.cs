@@ -165,6 +165,8 @@ internal sealed class FilterPipeline : IDisposable
             RouteRequestFilter.Create(rule),
             RegexRewriteFilter.Create(policy, route, matchQueue),
             RouteResponseHeaderFilter.Create(rule),
+            LocationRewriteFilter.Create(policy),
+            SubstitutionFilter.Create(policy, route),
             UpstreamFilter.Create(policy, route),
             BodyBufferFilter.Create(rule, policy, capacity),
             forward,

@@ -93,6 +93,7 @@ internal sealed class ConnectionDispatcher(
         {
             ProxiedClient = proxyHeader.Client,
             HasProxyHeader = proxyHeader.Length > 0,
+            ProxiedPorts = (proxyHeader.ClientPort, proxyHeader.DestinationPort),
         };
         if (proxyHeader.Client is not null)
             connection.Client = new ClientAddress(proxyHeader.Client);

@@ -21,7 +21,7 @@ internal static class ListenerSelector
         var request = exchange.Context.Request;
         var grant = exchange.Downstream.Connection.Grant!;
         var target = RequestTarget.ToOriginForm(exchange.RawTarget);
-        CanonicalRequest canonical = new RoutableRequest(request, target);
+        CanonicalRequest canonical = new RoutableRequest(request, target, exchange.ReceivedHeaders);
         // Kestrel would expect a response with a body for another spelling of HEAD.
         if (canonical.Method == HttpMethods.Head && request.Method != HttpMethods.Head)
             return Reject(Failure.BadRequest);

@@ -82,7 +82,7 @@ internal static class RequestLog
         var transfer = exchange.Transfer;
         entry.Status = response.StatusCode;
         if (response.HasStarted && !HttpMethods.IsHead(entry.Method!))
-            entry.BytesOut = transfer.ResponseBytes - transfer.CompressionSavings;
+            entry.BytesOut = transfer.ResponseBytes + transfer.AddedBytes;
 
         // Either side can end an upgraded connection at any time.
         if (!exchange.IsAborted || (exchange.Upgrade is { IsEstablished: true } && response.HasStarted))

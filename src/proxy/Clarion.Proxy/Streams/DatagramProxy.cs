@@ -248,7 +248,7 @@ internal sealed class DatagramProxy : IAsyncDisposable
     /// <param name="endpoint">The address of the endpoint, or null if none was selected.</param>
     private void Report(RouteId route, string? endpoint, Failure failure)
     {
-        var key = new FailureKey("UDPRoute", route.Text, "", failure.Cause);
+        var key = new FailureKey(route.Kind ?? "UDPRoute", route.Text, "", failure.Cause);
         statistics.Failures.Record(logger, key, endpoint, failure.Detail);
     }
 

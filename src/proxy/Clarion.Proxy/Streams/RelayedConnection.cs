@@ -1,4 +1,6 @@
+using System.Net;
 using Clarion.Proxy.Capacity;
+using Clarion.Proxy.Protocols.Tcp;
 using Clarion.Proxy.Telemetry;
 using Clarion.Proxy.Telemetry.AccessLogs;
 using Clarion.Routing.Snapshots;
@@ -24,6 +26,18 @@ internal sealed class RelayedConnection(ClientConnection client, StreamRule rule
 
     /// <summary>Why the connection was rejected or has failed, or null.</summary>
     public Failure? Failure { get; set; }
+
+    /// <summary>Creates the PROXY protocol header. The node has replaced the destination IP with the pod's.</summary>
+    /// <param name="port">The port that clients connect to.</param>
+    public byte[] CreateProxyHeader(ProxyProtocolVersion version, int port)
+    {
+        var socket = client.Socket.Socket;
+        var proxied = client.Grant!.ProxiedPorts;
+        var local = new ClientAddress(((IPEndPoint)socket.LocalEndPoint!).Address);
+        return ProxyHeader.Encode(
+            version, new IPEndPoint(client.Client.Value, proxied.Client ?? ((IPEndPoint)socket.RemoteEndPoint!).Port),
+            new IPEndPoint(local.Value, proxied.Destination ?? port));
+    }
 
     public AccessLogEntry Describe()
     {

@@ -58,6 +58,7 @@ internal sealed class StreamProxy(
         var endpoints = await CreateSelectorAsync(pool, health, settings);
         // Passthrough traffic is already encrypted, so the backend's TLS settings do not apply.
         var upstream = listener.IsPassthrough ? CleartextUpstream : snapshot.GetUpstream(backend, port);
+        var header = settings?.ProxyProtocol is { } version ? relay.CreateProxyHeader(version, port.Port) : null;
         var endpoint = endpoints.Choose();
         BackendEndpoint[] failed = [];
         while (endpoint is not null)
@@ -69,7 +70,7 @@ internal sealed class StreamProxy(
             try
             {
                 var (socket, upstreamStream) = await upstream.ConnectAsync(
-                    endpoint, null, isLastResort, CancellationToken.None, settings?.ConnectTimeout);
+                    endpoint, null, isLastResort, CancellationToken.None, settings?.ConnectTimeout, header);
                 statistics.FailingRoutes.RecordSuccess(new SiteRoute(GetKind(port, rule), rule.Route.Text));
                 statistics.Sites.FindStreamRoute(rule.Route)?.Record(statistics.Time.GetTimestamp());
                 if (await RelayAsync(relay, endpoint, socket, upstreamStream) is { } failure)
@@ -118,12 +119,8 @@ internal sealed class StreamProxy(
     private static FailureKey CreateKey(GatewayPort port, StreamRule rule, Failure failure) =>
         new FailureKey(GetKind(port, rule), rule.Route.Text, "", failure.Cause);
 
-    private static string GetKind(GatewayPort port, StreamRule rule)
-    {
-        if (rule.Route.IsIngress)
-            return IngressNames.Kind;
-        return port.Protocol == PortProtocol.Tcp ? "TCPRoute" : "TLSRoute";
-    }
+    private static string GetKind(GatewayPort port, StreamRule rule) =>
+        rule.Route.Kind ?? (port.Protocol == PortProtocol.Tcp ? "TCPRoute" : "TLSRoute");
 
     private static Failure DescribeMissingEndpoint(StreamRule rule)
     {

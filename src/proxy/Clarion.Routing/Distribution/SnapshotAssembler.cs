@@ -187,8 +187,12 @@ public sealed class SnapshotAssembler
 
         public bool IsEmpty => Tls.Build().Count == 0;
 
-        public TrieDictionary<GatewayListener> Build(PortProtocol protocol) =>
-            protocol == PortProtocol.Tls ? Tls.Build() : Cleartext.Build();
+        public TrieDictionary<GatewayListener>? Build(PortProtocol protocol) => protocol switch
+        {
+            PortProtocol.Http => Cleartext.Build(),
+            PortProtocol.Tls => Tls.Build(),
+            _ => null,
+        };
     }
 
     /// <summary>The routes of one listener.</summary>

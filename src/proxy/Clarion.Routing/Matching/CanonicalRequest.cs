@@ -68,6 +68,8 @@ public class CanonicalRequest
 
     public virtual bool IsGrpcWeb => false;
 
+    internal string ClientTarget => clientTarget;
+
     internal ReadOnlySpan<char> ClientPath => clientTarget.AsSpan(0, clientTarget.Length - queryLength);
 
     /// <summary>Whether every interpretation of the client's path is <see cref="Path"/>.</summary>
@@ -80,7 +82,13 @@ public class CanonicalRequest
     public CanonicalRequest ForListener(GatewayListener listener)
     {
         ArgumentNullException.ThrowIfNull(listener);
-        if (IsPlain || !listener.UsesNginxPaths || nginxTarget is not null)
+        return listener.UsesNginxPaths ? WithNginxPath() : this;
+    }
+
+    /// <summary>Returns the request with the path as nginx normalizes it.</summary>
+    internal CanonicalRequest WithNginxPath()
+    {
+        if (IsPlain || nginxTarget is not null)
             return this;
         using var buffer = new PathBuffer(ClientPath);
         var merged = PathSteps.MergeAllSlashes(PathSteps.Apply(PathStep.DecodeUnreserved, buffer.Span, out _));
@@ -99,6 +107,9 @@ public class CanonicalRequest
     /// <summary>Returns a header's values joined by commas, or null if the header is absent.</summary>
     /// <param name="name">The case-insensitive header name.</param>
     public virtual string? GetHeader(string name) => null;
+
+    /// <summary>Returns a header as the client sent it, even if the proxy has replaced or removed it since.</summary>
+    public virtual string? GetClientHeader(string name) => GetHeader(name);
 
     /// <summary>Returns a query parameter's first value, or null if the parameter is absent.</summary>
     /// <param name="name">The case-sensitive parameter name.</param>

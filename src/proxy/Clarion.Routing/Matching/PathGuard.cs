@@ -24,6 +24,9 @@ internal readonly struct PathGuard(
 
     public MatchContext Context => context;
 
+    /// <summary>Whether the path comes from a rewrite, and means something only to the selected backend.</summary>
+    private bool IsBackendPath { get; init; }
+
     /// <param name="result">The result of the search for the canonical path.</param>
     public SafeSpelling FindSafeSpelling(PathSearchResult result)
     {
@@ -36,11 +39,26 @@ internal readonly struct PathGuard(
         return ChooseSpelling();
     }
 
+    /// <summary>Returns whether the selected backend may get a request that the rule's own rewrite produced.</summary>
+    public bool IsSafeRewrite(CanonicalRequest request)
+    {
+        var guard = new PathGuard(context with { Request = request }, listener, protections, selected)
+        {
+            IsBackendPath = true,
+        };
+        return guard.IsSafeToSelect(request.Path, mustBeRouted: false)
+            && (request.IsPlain || guard.IsSafeBelow([], request.MatchedPath))
+            && !ListenerRewrites.DeniesPath(guard.Context, listener);
+    }
+
     /// <summary>Returns whether the selected rule admits a client that another rule does not admit.</summary>
     public bool AvoidsProtection(HttpRule rule)
     {
-        if (ReferenceEquals(rule, selected.Rule))
+        if (ReferenceEquals(rule, selected.Rule) || (IsBackendPath && LeadsElsewhere(rule, selected.Rule)))
             return false;
+        if (listener.Rewrites is not null && rule.Route != selected.Rule.Route
+            && ListenerRewrites.IsDeniedBy(rule.Route, context, listener))
+            return true;
         var applied = protections.Get(listener, selected.Rule);
         var required = protections.Get(listener, rule);
         return !context.Meter.TrySpend(LookupSteps + applied.Size + required.Size) || !applied.Covers(required);
@@ -48,6 +66,10 @@ internal readonly struct PathGuard(
 
     private static HttpRule? GetRoutedRule(PathSearchResult result) =>
         result.Match?.Rule is { } rule && rule.Policies?.Contains(IngressNames.NotFoundPolicy) != true ? rule : null;
+
+    /// <summary>A rule without a backend can protect the paths of any Service.</summary>
+    private static bool LeadsElsewhere(HttpRule rule, HttpRule other) => rule.Backends.Count > 0
+        && !rule.Backends.Any(backend => other.Backends.Any(entry => entry.Name?.Service == backend.Name?.Service));
 
     private SafeSpelling ChooseSpelling()
     {
@@ -148,10 +170,11 @@ internal readonly struct PathGuard(
         return true;
     }
 
-    private bool IsSafeInterpretation(ReadOnlySpan<char> path, bool mustBeRouted)
+    private bool IsSafeInterpretation(ReadOnlySpan<char> path, bool mustBeRouted) =>
+        path.SequenceEqual(context.Request.Path) || IsSafeToSelect(path, mustBeRouted && !IsBackendPath);
+
+    private bool IsSafeToSelect(ReadOnlySpan<char> path, bool mustBeRouted)
     {
-        if (path.SequenceEqual(context.Request.Path))
-            return true;
         var result = context.Search(path);
         if (IsNearMiss(path, result))
             return false;

@@ -88,18 +88,23 @@ public sealed class RouteTable
             return default;
         var original = request.ForListener(table.Listener);
         var context = new MatchContext(original, table.Hosts, meter, new TenantFilter(port, request.Host));
-        if (!TryRewrite(ref context, table.Listener, out var response))
+        if (ListenerRewrites.Run(context, table.Listener) is not { } rewrites)
             return default;
+        context = rewrites.Context;
         var rewritten = context.Request == original ? null : context.Request;
-        if (response is not null)
+        if (rewrites.Response is { } response)
             return new RouteSelection(response, SafeSpelling.Client) { Rewritten = rewritten };
 
         var result = context.Search(context.Request.Path);
         if (result.Match is not { } match)
             return default;
-        var spelling = new PathGuard(context, table.Listener, GetProtections(policies), match).FindSafeSpelling(result);
+        var guard = new PathGuard(context, table.Listener, GetProtections(policies), match);
+        var spelling = guard.FindSafeSpelling(result);
+        var forBackend = match.Rule.Backends.Count > 0 ? rewrites.ForBackend : null;
+        if (forBackend is not null && !guard.IsSafeRewrite(forBackend))
+            spelling = SafeSpelling.None;
         if (!meter.IsExhausted)
-            return new RouteSelection(match.Rule, spelling) { Rewritten = rewritten };
+            return new RouteSelection(match.Rule, spelling) { Rewritten = rewritten, ForBackend = forBackend };
 
         // Fail closed: the undecided rule could be the one with the access controls.
         meter.ExhaustingRoute ??= match.Rule.Route;
@@ -162,45 +167,6 @@ public sealed class RouteTable
         }
 
         return null;
-    }
-
-    /// <summary>
-    /// Runs <see cref="GatewayListener.Rewrites"/>. The rule is selected afterward, so a rewritten path gets its own
-    /// protections.
-    /// </summary>
-    /// <param name="response">The rule of the step that responds, or null.</param>
-    /// <returns>False if a rewrite has an unsafe result or exhausts the meter.</returns>
-    private static bool TryRewrite(ref MatchContext context, GatewayListener listener, out HttpRule? response)
-    {
-        response = null;
-        if (listener.Rewrites is not { } blocks)
-            return true;
-        foreach (var block in blocks)
-        {
-            if (block.Route is { } route && !context.IsInScope(route, context.Request.Path))
-                continue;
-            foreach (var step in block.Steps)
-            {
-                var result = RegexSubstitution.Get(step.Rewrite)
-                    ?.Apply(context.Request.MatchedTarget, scheme: "", host: "", context.Meter);
-                if (result?.Status == SubstitutionStatus.NoMatch)
-                    continue;
-                if (result is not { Status: SubstitutionStatus.Replaced, Text: var target })
-                {
-                    context.Meter.ExhaustingRoute ??= listener.Rules is [var first, ..] ? first.Route : null;
-                    return false;
-                }
-
-                response = step.Response;
-                if (response is not null)
-                    return true;
-                context = context with { Request = context.Request.WithTarget(target).ForListener(listener) };
-                if (step.IsLast)
-                    break;
-            }
-        }
-
-        return true;
     }
 
     /// <summary>Builds a listener's tables. Only the hostnames of changed routes are indexed again.</summary>
@@ -289,4 +255,7 @@ public readonly record struct RouteSelection(HttpRule? Rule, SafeSpelling Spelli
 {
     /// <summary>The request after <see cref="GatewayListener.Rewrites"/>, or null if they did not change it.</summary>
     public CanonicalRequest? Rewritten { get; init; }
+
+    /// <inheritdoc cref="ListenerRewrites.ForBackend"/>
+    public CanonicalRequest? ForBackend { get; init; }
 }

@@ -87,7 +87,17 @@ public sealed record JwtRule(
 /// <param name="Method">The request method, or null for GET.</param>
 /// <param name="Headers">The headers to set and to remove, or null. The values can have variables.</param>
 public sealed record AuthSubrequest(
-    string Target, string? Host = null, string? Method = null, HttpHeaderFilter? Headers = null);
+    string Target, string? Host = null, string? Method = null, HttpHeaderFilter? Headers = null)
+{
+    /// <summary>The start of the name of a variable for a header of the server's response.</summary>
+    public const string ResponseVariable = "upstream_http_";
+
+    /// <summary>
+    /// The headers for the backend whose values have such variables, or null. Their names are also among the response
+    /// headers, so that a client cannot set them.
+    /// </summary>
+    public IReadOnlyList<HttpHeader>? DerivedHeaders { get; init; }
+}
 
 /// <summary>A claim of a JSON Web Token and the request header that receives its value.</summary>
 public sealed record JwtClaimHeader(string Claim, string Header);

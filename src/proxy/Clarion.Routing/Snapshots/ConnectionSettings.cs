@@ -12,6 +12,16 @@ public enum ProxyProtocolMode
     Disabled,
 }
 
+/// <summary>The formats of the PROXY protocol header that a backend can receive.</summary>
+public enum ProxyProtocolVersion
+{
+    /// <summary>The text format.</summary>
+    V1,
+
+    /// <summary>The binary format.</summary>
+    V2,
+}
+
 /// <summary>The settings of a listener that terminates TLS. A null parameter keeps the default.</summary>
 /// <param name="MinVersion"><c>1.2</c> or <c>1.3</c>.</param>
 /// <param name="CipherSuites">The IANA names of the allowed TLS 1.2 cipher suites.</param>

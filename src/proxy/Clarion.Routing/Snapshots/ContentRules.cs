@@ -1,3 +1,6 @@
+using System.Text.Json.Serialization;
+using Clarion.Api.Gateways;
+
 namespace Clarion.Routing.Snapshots;
 
 /// <summary>Replaces the path of a request if a regular expression matches any part of it.</summary>
@@ -15,7 +18,54 @@ public sealed record RewriteBlock(IReadOnlyList<RewriteStep> Steps, RouteId? Rou
 /// <summary>A step of a <see cref="RewriteBlock"/>, which has no effect unless its pattern matches.</summary>
 /// <param name="IsLast">Whether the remaining steps of the block are skipped.</param>
 /// <param name="Response">The rule without a backend that responds instead of the rewrite, or null.</param>
-public sealed record RewriteStep(RegexRewriteRule Rewrite, bool IsLast = false, HttpRule? Response = null);
+public sealed record RewriteStep(RegexRewriteRule Rewrite, bool IsLast = false, HttpRule? Response = null)
+{
+    /// <summary>The condition that a request must also meet, or null.</summary>
+    public RequestCondition? Condition { get; init; }
+
+    /// <summary>Whether only the backend gets the new path, and the old one still selects the rule.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool KeepsRule { get; init; }
+}
+
+/// <summary>The condition of nginx's <c>if</c>.</summary>
+/// <param name="Match">The value, or an expression for the whole value. Its name is that of a header, or empty.</param>
+/// <param name="Denies">Whether the step rejects the request, so that another spelling must not avoid it.</param>
+public sealed record RequestCondition(
+    ConditionSource Source, HttpValueMatch Match, bool IsNegated = false, bool Denies = false);
+
+/// <summary>The parts of a request that a <see cref="RequestCondition"/> can test.</summary>
+public enum ConditionSource
+{
+    /// <summary>The host in lowercase, without a port.</summary>
+    Host,
+
+    /// <summary>The canonical path after the earlier rewrites.</summary>
+    Path,
+
+    /// <summary>The path and query as the client sent them.</summary>
+    RequestUri,
+
+    Method,
+
+    /// <summary>A header as the client sent it. A missing header is empty.</summary>
+    Header,
+}
+
+/// <summary>The settings of nginx's <c>sub_filter</c>. A null property keeps the value of a broader policy.</summary>
+/// <param name="Replacements">The texts to replace in response bodies, ignoring the case of ASCII letters.</param>
+/// <param name="IsOnce">Whether each text is replaced only once, which is the default.</param>
+/// <param name="ContentTypes">The media types in addition to <c>text/html</c>. <c>*/*</c> stands for all.</param>
+public sealed record SubstitutionRule(
+    IReadOnlyList<TextReplacement>? Replacements = null, bool? IsOnce = null,
+    IReadOnlyList<string>? ContentTypes = null)
+{
+    /// <summary>The limit on the size of a text to find, in bytes. It is also the most that is held back.</summary>
+    public const int MaxSearchBytes = 1_024;
+}
+
+/// <summary>A text, which is not empty, and its replacement.</summary>
+public sealed record TextReplacement(string From, string To);
 
 /// <summary>Redirects a request if a regular expression matches any part of its path.</summary>
 /// <param name="Pattern">The expression, in the syntax of route matches. It can use anchors.</param>

@@ -65,6 +65,13 @@ public sealed record ProxyPolicy
 
     public UpstreamRule? Upstream { get; init; }
 
+    /// <summary>
+    /// The start of a backend's <c>Location</c> or <c>Refresh</c> URL, and its replacement. Both can have variables.
+    /// </summary>
+    public TextReplacement? LocationRewrite { get; init; }
+
+    public SubstitutionRule? Substitution { get; init; }
+
     /// <summary>The error pages. The first entry that lists a status code applies.</summary>
     public IReadOnlyList<ErrorPageRule>? ErrorPages { get; init; }
 

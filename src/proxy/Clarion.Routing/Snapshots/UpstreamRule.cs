@@ -18,6 +18,7 @@ namespace Clarion.Routing.Snapshots;
 /// <param name="BuffersBody">Whether the proxy reads the whole request body before it contacts an endpoint.</param>
 /// <param name="FailoverAfter">The failures after which a request is sent to another endpoint.</param>
 /// <param name="FailoverAttempts">The number of different endpoints that a request tries.</param>
+/// <param name="ProxyProtocol">The header with which the connections of a TCP or TLS route start.</param>
 public sealed record UpstreamRule(
     TimeSpan? ConnectTimeout,
     TimeSpan? ReadTimeout,
@@ -28,14 +29,15 @@ public sealed record UpstreamRule(
     IReadOnlyList<HashInput>? HashBy,
     bool? BuffersBody,
     FailoverCondition? FailoverAfter,
-    int? FailoverAttempts)
+    int? FailoverAttempts,
+    ProxyProtocolVersion? ProxyProtocol)
 {
     /// <summary>The limit on <see cref="FailoverAttempts"/>, which bounds the load that one request causes.</summary>
     public const int MaxFailoverAttempts = 10;
 
     /// <summary>Creates a rule that sets nothing.</summary>
     public UpstreamRule()
-        : this(null, null, null, null, null, null, null, null, null, null)
+        : this(null, null, null, null, null, null, null, null, null, null, null)
     {
     }
 
@@ -56,7 +58,8 @@ public sealed record UpstreamRule(
             HashBy: policies.Find(policy => policy.Upstream?.HashBy),
             BuffersBody: policies.Find(policy => policy.Upstream?.BuffersBody),
             FailoverAfter: policies.Find(policy => policy.Upstream?.FailoverAfter),
-            FailoverAttempts: policies.Find(policy => policy.Upstream?.FailoverAttempts));
+            FailoverAttempts: policies.Find(policy => policy.Upstream?.FailoverAttempts),
+            ProxyProtocol: policies.Find(policy => policy.Upstream?.ProxyProtocol));
     }
 }
 

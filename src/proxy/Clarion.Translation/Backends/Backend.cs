@@ -1,3 +1,4 @@
+using Clarion.Api.Core;
 using Clarion.Api.Meta;
 using Clarion.Routing.Distribution;
 using Clarion.Routing.Snapshots;
@@ -19,6 +20,9 @@ internal sealed record Backend(BackendId? Name, bool UsesH2c, BackendTlsSettings
 
     public string PortName { get; init; } = "";
 
+    /// <summary>The Service's port if it also takes endpoints whose port has another name, or null.</summary>
+    public ServicePort? FallbackPort { get; init; }
+
     /// <summary>The only endpoint if the backend is given by a DNS name or an IP address, or null.</summary>
     public ExternalEndpoint? External { get; init; }
 
@@ -32,7 +36,7 @@ internal sealed record Backend(BackendId? Name, bool UsesH2c, BackendTlsSettings
     {
         var endpoints = External is { } external
             ? [external.ToString()]
-            : BackendService.SelectEndpoints(objects.GetEndpointSlices(Service), PortName);
+            : BackendService.SelectEndpoints(objects.GetEndpointSlices(Service), PortName, FallbackPort);
         var part = new SnapshotPart(new PartKey(PartKind.Endpoints, Name!.Text), Endpoints: endpoints);
         return Tls is null
             ? [part]

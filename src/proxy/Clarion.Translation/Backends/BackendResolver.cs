@@ -22,7 +22,9 @@ internal sealed class BackendResolver(
     /// <param name="kind">The kind of the object that contains the reference.</param>
     /// <param name="referrer">The metadata of that object.</param>
     /// <param name="field">The location of the reference, one of <see cref="ReferenceFields"/>.</param>
-    public BackendResolution Resolve(string kind, ObjectMeta referrer, BackendReference reference, string field)
+    /// <param name="isUdp">Whether the port is a UDP port, as that of a UDPRoute always is.</param>
+    public BackendResolution Resolve(
+        string kind, ObjectMeta referrer, BackendReference reference, string field, bool isUdp = false)
     {
         if (reference.Group is not (null or "") || reference.Kind is not (null or "Service"))
         {
@@ -38,7 +40,7 @@ internal sealed class BackendResolver(
         if (ReferenceGrantValidator.Validate(objects, (kind, ns), "Service", key) is { } error)
             return new BackendResolution(null, error);
 
-        var protocol = kind == "UDPRoute" ? "UDP" : "TCP";
+        var protocol = isUdp || kind == "UDPRoute" ? "UDP" : "TCP";
         var name = BackendId.ForService(key.Namespace, key.Name, reference.Port, isUdp: protocol == "UDP");
 
         if (findService(key) is not { } service)
@@ -67,6 +69,16 @@ internal sealed class BackendResolver(
 
         return ResolvePort(name, key, service, port, field);
     }
+
+    /// <summary>
+    /// Accepts hand-written endpoints whose port has another name, as ingress-nginx does. Such a backend gets a
+    /// separate name, because the other users of the Service must not get those endpoints.
+    /// </summary>
+    public Backend AddPortFallback(Backend backend) =>
+        backend is { Name: { } name, External: null } && findService(backend.Service)?.UnmatchedPorts
+            .FirstOrDefault(port => (port.Name ?? "") == backend.PortName) is { } port
+            ? backend with { Name = name.CreateVariant("any port name"), FallbackPort = port }
+            : backend;
 
     /// <summary>Resolves a server that is named without a Service, for example in a URL.</summary>
     /// <param name="hostname">A DNS name, or an IP address without brackets.</param>

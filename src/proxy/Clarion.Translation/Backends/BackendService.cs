@@ -17,6 +17,9 @@ namespace Clarion.Translation.Backends;
 internal sealed record BackendService(
     Service Service, bool LeadsToProxies, ValueArray<string> BlockedPorts, ValueArray<BackendTlsPolicyState> Policies)
 {
+    /// <summary>The ports whose names are missing from hand-written endpoints.</summary>
+    public ValueArray<ServicePort> UnmatchedPorts { get; private init; } = [];
+
     /// <summary>The first port with the protocol TCP, or null.</summary>
     public ServicePort? FirstTcpPort => Ports.FirstOrDefault(port => port.Protocol is null or "TCP");
 
@@ -30,19 +33,30 @@ internal sealed record BackendService(
         if (objects.FindService(key) is not { } service)
             return null;
         var slices = objects.GetEndpointSlices(key);
-        var blockedPorts = controlPlane.Blocks(key)
+        IEnumerable<string> blockedPorts = controlPlane.Blocks(key)
             ? (service.Spec.Ports ?? []).Select(port => port.Name ?? "").Append("")
             : controlPlane.FindBlockedPorts(slices);
+        var handWritten = service.Spec.Selector is { Count: > 0 } ? [] : service.Spec.Ports ?? [];
+        var unmatched = handWritten.Where(port => EndpointPorts.FindMismatches(slices, port).Any()).ToList();
+        blockedPorts = blockedPorts.Concat(unmatched.Where(IsFallbackBlocked).Select(port => port.Name ?? ""));
         return new BackendService(
             service, slices.Any(ProxyEndpointSlices.IsProxySlice), [.. blockedPorts.Distinct()],
-            [.. policies.OrderBy(policy => policy.Age)]);
+            [.. policies.OrderBy(policy => policy.Age)])
+        {
+            UnmatchedPorts = [.. unmatched],
+        };
+
+        bool IsFallbackBlocked(ServicePort port) => EndpointPorts.FindMismatches(slices, port)
+            .Any(slice => EndpointPorts.FindFallback(slice, port) is { } number && controlPlane.Blocks(slice, number));
     }
 
     /// <summary>
     /// Returns the ready endpoints of a port or, if none is ready, the terminating endpoints that are still serving,
     /// as kube-proxy does.
     /// </summary>
-    public static IReadOnlyList<string> SelectEndpoints(IEnumerable<EndpointSlice> slices, string portName)
+    /// <param name="fallback">The value of <see cref="Backend.FallbackPort"/>.</param>
+    public static IReadOnlyList<string> SelectEndpoints(
+        IEnumerable<EndpointSlice> slices, string portName, ServicePort? fallback = null)
     {
         // A dual-stack Service lists each pod once per family. Use IPv6 only if IPv4 has no usable endpoints.
         var families = slices.ToLookup(slice => slice.AddressType);
@@ -50,7 +64,8 @@ internal sealed record BackendService(
         {
             var candidates = (
                 from slice in families[family]
-                let port = slice.Ports?.FirstOrDefault(port => (port.Name ?? "") == portName)?.Port
+                let port = EndpointPorts.FindByName(slice, portName)
+                    ?? (fallback is null ? null : EndpointPorts.FindFallback(slice, fallback))
                 // The API server accepts any port number and any address string, so both are validated here.
                 where port is > 0 and <= ushort.MaxValue
                 from endpoint in slice.Endpoints ?? []
@@ -72,8 +87,8 @@ internal sealed record BackendService(
     public ServicePort? FindPort(int? number, string protocol) =>
         Ports.FirstOrDefault(port => port.Port == number && (port.Protocol ?? "TCP") == protocol);
 
-    public ServicePort? FindTcpPort(string name) =>
-        Ports.FirstOrDefault(port => port.Name == name && port.Protocol is null or "TCP");
+    public ServicePort? FindNamedPort(string name, string protocol = "TCP") =>
+        Ports.FirstOrDefault(port => port.Name == name && (port.Protocol ?? "TCP") == protocol);
 
     /// <summary>
     /// Returns the first TCP port whose number, name or <c>targetPort</c> matches, as <c>serviceEndpoints</c> in

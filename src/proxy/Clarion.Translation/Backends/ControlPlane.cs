@@ -54,6 +54,9 @@ internal sealed class ControlPlane
         return isBlocked && (isApiServer || port == KubeletPort);
     }
 
+    public bool Blocks(EndpointSlice slice, int port) => (port == KubeletPort || addressesByPort.Contains(port))
+        && GetAddresses(slice).Any(address => Blocks(address, port));
+
     public bool Blocks(ObjectKey service) => isBlocked && service == ServiceKey;
 
     /// <summary>Adds the limits that the proxies enforce to a port of a Gateway or IngressClass.</summary>
@@ -68,8 +71,7 @@ internal sealed class ControlPlane
     [
         .. from slice in slices
            from ports in (slice.Ports ?? []).GroupBy(port => port.Port ?? 0)
-           where ports.Key == KubeletPort || addressesByPort.Contains(ports.Key)
-           where GetAddresses(slice).Any(address => Blocks(address, ports.Key))
+           where Blocks(slice, ports.Key)
            from port in ports
            select port.Name ?? "",
     ];

@@ -167,6 +167,7 @@ internal sealed class PolicyBinding
             _ when missing.HasFlag(TargetFeatures.Service) => "a Gateway with a LoadBalancer Service",
             _ when missing.HasFlag(TargetFeatures.Port) => "a Gateway, or a Gateway's only listener on a port",
             _ when missing.HasFlag(TargetFeatures.TlsTermination) => "a Gateway or listener that terminates TLS",
+            _ when field.Needs.HasFlag(TargetFeatures.Streams) => "a TCP or TLS route or listener",
             _ when missing.HasFlag(TargetFeatures.Http) => "a target with HTTP traffic",
             _ => "a target with HTTP, TLS or TCP traffic",
         };

@@ -67,6 +67,7 @@ internal sealed record PolicyField(string Name, TargetFeatures Needs, Func<Traff
         new PolicyField("upstream.bufferRequestBody", Http, spec => spec.Upstream?.BufferRequestBody),
         new PolicyField("upstream.failoverAfter", Http, spec => spec.Upstream?.FailoverAfter),
         new PolicyField("upstream.failoverAttempts", Http, spec => spec.Upstream?.FailoverAttempts),
+        new PolicyField("upstream.proxyProtocol", Streams | Tcp, spec => spec.Upstream?.ProxyProtocol),
         new PolicyField("upstream.healthCheck", Tcp, spec => spec.Upstream?.HealthCheck),
         new PolicyField("upstream.hashBy", Http, spec => spec.Upstream?.HashBy) { AppliesToStreams = HashesClientIP },
         new PolicyField("ingressOverrides", IngressClass, spec => spec.IngressOverrides),
@@ -95,12 +96,14 @@ internal sealed record PolicyField(string Name, TargetFeatures Needs, Func<Traff
     /// <summary>
     /// Returns the protection that replaces a policy which cannot be applied. It is closed if the policy could have
     /// protected its target. Apart from the access controls, <c>clientIP</c> determines the address that they check,
-    /// and a direct response admits no client. A field that could not be deserialized may be any of these.
+    /// and a direct response admits no client. Without the PROXY protocol, a client could send that header itself. A
+    /// field that could not be deserialized may be any of these.
     /// </summary>
     public static Protection GetFallbackProtection(TrafficPolicy policy)
     {
         var failsClosed = policy.Metadata.Unreadable is not null
             || policy.Spec is { ClientIP: not null } or { DirectResponse: not null }
+                or { Upstream.ProxyProtocol: not null }
             || All.Any(entry => entry.IsAccessControl && entry.GetValue(policy.Spec) is not null);
         return failsClosed ? Protection.Closed : Protection.Open;
     }

@@ -32,8 +32,7 @@ internal sealed class IngressSteps
             new IngressClassService(ingressClass, objects.ComponentNamespace, objects.FindService),
             selected.FindServingClass, objects, references.Policies));
         PortRequests = cache.ForEach(Classes, (_, state) => state.Service.PortRequest);
-        ExposedClasses = cache.ForEach(Classes, (_, state) =>
-            new ExposedClass(state, objects, references.Backends.ControlPlane));
+        ExposedClasses = cache.ForEach(Classes, (_, state) => new ExposedClass(state, objects, references.Backends));
 
         Ingresses = cache.ForEach(objects.Ingresses, (key, ingress) =>
         {

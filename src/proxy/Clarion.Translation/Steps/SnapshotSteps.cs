@@ -31,6 +31,7 @@ internal sealed class SnapshotSteps
             .From(gateways.Gateways, gateway => ByName(gateway.PolicyParts))
             .From(routes, route => ByName(route.PolicyParts))
             .From(ingresses.Classes, state => ByName(state.PolicyParts))
+            .From(ingresses.ExposedClasses, exposed => ByName(exposed.PolicyParts))
             .From(ingresses.Ingresses, ingress => ByName(ingress.PolicyParts));
         var policies = cache.ForEach(usedPolicies, (_, group) => group.Items.First());
         Publish(policies, policy =>
@@ -40,6 +41,7 @@ internal sealed class SnapshotSteps
             .From(policies, policy => ByName(policy.Backends))
             .From(gateways.Gateways, gateway => ByName(gateway.Backends))
             .From(routes, route => ByName(route.Backends))
+            .From(ingresses.ExposedClasses, exposed => ByName(exposed.Backends))
             .From(ingresses.Ingresses, ingress => ByName(ingress.Backends))
             .From(ingresses.Hosts, host => ByName(host.Backends));
         Publish(cache.ForEach(usedBackends, (_, group) => group.Items.First().CreateParts(objects)), parts => parts);

@@ -158,7 +158,8 @@ internal sealed class RuleDescriber(GatewayObjects objects, TranslationResult re
 
         // A value can be an API key, so only the names of headers and query parameters are shown.
         var parts = new[] { match.Method, modifier + (match.Path?.Value ?? "/") }
-            .Concat((match.Headers ?? []).Select(header => $"with header {header.Name}"))
+            .Concat((match.Headers ?? []).Select(header =>
+                header.Name is ['$', ..] ? $"depending on {header.Name}" : $"with header {header.Name}"))
             .Concat((match.QueryParams ?? []).Select(query => $"with parameter {query.Name}"));
         return string.Join(' ', parts.OfType<string>());
     }

@@ -1,6 +1,7 @@
 using Clarion.Api.Gateways;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Ingresses.Nginx;
 
 namespace Clarion.Translation.Views;
 
@@ -22,7 +23,7 @@ internal static class SnippetResponses
                 canBeSkipped |= step.IsLast;
                 if (step.Response is not { } response)
                     continue;
-                var takesAll = !canBeSkipped && MatchesAllPaths(step);
+                var takesAll = !canBeSkipped && step.Condition is null && MatchesAllPaths(step);
                 if (takesAll && block.Route is { } route)
                 {
                     replacements.TryAdd(route, response);
@@ -53,10 +54,14 @@ internal static class SnippetResponses
     private static bool MatchesAllPaths(RewriteStep step) =>
         RegexSubstitution.Get(step.Rewrite) is { } substitution && RuleBehavior.MatchesAllPaths(substitution);
 
-    private static HttpRule ToRule(RewriteStep step) => MatchesAllPaths(step)
-        ? step.Response!
-        : step.Response! with
-        {
-            Matches = [new HttpRouteMatch(new HttpPathMatch("RegularExpression", step.Rewrite.Pattern))],
-        };
+    /// <summary>A condition is presented like a header, under the name of its variable.</summary>
+    private static HttpRule ToRule(RewriteStep step)
+    {
+        var match = MatchesAllPaths(step)
+            ? step.Response!.Matches[0]
+            : new HttpRouteMatch(new HttpPathMatch("RegularExpression", step.Rewrite.Pattern));
+        if (step.Condition is { } condition)
+            match = match with { Headers = [condition.Match with { Name = SnippetConditions.Describe(condition) }] };
+        return step.Response! with { Matches = [match] };
+    }
 }

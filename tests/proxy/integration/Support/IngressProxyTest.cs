@@ -57,6 +57,8 @@ public abstract class IngressProxyTest : IAsyncLifetime
 
     private protected TestLogs Logs { get; } = new();
 
+    private protected TestAccessLog AccessLog => field ??= new TestAccessLog(Logs, Statistics);
+
     private protected RequestStatistics Statistics { get; } = new(TimeProvider.System);
 
     public virtual ValueTask InitializeAsync() => ValueTask.CompletedTask;
@@ -240,5 +242,5 @@ public abstract class IngressProxyTest : IAsyncLifetime
     }
 
     private ProxyServer CreateProxy() =>
-        new(Logs, Statistics, time, TestAccessLog.Create(Logs, Statistics), ProxyLimits.CreateForProcess());
+        new(Logs, Statistics, time, AccessLog.Writer, ProxyLimits.CreateForProcess());
 }

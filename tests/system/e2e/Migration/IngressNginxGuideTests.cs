@@ -28,12 +28,12 @@ public sealed class IngressNginxGuideTests(ClusterFixture fixture) : InstalledCl
     {
         await RunInFolder("helm install ingress-nginx ingress-nginx/ingress-nginx -n ingress-nginx --create-namespace "
             + $"--wait --set controller.service.externalTrafficPolicy={trafficPolicy}");
-        await StartClients();
+        await StartClients(OldAddress, "ingress-nginx-controller.ingress-nginx.svc.cluster.local.");
         var identity = await RunShell(GetIdentity);
         await RunBlock("helm get values");
         await RunBlock("--output-dir");
         await RunBlock("migration/values.yaml");
-        await Verify();
+        await Verify(OldAddress);
         Assert.Empty(await RunShell($"head -n -1 {folder}/lan.log | sed /nginx/d"));
 
         await File.WriteAllTextAsync($"{folder}/cutover.yaml", Guide.FindBlock("resource-policy", Page), Cancellation);
@@ -61,11 +61,37 @@ public sealed class IngressNginxGuideTests(ClusterFixture fixture) : InstalledCl
         await WaitForServer(isNginx: false);
         await RunShell("clarion warnings && clarion explain ingress/web/shop && clarion migrate");
         Assert.Equal(OldAddress, await RunShell("kubectl get ingress -n web shop -o jsonpath={.status..ip}"));
-        foreach (var log in ClientLogs)
-            Assert.Empty(await RunShell($"{log} | head -n -1 | sed '/^200 DENY 401 200 /d'"));
+        await AssertNoRequestFailed();
 
         await RunInFolder("kubectl delete --cascade=foreground -f migration/resources.yaml");
         Assert.Equal(identity, await RunShell(GetIdentity));
+    }
+
+    [Fact]
+    public async Task Controller_on_host_ports_moves_to_a_new_IP_or_keeps_that_of_its_node()
+    {
+        const string GetStatus = "kubectl get ingress -n web shop -o jsonpath={.status..ip}";
+        await RunInFolder("helm install ingress-nginx ingress-nginx/ingress-nginx -n ingress-nginx --create-namespace "
+            + "--wait --set controller.hostNetwork=true");
+        var node = await RunShell("kubectl get pods -n ingress-nginx -o jsonpath={..status.hostIP}");
+        await StartClients(node, node);
+        await RunInFolder("clarion migrate --list-open >reviewed.txt || true\n"
+            + "clarion migrate --reviewed reviewed.txt --output-dir migration");
+        Assert.Contains("IPs of its nodes", await File.ReadAllTextAsync($"{folder}/reviewed.txt", Cancellation));
+        await RunBlock("migration/values.yaml");
+        var address = await Verify(node);
+
+        await RunBlock("write-nginx-status-");
+        await WaitForOutput(address, GetStatus, seconds: 60);
+
+        await RunInFolder($"NODE_IPS={node}\n{Guide.FindBlock("externalIPs", Page)}".Replace(
+            "{name: https, port: 443}", "{name: https, port: 443}, {name: tcp, port: 2222}", StringComparison.Ordinal));
+        await WaitForServer(isNginx: false);
+        await RunShell("helm uninstall ingress-nginx -n ingress-nginx --wait");
+        await WaitForServer(isNginx: false);
+        await WaitForOutput(node, GetStatus, seconds: 60);
+        await RunShell("clarion warnings");
+        await AssertNoRequestFailed();
     }
 
     protected override async Task InstallAsync()
@@ -85,21 +111,28 @@ public sealed class IngressNginxGuideTests(ClusterFixture fixture) : InstalledCl
         Directory.Delete(folder, recursive: true);
     }
 
-    private async Task StartClients()
+    private async Task StartClients(string address, string tunnelTarget)
     {
         await RunShell($"kubectl apply -n web -f {Files}/sites.yaml");
-        await WaitForSite(OldAddress);
+        await WaitForSite(address);
         await RunInFolder($"""
             kubectl run -n web tunnel --image registry.k8s.io/ingress-nginx/controller:v1.11.0 --command -- \
-                sh -c "$(cat {Files}/send-requests.sh)" sh ingress-nginx-controller.ingress-nginx.svc.cluster.local.
+                sh -c "$(cat {Files}/send-requests.sh)" sh {tunnelTarget}
             kubectl wait -n web pod/tunnel --for=condition=Ready --timeout=90s
-            nsenter --net={Client.NetworkNamespace} sh {Files}/send-requests.sh {OldAddress} >lan.log 2>&1 &
+            nsenter --net={Client.NetworkNamespace} sh {Files}/send-requests.sh {address} >lan.log 2>&1 &
             echo $! >lan.pid
             """);
         await WaitForServer(isNginx: true);
     }
 
-    private async Task Verify()
+    private async Task AssertNoRequestFailed()
+    {
+        foreach (var log in ClientLogs)
+            Assert.Empty(await RunShell($"{log} | head -n -1 | sed '/^200 DENY 200 401 200 /d'"));
+    }
+
+    /// <returns>The IP of the new class.</returns>
+    private async Task<string> Verify(string oldAddress)
     {
         const string Service = "-n clarion-gateway service/ingress-clarion-nginx";
         const string Address = "jsonpath={.status.loadBalancer.ingress[0].ip}";
@@ -107,7 +140,8 @@ public sealed class IngressNginxGuideTests(ClusterFixture fixture) : InstalledCl
         var address = await RunShell($"kubectl get {Service} -o '{Address}'");
         await WaitForSite(address);
         await RunShell($"nsenter --net={Client.NetworkNamespace} clarion migrate verify {Files}/sites.yaml --yes "
-            + $"--old {OldAddress} --new {address}");
+            + $"--old {oldAddress} --new {address}");
+        return address;
     }
 
     private Task<string> WaitForSite(string address) => Client.CreateCommand(

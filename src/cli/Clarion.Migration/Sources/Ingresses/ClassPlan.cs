@@ -45,11 +45,17 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
     /// <summary>The Services of the old controller through which the class serves after the cutover.</summary>
     public List<ControllerService> KeptServices { get; } = [];
 
+    /// <summary>The TCP and UDP ports. Like the sites, they are withheld if an access control may be lost.</summary>
+    public List<ClassPort> Ports { get; } = [];
+
     public Dictionary<string, string> Annotations { get; } = new(StringComparer.Ordinal);
 
     public bool IsNginx => Annotations.ContainsKey(IngressClassAnnotations.NginxCompatible);
 
     public bool HasDefaultCertificate => FinalAnnotations.ContainsKey(IngressClassAnnotations.DefaultCertificate);
+
+    public bool IgnoresPassthrough =>
+        FinalAnnotations.GetValueOrDefault(IngressClassAnnotations.SslPassthrough) == "false";
 
     /// <summary>The reports on the network and mesh policies that may protect all sites of the controller.</summary>
     public List<ObjectReport> PodPolicies { get; } = [];
@@ -142,9 +148,10 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
             report.NewServices.Add(own);
         var pending = KeptServices.Where(service => service.Item?.IsCutOver != true)
             .Select(service => service.Key).ToList();
-        if (servesOldClasses && pending.Count > 0)
+        var hasOnlyHostPorts = Installation is { UsesHostPorts: true } && KeptServices.Count == 0;
+        if (servesOldClasses && (pending.Count > 0 || hasOnlyHostPorts))
         {
-            var isLoadBalancer = KeptServices[0].Type == "LoadBalancer";
+            var isLoadBalancer = hasOnlyHostPorts || KeptServices[0].Type == "LoadBalancer";
             report.Cutover = new Cutover(Existing?.Metadata.Name ?? name, own.Metadata.Key, pending, isLoadBalancer);
         }
     }
@@ -179,15 +186,19 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
         foreach (var (key, value) in Annotations)
             annotations[key] = value;
         var served = string.Join(',', oldNames);
+        var ports = string.Join(", ", Ports);
         List<string> comments = [];
         if (!servesOldClasses)
         {
             comments.Add($"IngressClass {name} serves nothing yet, because an access control is lost or was not "
                 + $"checked. Resolve that, and add the annotation {IngressClassAnnotations.ServeClasses}: {served}");
+            if (Ports.Count > 0)
+                comments.Add($"Then also add the annotation {IngressClassAnnotations.Ports}: {ports}");
         }
         else
         {
             annotations[IngressClassAnnotations.ServeClasses] = served;
+            annotations.SetCopy(IngressClassAnnotations.Ports, Ports.Count > 0 ? ports : null);
         }
 
         if (KeptServices.Count == 0)
@@ -270,6 +281,15 @@ internal sealed class ClassPlan(string name, IReadOnlyList<string> oldNames)
         Compare(IngressClassAnnotations.ForceSslRedirect, LossImpact.Setting);
         Compare(IngressClassAnnotations.SslRedirect, LossImpact.Setting);
         Compare(IngressClassAnnotations.StatusAddress, LossImpact.StopsWorking);
+
+        var listed = ClassPort.Split(FinalAnnotations.GetValueOrDefault(IngressClassAnnotations.Ports) ?? "");
+        foreach (var port in Ports.ExceptBy(listed.Select(entry => ClassPort.Parse(entry).Port?.Name), GetName))
+        {
+            report.Lose("", $"{subject}, but does not forward port {port.Name}.",
+                $"Add {port} to its annotation {IngressClassAnnotations.Ports}.", LossImpact.StopsWorking);
+        }
+
+        static string GetName(ClassPort port) => port.Name;
 
         void Compare(string annotation, LossImpact impact)
         {

@@ -3,6 +3,8 @@ using Clarion.Api;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
+using Clarion.Schemas;
+using Clarion.Translation.Ingresses.Nginx;
 
 namespace Clarion.Migration.Sources.Ingresses;
 
@@ -45,6 +47,7 @@ internal sealed class ClassPlanner
 
         foreach (var plan in nginxPlans)
         {
+            IgnorePassthrough(plan, plan.Installation!);
             ConvertInstallation(plan, plan.Installation!);
             ReportAmbiguity(plan, plan.Installation!);
             plan.Ingresses.ForEach(ingress => CheckArguments(ingress, plan.Installation!.Arguments));
@@ -80,10 +83,28 @@ internal sealed class ClassPlanner
         var name = plan.Installation!.Arguments.LegacyClass;
         foreach (var ingress in others.Where(ingress => ingress.LegacyClass == name))
         {
-            ingress.Report.Lose(ClassField,
+            ingress.Report.LoseUnprotective(ClassField,
                 $"The controller for {Describe(plan.OldNames[0])} also serves the annotation "
                     + $"{IngressClassSelector.LegacyAnnotation}: {name}, but IngressClass {plan.Name} does not.",
-                "Replace the annotation with ingressClassName.", LossImpact.NotChecked);
+                "Replace the annotation with ingressClassName.");
+        }
+    }
+
+    /// <summary>Lets a new class ignore <c>ssl-passthrough</c> if the old controller does.</summary>
+    private static void IgnorePassthrough(ClassPlan plan, NginxInstallation installation)
+    {
+        if (installation.IsConfigComplete && !installation.Arguments.IsTrue("enable-ssl-passthrough")
+            && plan.Ingresses.Exists(ingress => ingress.Settings.IsPassthrough))
+            plan.Annotations[IngressClassAnnotations.SslPassthrough] = "false";
+        for (var index = 0; index < plan.Ingresses.Count && plan.IgnoresPassthrough; index++)
+        {
+            if (plan.Ingresses[index] is not { Settings.IsPassthrough: true } ingress)
+                continue;
+            ingress.Report.Notes.Add("ingress-nginx ignores ssl-passthrough without --enable-ssl-passthrough, and so "
+                + $"does a class with {IngressClassAnnotations.SslPassthrough}: false.");
+            var annotations = ingress.Ingress.Metadata.Annotations;
+            plan.Ingresses[index] =
+                ingress with { Settings = NginxAnnotations.Read(ingress.Key, annotations, ignoresPassthrough: true) };
         }
     }
 
@@ -135,6 +156,15 @@ internal sealed class ClassPlanner
             return;
         }
 
+        foreach (var ingress in ingresses.FindAll(IsUnserved))
+        {
+            ingress.Report.Notes.Add($"No controller serves {Describe(name)}, so the Ingress is not in use, and "
+                + "Clarion does not serve it either. Correct its class, or delete it.");
+            ingresses.Remove(ingress);
+        }
+
+        if (ingresses.Count == 0)
+            return;
         var isDefault = name != IngressClassSelector.NoClassName && name == selector.GetRequestedName(new Ingress());
         var plan = AddPlan(isDefault ? [name, IngressClassSelector.NoClassName] : [name], installation: null);
         plan.Ingresses.AddRange(ingresses);
@@ -166,6 +196,15 @@ internal sealed class ClassPlanner
                 + "login, for example on an entry point.",
             fix, LossImpact.NotChecked));
     }
+
+    /// <summary>Returns whether an Ingress names a class that does not exist, and has never got an address.</summary>
+    /// <remarks>Some controllers serve the legacy annotation, or Ingresses without a class, with no class.</remarks>
+    private bool IsUnserved(IngressCandidate candidate) =>
+        context.Input is { IsCluster: true, UnreadKinds.Count: 0 } && classes.Count > 0
+        && candidate.Ingress.Spec.IngressClassName is { } name && name != IngressSimulation.DefaultClass
+        && selector.Find(name) is null && !classes.Exists(entry => entry.Metadata.Name == name)
+        && candidate.Report.Input.Json.GetObject("status").GetObject("loadBalancer").GetArray("ingress")
+            is not { Count: > 0 };
 
     /// <summary>Enables the chart's class, unless that would publish a tenant's Ingress that nothing serves.</summary>
     private void RequireChartClass(ObjectReport report)
@@ -222,7 +261,11 @@ internal sealed class ClassPlanner
         plan.Policy = converter.Convert(plan.Name);
         plan.ConfigJudge = new ConfigJudge(installation, plan.Reports[^1], converter.Problems);
         if (installation.Services is { } services)
+        {
             new ClassServiceConverter(context, plan, report).Convert(services);
+            plan.Ports.AddRange(new NginxPortConverter(installation, plan.KeptServices).Convert());
+        }
+
         installation.Arguments.ReportDifferences(report);
         plan.PodPolicies.AddRange(context.Reports.Where(policy => policy.AppliesToProxy
             && policy.Input.MayShareNamespace(installation.ChartPod?.Item ?? report.Input)));

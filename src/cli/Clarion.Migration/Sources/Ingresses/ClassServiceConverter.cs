@@ -10,17 +10,20 @@ namespace Clarion.Migration.Sources.Ingresses;
 /// <summary>Lets a class serve through the Services of the old controller, which keep all of their settings.</summary>
 internal sealed class ClassServiceConverter(MigrationContext context, ClassPlan plan, ObjectReport report)
 {
+    private IReadOnlyList<NginxPort> FurtherPorts => plan.Installation?.Ports ?? [];
+
     /// <param name="services">The Services of the old controller, starting with the one that it publishes.</param>
     public void Convert(IEnumerable<ControllerService> services)
     {
-        plan.KeptServices.AddRange(services.Where(service => service.WebPorts.Any()).Select(CompleteNamespace));
+        var byHasWeb = services.ToLookup(service => service.WebPorts.Any());
+        var withFurtherPorts = byHasWeb[false].Where(service =>
+            byHasWeb.Contains(true) && FurtherPorts.Any(port => port.FindPublishedPorts(service).Any()));
+        plan.KeptServices.AddRange(byHasWeb[true].Concat(withFurtherPorts).Select(CompleteNamespace));
         if (plan.Installation is { } installation)
             ConvertStatusArguments(installation.Arguments);
         if (plan.KeptServices is not [var main, ..])
         {
-            report.Lose("", "The input has no Service for ingress-nginx, so more clients may be able to reach the "
-                    + "load balancer IP of the new class.",
-                "Add the Service to the input, or restrict the class with sourceRanges.", LossImpact.NotChecked);
+            ReportMissingService();
             return;
         }
 
@@ -37,6 +40,19 @@ internal sealed class ClassServiceConverter(MigrationContext context, ClassPlan 
             ReportPorts(service);
             ReportHttpsClients(service);
         }
+    }
+
+    private void ReportMissingService()
+    {
+        if (plan.Installation is { UsesHostPorts: true })
+        {
+            report.Notes.Add("If a firewall protects the ports of the nodes, extend its rules to the IP of the class.");
+            return;
+        }
+
+        report.Lose("", "The input has no Service for ingress-nginx, so more clients may be able to reach the "
+                + "load balancer IP of the new class.",
+            "Add the Service to the input, or restrict the class with sourceRanges.", LossImpact.NotChecked);
     }
 
     private ControllerService CompleteNamespace(ControllerService service)
@@ -85,7 +101,7 @@ internal sealed class ClassServiceConverter(MigrationContext context, ClassPlan 
         if (IngressSimulation.Read(json, Kinds.Service).Value is { } rendered)
             report.NewServices.Add(rendered);
         else
-            report.Lose(service.Path, "A value has the wrong type.", "Correct the values.", LossImpact.NotChecked);
+            report.LoseUnprotective(service.Path, "A value has the wrong type.", "Correct the values.");
     }
 
     /// <summary>Keeps the cutover from changing the DNS records that are derived from the Ingresses' status.</summary>
@@ -93,6 +109,10 @@ internal sealed class ClassServiceConverter(MigrationContext context, ClassPlan 
     {
         var writesStatus = arguments.Find("update-status") is null || arguments.IsTrue("update-status");
         var address = arguments.Find("publish-status-address");
+
+        // MicroK8s publishes this address, which stands for the host ports.
+        if (address == "127.0.0.1" && plan.KeptServices.Count == 0)
+            address = null;
         if (writesStatus && address?.Contains('$', StringComparison.Ordinal) == false)
         {
             plan.Annotations[IngressClassAnnotations.StatusAddress] = address;
@@ -132,9 +152,10 @@ internal sealed class ClassServiceConverter(MigrationContext context, ClassPlan 
 
     private void ReportPorts(ControllerService service)
     {
-        foreach (var port in service.OtherPorts.Except(plan.Installation?.Ports.Select(entry => entry.Port) ?? []))
+        foreach (var port in service.OtherPorts.Where(port => !FurtherPorts.Any(entry => entry.IsTargetOf(port))))
         {
-            report.Lose(service.Path, $"Port {port} of Service {service.Key} has no endpoints after the cutover.",
+            report.Lose(service.Path,
+                $"Port {port["port"]} of Service {service.Key} has no endpoints after the cutover.",
                 "Move the port to another Service.", LossImpact.StopsWorking);
         }
 

@@ -24,9 +24,9 @@ internal sealed record ControllerService(
         where classPort is not null && !names.Contains("webhook", StringComparison.Ordinal)
         select (classPort.Value, $"{port["targetPort"]}");
 
-    /// <summary>The numbers of the ports for which a class supplies no endpoints.</summary>
-    public IEnumerable<string> OtherPorts => Spec.GetArray("ports").EnumerateObjects()
-        .Where(port => FindClassPort(port) is null).Select(port => $"{port["port"]}");
+    /// <summary>The ports that serve no Ingresses.</summary>
+    public IEnumerable<JsonObject> OtherPorts =>
+        Spec.GetArray("ports").EnumerateObjects().Where(port => FindClassPort(port) is null);
 
     public static ControllerService Read(InputObject item) => new(
         new ObjectKey(item.Namespace, item.Name), item.Title, item.Spec.GetString("type") ?? "ClusterIP", item.Spec,

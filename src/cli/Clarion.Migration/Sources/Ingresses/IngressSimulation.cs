@@ -8,6 +8,7 @@ using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
 using Clarion.Schemas;
 using Clarion.Translation;
+using Clarion.Translation.Ingresses.Classes;
 using Clarion.Translation.Inputs;
 using Clarion.Translation.Reasons;
 using Clarion.Translation.Results;
@@ -100,7 +101,8 @@ internal sealed class IngressSimulation(MigrationContext context)
     public IEnumerable<Diagnostic> ValidateClass(IngressClass ingressClass) =>
         Translator.Translate(CreateObjects(ingressClass, policy: null, [], []) with { FindService = _ => null })
             .Ingresses.Classes[ingressClass.Metadata.Name].Problems
-            .Where(problem => problem.Code != nameof(RoutingReason.AddressNotAssigned));
+            .Where(problem => problem.Code != nameof(RoutingReason.AddressNotAssigned))
+            .Where(problem => !ClassPort.IsSubjectOf(problem));
 
     /// <summary>Returns whether a Secret exists, and Clarion cannot use its certificate.</summary>
     public bool HasUnusableCertificate(ObjectKey key) =>

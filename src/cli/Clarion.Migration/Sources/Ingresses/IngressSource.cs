@@ -54,7 +54,6 @@ internal sealed class IngressSource : IMigrationSource
         var verdicts = plans.SelectMany(plan => Simulate(plan, plans, simulation))
             .ToLookup(entry => entry.Site, entry => entry.Verdict);
         var causes = new OutageCauses(sites, verdicts, context.Input.Reviewed);
-        var portServices = new List<ObjectReport?>();
         foreach (var plan in plans)
         {
             foreach (var candidate in plan.Ingresses)
@@ -70,16 +69,13 @@ internal sealed class IngressSource : IMigrationSource
             var ingressReports = plan.Ingresses.Select(candidate => candidate.Report);
             foreach (var report in plan.Reports.Concat(plan.PodPolicies).Concat(ingressReports))
                 report.ApplyReviews(context.Input.Reviewed);
-            if (plan.Installation is { } installation)
-                portServices.AddRange(installation.Ports.Select(port => port.Convert(context, plan, installation)));
             plan.Complete(context);
         }
 
         NginxRequestSettings.CheckLoginServers(sites);
         var controllers = plans.Where(plan => plan.Installation is not null).SelectMany(plan => plan.Reports);
         var otherClasses = plans.Where(plan => plan.Installation is null).SelectMany(plan => plan.Reports);
-        var newServices = portServices.OfType<ObjectReport>();
-        return [.. controllers, .. manifests.Ignored, .. reports, .. otherClasses, .. newServices];
+        return [.. controllers, .. manifests.Ignored, .. reports, .. otherClasses];
     }
 
     private static List<ObjectReport> CreateReports(MigrationContext context) =>
@@ -166,7 +162,9 @@ internal sealed class IngressSource : IMigrationSource
         var report = candidate.Report;
         var problems = new List<LostSetting>();
         var annotations = candidate.Ingress.Metadata.Annotations;
-        foreach (var problem in NginxAnnotations.Read(candidate.Key, annotations, plan.HasNginxBehavior).Problems)
+        var settings =
+            NginxAnnotations.Read(candidate.Key, annotations, plan.HasNginxBehavior, plan.IgnoresPassthrough);
+        foreach (var problem in settings.Problems)
         {
             var diagnostic = AddValue(problem);
             if (problem.FailsClosed)
@@ -262,9 +260,12 @@ internal sealed class IngressSource : IMigrationSource
             if (IngressAnnotationPrefixes.IsKnown(name) || OwnAnnotations.Contains(name)
                 || ToolAnnotations.IsHarmless(name))
                 continue;
-            if (plan.Installation is not null && !NginxAnnotations.ResemblesAccessControl(name, $"{value}"))
+            if (plan.Installation is not null)
             {
-                candidate.Report.Notes.Add($"Neither ingress-nginx nor Clarion reads the annotation {name}.");
+                var advice = NginxAnnotations.ResemblesAccessControl(name, $"{value}")
+                    ? " It resembles an access control, so check that the tool that reads it also works with Clarion."
+                    : "";
+                candidate.Report.Notes.Add($"Neither ingress-nginx nor Clarion reads the annotation {name}.{advice}");
                 continue;
             }
 
@@ -281,7 +282,7 @@ internal sealed class IngressSource : IMigrationSource
         if (candidate.Secrets.All(simulation.IsSecretChecked))
             return;
         if (isCluster)
-            candidate.Report.Lose("", Detail, "Grant the permission to list those Secrets.", LossImpact.NotChecked);
+            candidate.Report.LoseUnprotective("", Detail, "Grant the permission to list those Secrets.");
         else
             candidate.Report.Notes.Add($"{Detail} Run the command on the cluster to check them.");
     }

@@ -70,8 +70,10 @@ internal sealed class NginxArguments
     {
         foreach (var (name, value) in values.Where(entry => !Internal.Contains(entry.Key)))
         {
-            if (FindDifference(name, value) is var (impact, detail, fix))
-                report.Lose($"--{name}", detail, fix, impact);
+            if (FindDifference(name, value) is not var (impact, detail, fix))
+                continue;
+            var cannotProtect = name is "default-ssl-certificate" or "publish-status-address" or "update-status";
+            report.Add(LostSetting.Create($"--{name}", detail, fix, impact) with { CannotProtect = cannotProtect });
         }
     }
 

@@ -39,6 +39,18 @@ internal static class NginxChart
         "lifecycle", "priorityClassName", "opentelemetry", "existingPsp",
     ];
 
+    /// <summary>The fields of <c>controller</c> that the chart reads, and that can change the requests.</summary>
+    private static readonly string[] CustomizingValues =
+        ["customTemplate", "extraModules", "configMapNamespace", "hostAliases", "tcp", "udp"];
+
+    /// <summary>The values of Bitnami's and F5's charts, which a values file can also belong to.</summary>
+    private static readonly string[] OtherChartsValues =
+    [
+        "config", "extraArgs", "args", "command", "sidecars", "service", "scope", "addHeaders", "proxySetHeaders",
+        "customConfigMap", "globalConfiguration", "appprotect", "appprotectdos", "nginxplus", "watchNamespace",
+        "networkPolicy", "extraVolumeMounts", "extraDeploy", "initContainers",
+    ];
+
     /// <param name="path">The location of the values, which is empty or ends with a dot.</param>
     /// <param name="ns">The namespace of the release, if it is known.</param>
     public static NginxInstallation Read(
@@ -59,7 +71,8 @@ internal static class NginxChart
             isComplete = false;
         }
 
-        ReadPod(controller).Report(report, $"{path}controller");
+        var pod = ReadPod(controller);
+        pod.Report(report, $"{path}controller");
 
         var podNamespace = FindText(values, "namespaceOverride") ?? (ns is { Length: > 0 } ? ns : PodNamespace);
         var words = GetArguments(values, controller)
@@ -74,10 +87,12 @@ internal static class NginxChart
             Report = report,
             IsConfigComplete = isComplete,
             ChartPod = podNamespace == PodNamespace ? null : CreatePod(values, podNamespace, release),
+            UsesHostPorts = pod.UsesHostPorts,
             Ports =
             [
-                .. NginxPort.ReadAll(values.GetObject("tcp"), $"{path}tcp", "TCP"),
-                .. NginxPort.ReadAll(values.GetObject("udp"), $"{path}udp", "UDP"),
+                .. NginxPort.ReadAll(values.GetObject("tcp"), $"{path}tcp", "TCP")
+                    .Concat(NginxPort.ReadAll(values.GetObject("udp"), $"{path}udp", "UDP"))
+                    .Select(port => port with { HostPort = pod.UsesHostPorts ? port.Port : null }),
             ],
             Arguments = new NginxArguments([.. words]),
             DeclaredClasses = hasClass ? [className, .. resource.GetArray("aliases").EnumerateStrings()] : [],
@@ -157,8 +172,16 @@ internal static class NginxChart
         foreach (var (name, value) in values)
         {
             // F5's chart has a mapping in controller.ingressClass.
-            if (IsSet(value) && (!known.Contains(name) || (name == "ingressClass" && value is JsonObject)))
+            var isF5Class = name == "ingressClass" && value is JsonObject;
+            if (!IsSet(value) || (known.Contains(name) && !isF5Class))
+                continue;
+
+            // A parent chart passes a nested mapping with the field controller to ingress-nginx's chart.
+            if (isF5Class || CustomizingValues.Contains(name) || OtherChartsValues.Contains(name)
+                || (value as JsonObject)?["controller"] is not null)
                 NginxPod.ReportCustomization(report, path + name, "This Helm value");
+            else
+                report.Notes.Add($"ingress-nginx's chart ignores the value {path}{name}, so you can remove it.");
         }
 
         // These arguments replace the ConfigMaps that the chart creates from the values.

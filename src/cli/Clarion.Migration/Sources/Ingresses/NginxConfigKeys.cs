@@ -7,6 +7,7 @@ namespace Clarion.Migration.Sources.Ingresses;
 internal static class NginxConfigKeys
 {
     private const string NotApplied = "Clarion does not apply this setting of ingress-nginx.";
+    private const string SnippetFix = "Express the snippet as a TrafficPolicy.";
 
     /// <summary>
     /// The keys that control nginx's internals, or that only modify a feature that is turned off or reported
@@ -99,6 +100,8 @@ internal static class NginxConfigKeys
             return (LossImpact.Setting, $"Key {key} differs. {difference.Detail}", difference.Fix);
         if (value.Length == 0 || TuningKeys.Contains(key) || MatchesClarion(key, value))
             return (LossImpact.Tuning, "Clarion does not need this setting of ingress-nginx.", "No action is needed.");
+        if (key is "main-snippet" or "http-snippet" or "server-snippet" or "location-snippet" or "stream-snippet")
+            return ClassifySnippet(value);
         if (FindAccessControlFix(key) is { } fix)
             return (LossImpact.AccessControl, NotApplied, fix);
         if (key == "limit-conn-zone-variable")
@@ -123,6 +126,15 @@ internal static class NginxConfigKeys
         return null;
     }
 
+    private static (LossImpact Impact, string Detail, string Fix) ClassifySnippet(string snippet) =>
+        GlobalSnippets.Classify(snippet) switch
+        {
+            SnippetLoss.Nothing =>
+                (LossImpact.Tuning, "The snippet only tunes nginx or defines names.", "No action is needed."),
+            SnippetLoss.Behavior => (LossImpact.Setting, NotApplied, SnippetFix),
+            _ => (LossImpact.AccessControl, NotApplied, SnippetFix),
+        };
+
     private static bool MatchesClarion(string key, string value)
     {
         var expected = MatchingValues.GetValueOrDefault(key);
@@ -136,8 +148,7 @@ internal static class NginxConfigKeys
     {
         "enable-modsecurity" or "enable-owasp-modsecurity-crs" or "modsecurity-snippet" =>
             "Run a web application firewall in front of Clarion.",
-        "main-snippet" or "http-snippet" or "server-snippet" or "location-snippet" or "stream-snippet"
-            or "global-auth-snippet" => "Express the snippet as a TrafficPolicy.",
+        "global-auth-snippet" => SnippetFix,
         "block-referers" =>
             "Use externalAuth in a TrafficPolicy, with the header in requestHeaders and a server that checks it.",
         "bind-address" or "bind-address-ipv4" or "bind-address-ipv6" or "plugins" or "global-auth-method"

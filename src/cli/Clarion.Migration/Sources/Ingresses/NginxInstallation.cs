@@ -28,6 +28,9 @@ internal sealed record NginxInstallation(InputObject Item, JsonObject Config, st
     /// <summary>The Services that select the controller's pods, or null if the pods are unknown.</summary>
     public IReadOnlyList<ControllerService>? Services { get; init; }
 
+    /// <summary>Whether the controller listens on the IPs of its nodes.</summary>
+    public bool UsesHostPorts { get; init; }
+
     public IReadOnlyList<NginxPort> Ports { get; init; } = [];
 
     /// <summary>The namespace and the labels of the chart's pods, or null if the namespace is unknown.</summary>

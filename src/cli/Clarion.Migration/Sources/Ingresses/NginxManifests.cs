@@ -105,7 +105,15 @@ internal sealed class NginxManifests
         }
 
         var report = new ObjectReport(workload.Item);
-        ReadPod(workload, container).Report(report, "spec.template");
+        var pod = ReadPod(workload, container);
+        pod.Report(report, "spec.template");
+        var hostIPs = container.GetArray("ports").EnumerateObjects().Select(port => port.GetString("hostIP"));
+        foreach (var hostIP in hostIPs.Where(address => address is not (null or "" or "0.0.0.0" or "::")).Distinct())
+        {
+            report.Lose("spec.template", $"A host port listens only on {hostIP}, but the class has its own IP.",
+                "Give the class an IP that only the same clients can reach.", LossImpact.AccessControl);
+        }
+
         var ports = new List<NginxPort>();
         foreach (var protocol in (string[])["TCP", "UDP"])
         {
@@ -133,7 +141,8 @@ internal sealed class NginxManifests
             Report = report,
             IsConfigComplete = report.Lost.Count == lossCount,
             Arguments = arguments,
-            Ports = ports,
+            UsesHostPorts = pod.UsesHostPorts,
+            Ports = ports.ConvertAll(port => port.AddContainer(container, workload.PodSpec)),
             Services = [.. services],
         });
     }

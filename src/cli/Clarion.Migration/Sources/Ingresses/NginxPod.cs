@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Clarion.Api.Vocabulary;
 using Clarion.Schemas;
 
 namespace Clarion.Migration.Sources.Ingresses;
@@ -15,6 +14,8 @@ internal sealed record NginxPod(
     IEnumerable<JsonObject?> Metadata,
     bool UsesHostPorts)
 {
+    private const string HostPortsGuide = "https://clarion-lb.dev/guides/migrate-from-ingress-nginx/#host-ports";
+
     public static void ReportCustomization(ObjectReport report, string path, string subject) => report.Lose(
         path, $"{subject} can change how ingress-nginx handles requests, and was not checked.",
         "If it restricts access, add an equivalent to the TrafficPolicy of the class.", LossImpact.NotChecked);
@@ -39,7 +40,7 @@ internal sealed record NginxPod(
         if (UsesHostPorts)
         {
             report.Lose(path, "ingress-nginx listens on the IPs of its nodes, but Clarion's IngressClass does not.",
-                $"Request an IP with {IngressClassAnnotations.LoadBalancerIPs}, and point your clients at it.",
+                $"Point your clients at the IP of the class, or keep the nodes' IPs: {HostPortsGuide}",
                 LossImpact.FixedIP);
         }
     }

@@ -13,7 +13,8 @@ namespace Clarion.Migration.Sources.Ingresses;
 internal sealed class SiteProbe(TranslationResult result, ClassPlan plan)
 {
     private readonly Dictionary<(string Gateway, int Port), (GatewayPort Port, RouteTable Table)> ports =
-        result.Snapshot.Ports.ToDictionary(port => (port.Gateway, port.Port), port => (port, new RouteTable(port)));
+        result.Snapshot.Ports.Where(port => port.Protocol is PortProtocol.Http or PortProtocol.Tls)
+            .ToDictionary(port => (port.Gateway, port.Port), port => (port, new RouteTable(port)));
 
     /// <summary>Returns the requests for an Ingress that would not get the response of the old proxy.</summary>
     public IEnumerable<Outage> FindOutages(IngressCandidate site) =>

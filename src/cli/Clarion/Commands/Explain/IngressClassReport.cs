@@ -2,6 +2,7 @@ using Clarion.Api;
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Inspection.Findings;
+using Clarion.Translation.Views;
 
 namespace Clarion.Commands.Explain;
 
@@ -22,6 +23,7 @@ internal static class IngressClassReport
         Diagnostic[] findings =
         [
             .. GetFindings(cluster, view, ingressClass),
+            .. IngressFindings.FindForPorts(view, ingressClass),
             .. ingresses.SelectMany(ingress => IngressFindings.FindForIngress(view, ingress))
                 .OrderBy(finding => finding.Severity).Take(MaxListedRows),
         ];
@@ -37,6 +39,7 @@ internal static class IngressClassReport
                     EmptyText = "No Ingress uses this class.",
                     Limit = (MaxListedRows, "use -o json to list all"),
                 },
+                .. CreatePortTable(view, [.. view.Served.RulesByRoute[new ObjectId("IngressClass", name)]]),
                 CreateEventsTable(cluster, view, ingressClass.Metadata),
             ],
             [
@@ -102,6 +105,19 @@ internal static class IngressClassReport
         IdentityColumnCount = 3,
         Limit = (MaxListedRows, "use -o json to list all"),
     };
+
+    private static IEnumerable<Section> CreatePortTable(GatewayView view, List<ServedRule> rules)
+    {
+        Column[] columns = [new("PORT", "port"), new("BACKEND", "backend"), new("READY", "readyEndpoints")];
+        var rows =
+            from rule in rules
+            let backend = view.Served.GetBackends([rule]).FirstOrDefault().Backend
+            select new Cell[]
+            {
+                rule.Listener, rule.Backends[0].Name?.Text, backend?.ExternalHost ?? $"{backend?.ReadyEndpoints ?? 0}",
+            };
+        return rules.Count == 0 ? [] : [new TableSection("ports", columns, [.. rows]) { Title = "TCP and UDP ports" }];
+    }
 
     private static CommandOutcome ReportUnserved(IngressClass ingressClass)
     {

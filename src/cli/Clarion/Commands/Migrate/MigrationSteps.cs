@@ -1,4 +1,5 @@
 using Clarion.Api.Meta;
+using Clarion.Api.Vocabulary;
 using Clarion.Migration;
 using Clarion.Schemas;
 using Clarion.Translation.Ingresses.Classes;
@@ -44,10 +45,14 @@ internal sealed class MigrationSteps(MigrationPlan plan, MigrationFiles? files, 
         var cutovers = plan.Objects.Select(item => item.Cutover).OfType<Cutover>().ToList();
         foreach (var step in cutovers.SelectMany(CreateCutoverSteps))
             yield return step;
-        if (cutovers.Count > 0)
+        if (cutovers.Exists(cutover => cutover.Services.Count > 0))
         {
             yield return "Make the same changes where the Service is defined, and protect it before you remove the old "
                 + $"release: {Guide}#step-3-cut-over";
+        }
+        else if (cutovers.Count > 0)
+        {
+            yield return $"To keep the IPs of the nodes instead, see {Guide}#host-ports";
         }
         else if (plan.Objects.Select(item => item.Input).Concat(plan.Skipped).Any(item => item.IsCutOver))
         {
@@ -68,11 +73,20 @@ internal sealed class MigrationSteps(MigrationPlan plan, MigrationFiles? files, 
     private IEnumerable<string> CreateCutoverSteps(Cutover cutover)
     {
         var addressPath = cutover.HasLoadBalancerIP ? ".status.loadBalancer.ingress[0].ip" : ".spec.clusterIP";
+        var oldAddress = cutover.Services is [var first, ..] ? GetAddress(first) : "NODE_IP";
         yield return $"Compare both proxies{(cutover.HasLoadBalancerIP ? "" : " from a node")}: "
-            + $"{program} migrate verify{Connection} --old {GetAddress(cutover.Services[0])} "
-            + $"--new {GetAddress(cutover.OwnService)}";
+            + $"{program} migrate verify{Connection} --old {oldAddress} --new {GetAddress(cutover.OwnService)}";
         var down = plan.Objects.Count(item => item.Lost.Concat(item.Reviewed).Any(loss => loss.IsDown));
         var outage = down == 0 ? "" : $", which takes {Cell.FormatCount(down, "site")} offline";
+        if (cutover.Services.Count == 0)
+        {
+            yield return $"Cut over{outage}. Point your DNS records and port forwards at this IP: "
+                + $"echo {GetAddress(cutover.OwnService)}";
+            yield return "When the clients have moved, turn ingress-nginx off, and publish the IP in the Ingresses: "
+                + $"kubectl annotate{Connection} ingressclass/{cutover.ClassName} "
+                + $"{IngressClassAnnotations.WriteNginxStatus}-";
+        }
+
         foreach (var service in cutover.Services)
         {
             var target = GetTarget("service", service);

@@ -1,6 +1,8 @@
 using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
+using Clarion.Health;
 using Clarion.Placement.Reasons;
+using Clarion.Translation.Backends;
 
 namespace Clarion.Inspection.Findings;
 
@@ -13,6 +15,22 @@ internal static class EndpointFindings
     public static bool IsScaledToZero(Diagnostic finding) =>
         !finding.IsError
         && finding.Code is nameof(PlacementReason.NoEndpoints) or nameof(FindingReason.BackendUnavailable);
+
+    /// <summary>Explains why the ready endpoints of a Service without a selector do not count for a backend.</summary>
+    /// <returns>A clause that follows the Service's name and the fix, or null if the port names match.</returns>
+    public static (string Problem, string Fix)? FindPortMismatch(ServicePods pods, BackendId backend)
+    {
+        var key = new ObjectKey(backend.Service.Namespace, backend.Service.Name);
+        if (pods.FindSelector(key) is not null || pods.FindPort(backend) is not { } port
+            || EndpointCounts.FromSlices(pods.GetSlices(key)).Usable == 0
+            || EndpointPorts.FindMismatches(pods.GetSlices(key), port).FirstOrDefault() is not { } slice)
+            return null;
+        var names = (slice.Ports ?? []).Select(entry => UserText.Quote(entry.Name ?? "")).DefaultIfEmpty("no port");
+        var name = UserText.Quote(port.Name ?? "");
+        return (
+            $"names its port {name}, but EndpointSlice {slice.Metadata.Name} has {NameList.Format(names)}",
+            $"Give the port of the EndpointSlice, or of the Endpoints from which it is copied, the name {name}.");
+    }
 
     /// <returns>
     /// The finding about the Service, which is only a notice if the application was scaled to zero. Null if the Service

@@ -183,6 +183,15 @@ internal static class GatewayFindings
             var service = entry.Name.Service;
             var isStopped = !authBackends.Contains(entry)
                 && view.BackendPods?.IsScaledToZero(new ObjectKey(service.Namespace, service.Name)) == true;
+            if (view.BackendPods is { } pods
+                && EndpointFindings.FindPortMismatch(pods, entry.Name) is var (problem, fix))
+            {
+                var detail = $"Backend Service {entry.Name} {problem}";
+                yield return Finding.Create(DiagnosticSeverity.Error, FindingReason.BackendUnavailable, subject, detail)
+                    with { Fix = fix };
+                continue;
+            }
+
             var finding = Finding.Create(
                 isStopped ? DiagnosticSeverity.Warning : DiagnosticSeverity.Error, FindingReason.BackendUnavailable,
                 subject,

@@ -1,6 +1,7 @@
 using Clarion.Api.Meta;
 using Clarion.Api.Networking;
 using Clarion.Routing.Snapshots;
+using Clarion.Translation.Ingresses.Classes;
 using Clarion.Translation.Reasons;
 
 namespace Clarion.Inspection.Findings;
@@ -10,11 +11,11 @@ internal static class IngressFindings
 {
     public static IEnumerable<Diagnostic> Find(GatewayView view) =>
     [
-        .. view.IngressSelector.Managed.SelectMany(item => FindForClass(view, item)),
+        .. view.IngressSelector.Managed.SelectMany(item => FindForClass(view, item).Concat(FindForPorts(view, item))),
         .. view.Ingresses.SelectMany(ingress => FindForIngress(view, ingress)),
     ];
 
-    /// <summary>Returns the findings of one of Clarion's classes.</summary>
+    /// <summary>Returns the findings of one of Clarion's classes that affect its sites.</summary>
     public static IEnumerable<Diagnostic> FindForClass(GatewayView view, IngressClass ingressClass)
     {
         var subject = new ObjectId("IngressClass", ingressClass.Metadata.Name);
@@ -22,6 +23,7 @@ internal static class IngressFindings
             return [Finding.Create(DiagnosticSeverity.Error, FindingReason.IngressDisabled, subject, null)];
 
         var findings = FindProblems(view, subject, ingressClass.Metadata).ToList();
+        findings.RemoveAll(ClassPort.IsSubjectOf);
         var isExplained = findings.Exists(finding => finding.Code == nameof(RoutingReason.AddressNotAssigned));
         if (view.Served.Find(subject) is { Addresses: [], Service: { } service } && !isExplained)
         {
@@ -32,6 +34,18 @@ internal static class IngressFindings
         }
 
         return findings;
+    }
+
+    /// <summary>Returns the findings of a class's TCP and UDP ports, which do not affect its sites.</summary>
+    public static IEnumerable<Diagnostic> FindForPorts(GatewayView view, IngressClass ingressClass)
+    {
+        var subject = new ObjectId("IngressClass", ingressClass.Metadata.Name);
+        return
+        [
+            .. FindProblems(view, subject, ingressClass.Metadata).Where(ClassPort.IsSubjectOf),
+            .. GatewayFindings.FindBackendsWithoutEndpoints(view, subject),
+            .. TrafficFindings.CheckRequests(view, subject.Kind, ingressClass.Metadata),
+        ];
     }
 
     public static IEnumerable<Diagnostic> FindForIngress(GatewayView view, Ingress ingress)

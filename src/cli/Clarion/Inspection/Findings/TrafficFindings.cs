@@ -62,7 +62,7 @@ internal static class TrafficFindings
             select report).ToList();
         if (reports.Count == 0)
             return [];
-        var unit = kind is "TCPRoute" or "TLSRoute" ? "connection" : "request";
+        var unit = kind is "TCPRoute" or "TLSRoute" or "IngressClass" ? "connection" : "request";
         var failing = reports.FindAll(
             report => !HasRecovered(report.Route.Failures, report.Route.Total, report.Route.Successes));
         return failing.Count > 0

@@ -1,4 +1,5 @@
 using System.Net.Security;
+using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Text;
@@ -72,6 +73,7 @@ internal sealed class Upstream
     /// <param name="protocol">The protocol to negotiate with ALPN, or null to negotiate none.</param>
     /// <param name="isLastResort">Whether the caller has no other endpoint to try.</param>
     /// <param name="connectTimeout">The timeout of a policy for the TCP handshake, or null.</param>
+    /// <param name="proxyHeader">The PROXY protocol header, which precedes the TLS handshake, or null.</param>
     /// <returns>The socket, and the stream that owns it.</returns>
     /// <exception cref="UpstreamException">A handshake or the certificate validation failed.</exception>
     public async Task<(UpstreamSocket Socket, Stream Stream)> ConnectAsync(
@@ -79,9 +81,12 @@ internal sealed class Upstream
         SslApplicationProtocol? protocol,
         bool isLastResort,
         CancellationToken cancellationToken,
-        TimeSpan? connectTimeout = null)
+        TimeSpan? connectTimeout = null,
+        byte[]? proxyHeader = null)
     {
         var socket = await EndpointConnector.ConnectAsync(endpoint, isLastResort, cancellationToken, connectTimeout);
+        if (proxyHeader is not null)
+            await SendProxyHeaderAsync(socket, proxyHeader);
         if (tls is null)
             return (socket, socket);
         var stream = new LibraryStream(socket) { IsInTlsHandshake = true };
@@ -106,6 +111,20 @@ internal sealed class Upstream
             failure ??= DescribeHandshakeError(exception);
             endpoint.MarkUnreachable(failure, isLastResort);
             throw UpstreamException.CreateConnectFailure(failure);
+        }
+    }
+
+    /// <summary>A new connection has room for the header, so the write needs no timeout.</summary>
+    private static async Task SendProxyHeaderAsync(UpstreamSocket socket, byte[] header)
+    {
+        try
+        {
+            await socket.WriteAsync(header);
+        }
+        catch (Exception exception) when (exception is IOException or SocketException or ObjectDisposedException)
+        {
+            await socket.DisposeAsync();
+            throw UpstreamException.CreateConnectFailure(Failure.FromException(exception));
         }
     }
 

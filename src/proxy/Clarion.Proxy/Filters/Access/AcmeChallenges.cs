@@ -19,7 +19,7 @@ internal static class AcmeChallenges
     {
         var path = RequestTarget.GetPath(exchange.Routing.ForwardedTarget);
         return path.StartsWith($"{Directory}/", StringComparison.Ordinal) && PathSteps.IsPlain(path)
-            && exchange.RoutableRequest.Path.StartsWith($"{Directory}/");
+            && exchange.Routing.UpstreamTarget.StartsWith($"{Directory}/", StringComparison.Ordinal);
     }
 
     /// <summary>

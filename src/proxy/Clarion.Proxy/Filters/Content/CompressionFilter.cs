@@ -3,7 +3,6 @@ using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Http.Features;
 
 namespace Clarion.Proxy.Filters.Content;
 
@@ -31,20 +30,9 @@ internal sealed class CompressionFilter(CompressionRule rule, string owner, Quot
     private async Task CompressAsync(Exchange exchange, string coding, FilterChain next)
     {
         var context = exchange.Context;
-        var features = (StableFeatures)context.Features;
-        var original = features.GetRequiredFeature<IHttpResponseBodyFeature>();
-        using var body = new CompressingBody(exchange, original, coding, owner, encoders);
+        using var body = new CompressingBody(exchange, coding, owner, encoders);
         context.Response.OnStarting(state => OnStartingAsync(context, (CompressingBody)state), body);
-        features.Replace<IHttpResponseBodyFeature>(body);
-        try
-        {
-            await next.RunAsync(exchange);
-            await body.FinishAsync();
-        }
-        finally
-        {
-            features.Replace(original);
-        }
+        await body.RunAsync(next);
     }
 
     /// <param name="body">The body to compress, or null if the client accepts no supported coding.</param>
@@ -58,7 +46,7 @@ internal sealed class CompressionFilter(CompressionRule rule, string owner, Quot
         else if (CompressionRules.IsCompressible(response, rule))
         {
             CompressionRules.AddVary(response.Headers);
-            if (body?.TryStartEncoder() == true)
+            if (body?.TryStart() == true)
                 CompressionRules.SetCoding(response.Headers, body.Coding);
         }
 

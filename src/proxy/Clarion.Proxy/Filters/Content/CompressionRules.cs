@@ -20,6 +20,8 @@ internal static class CompressionRules
         "application/yaml", "image/svg+xml", "image/x-icon", "image/vnd.microsoft.icon", "font/ttf", "font/otf",
     ];
 
+    private static readonly string[] StreamContentTypes = ["text/event-stream"];
+
     /// <summary>The headers that are only valid for the bytes that the backend sent.</summary>
     private static readonly string[] IdentityHeaders =
         ["Content-Length", "Accept-Ranges", "Content-MD5", "Content-Digest", "Repr-Digest", "Digest"];
@@ -52,7 +54,8 @@ internal static class CompressionRules
         var isTooSmall = headers.ContentLength < Math.Max(rule.MinBytes, 1);
         return ContentRules.AllowsBody(response.StatusCode) && !isPartial && !isTooSmall
             && headers.ContentEncoding.Count == 0 && !HasToken(headers.CacheControl, "no-transform")
-            && IsListed(response.ContentType, rule.ContentTypes ?? DefaultContentTypes);
+            && IsListed(response.ContentType, rule.ContentTypes ?? DefaultContentTypes)
+            && !IsListed(response.ContentType, StreamContentTypes) && !ContentRules.IsGrpc(response.ContentType);
     }
 
     /// <summary>Makes caches store one copy of the response for each coding.</summary>
@@ -66,8 +69,7 @@ internal static class CompressionRules
     public static void SetCoding(IHeaderDictionary headers, string coding)
     {
         headers.ContentEncoding = coding;
-        foreach (var name in IdentityHeaders)
-            headers.Remove(name);
+        RemoveIdentityHeaders(headers);
         // A strong validator promises identical bytes (RFC 9110, section 8.8.1).
         if (headers.ETag is [{ } tag] && !tag.StartsWith("W/", StringComparison.Ordinal))
             headers.ETag = "W/" + tag;
@@ -85,11 +87,17 @@ internal static class CompressionRules
             headers.ETag = "W/" + tag;
     }
 
-    private static bool IsListed(ReadOnlySpan<char> contentType, IReadOnlyList<string> patterns)
+    /// <summary>Removes the headers that are wrong after any change of the body.</summary>
+    public static void RemoveIdentityHeaders(IHeaderDictionary headers)
+    {
+        foreach (var name in IdentityHeaders)
+            headers.Remove(name);
+    }
+
+    /// <param name="patterns">The media types, of which the subtype or both parts can be <c>*</c>.</param>
+    public static bool IsListed(ReadOnlySpan<char> contentType, IReadOnlyList<string> patterns)
     {
         var mediaType = RemoveParameters(contentType);
-        if (mediaType.Equals("text/event-stream", StringComparison.OrdinalIgnoreCase) || ContentRules.IsGrpc(mediaType))
-            return false;
         foreach (var pattern in patterns)
         {
             var isMatch = pattern.EndsWith("/*", StringComparison.Ordinal)

@@ -23,7 +23,7 @@ internal class DeclaredIngress
         TrackedObjects objects)
     {
         IsNginxClass = ingressClass.IsNginxCompatible || requestedClass == IngressClassSelector.NginxClassName;
-        Parsed = new ParsedIngress(ingress, IsNginxClass);
+        Parsed = new ParsedIngress(ingress, IsNginxClass, ingressClass.IgnoresPassthrough);
         Class = ingressClass;
         Name = IngressNames.GetName(Key);
         WritesStatus = requestedClass == ingressClass.Name || ingressClass.WritesStatusOfOtherClasses;

@@ -49,6 +49,9 @@ internal sealed class IngressAuthUrl
 
     public NginxAuthUrl Url => auth.Url;
 
+    /// <summary>The method of the authorization request.</summary>
+    public string Method => auth.Method ?? "GET";
+
     /// <summary>The Service or the DNS name in the URL, or null if it cannot be used.</summary>
     public Backend? Backend { get; }
 
@@ -101,7 +104,10 @@ internal sealed class IngressAuthUrl
             SignInUrl = auth.SignInUrl,
             SignInParameter = auth.SignInParameter,
             Skip = ingress.LoginSkip,
-            Subrequest = new AuthSubrequest(target, host ?? urlHost, auth.Method, auth.RequestHeaders),
+            Subrequest = new AuthSubrequest(target, host ?? urlHost, auth.Method, auth.RequestHeaders)
+            {
+                DerivedHeaders = auth.DerivedHeaders,
+            },
         };
     }
 

@@ -21,12 +21,17 @@ internal static class IngressBackendTls
     {
         if (backend.Name is null)
             return backend;
-        if (settings.Tls is null)
-            return settings.UsesTls && backend.Tls is null ? AddUnverified(backend) : backend;
+        if (settings.Tls is null && (!settings.UsesTls || backend.Tls is not null))
+            return backend;
+        if (settings is { Tls: null, ServerName: null })
+            return AddUnverified(backend);
+        tls ??= Unverified;
+        if (settings is { Tls: null or { Hostname: null }, ServerName: { } name })
+            tls = tls with { Hostname = name };
 
         // Verification needs a name.
         if (tls is { IsVerified: true, Hostname: "" })
             tls = tls with { Hostname = $"{backend.Service.Name}.{backend.Service.Namespace}.svc" };
-        return backend.CreateVariant($"TLS of {ingress}", tls ?? Unverified);
+        return backend.CreateVariant($"TLS of {ingress}", tls);
     }
 }

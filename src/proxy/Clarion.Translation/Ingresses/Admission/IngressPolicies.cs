@@ -103,7 +103,8 @@ internal sealed class IngressPolicies
         var headers = settings.Policy.RequestHeaders;
         var replaced = (headers?.Set ?? []).Select(header => header.Name)
             .Concat(settings.ExternalAuth?.ResponseHeaders ?? []);
-        return settings.BasicAuth is null || replaced.Contains(Name, StringComparer.OrdinalIgnoreCase)
+        var isRemoved = settings.BasicAuth is { PassesPassword: false };
+        return !isRemoved || replaced.Contains(Name, StringComparer.OrdinalIgnoreCase)
             ? headers
             : (headers ?? new HttpHeaderFilter()) with { Remove = [.. headers?.Remove ?? [], Name] };
     }

@@ -22,7 +22,7 @@ internal static class PathRules
     public static HttpRule Create(IngressState ingress, PathSpec path, bool isRegex, HttpHeaderFilter? hiddenHeaders) =>
         CreateWithoutBackend(ingress, path) with
         {
-            Filters = CreateFilters(ingress.Settings, hiddenHeaders),
+            Filters = CreateFilters(ingress.Settings, ingress.FindBackend(path)?.Name, hiddenHeaders),
             Backends = ingress.OnlyRedirects ? [] : [ingress.CreateBackend(path)],
             UsesNginxHeaders = ingress.IsNginxClass,
             BuffersBody = true,
@@ -35,12 +35,13 @@ internal static class PathRules
                 : null,
         };
 
-    private static List<HttpRouteFilter> CreateFilters(NginxSettings settings, HttpHeaderFilter? hiddenHeaders)
+    private static List<HttpRouteFilter> CreateFilters(
+        NginxSettings settings, BackendId? backend, HttpHeaderFilter? hiddenHeaders)
     {
         var filters = new List<HttpRouteFilter>();
         if (settings.Cors is { } cors)
             filters.Add(new HttpRouteFilter("CORS", Cors: cors));
-        if (settings.Backend.Host is { } host)
+        if (settings.Backend.GetHost(backend) is { } host)
             filters.Add(new HttpRouteFilter("URLRewrite", UrlRewrite: new HttpUrlRewrite(host)));
         foreach (var hidden in new[] { hiddenHeaders, settings.HiddenHeaders }.OfType<HttpHeaderFilter>())
             filters.Add(new HttpRouteFilter("ResponseHeaderModifier", ResponseHeaderModifier: hidden));

@@ -64,7 +64,7 @@ internal sealed class ResolvedBackends(Ingress ingress, bool isNginxClass, Backe
         var port = reference?.Number;
         if (reference?.Name is { Length: > 0 } portName)
         {
-            port = service.FindTcpPort(portName)?.Port;
+            port = service.FindNamedPort(portName)?.Port;
             if (port is null)
             {
                 var error = RoutingReason.BackendNotFound.ToDiagnostic(
@@ -76,6 +76,8 @@ internal sealed class ResolvedBackends(Ingress ingress, bool isNginxClass, Backe
 
         var referrer = ingress.Metadata with { Namespace = key.Namespace };
         var result = resolver.Resolve(IngressNames.Kind, referrer, new BackendReference(key.Name, Port: port), field);
+        if (isNginxClass && result.Backend is { } backend)
+            result = result with { Backend = resolver.AddPortFallback(backend) };
         if (result.Backend is not { Name: null })
             return result;
         return result with

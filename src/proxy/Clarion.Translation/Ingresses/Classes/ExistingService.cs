@@ -17,7 +17,9 @@ namespace Clarion.Translation.Ingresses.Classes;
 /// which then matches no pod. Without any selector, Kubernetes would keep the old endpoints (kubernetes#91072).
 /// </remarks>
 /// <param name="Service">The Service, or null if it does not exist.</param>
-public sealed record ExistingService(ObjectKey Key, Service? Service, string ClassName)
+/// <param name="FurtherPorts">The TCP and UDP ports of the class.</param>
+public sealed record ExistingService(
+    ObjectKey Key, Service? Service, string ClassName, IReadOnlyList<ClassPort> FurtherPorts)
 {
     /// <summary>The label that starts the cutover. Its value is the name of the IngressClass.</summary>
     public const string Label = IngressClassAnnotations.Prefix + "class";
@@ -28,8 +30,7 @@ public sealed record ExistingService(ObjectKey Key, Service? Service, string Cla
     /// <summary>The ports of the class, under the names that they have in the Service.</summary>
     internal IEnumerable<ExposedPort> Ports =>
         from port in Service?.Spec.Ports ?? []
-        from classPort in IngressClassService.Ports
-        where classPort.Number == FindClassPort(port)
+        from classPort in FindPorts(port).Take(1)
         select classPort with { Name = port.Name ?? "" };
 
     /// <summary>Returns the class whose endpoints a Service requests, or null.</summary>
@@ -56,6 +57,9 @@ public sealed record ExistingService(ObjectKey Key, Service? Service, string Cla
             : AnnotationSyntax.Split(annotation ?? "");
     }
 
+    /// <summary>Returns whether the Service has the number and the protocol of a port.</summary>
+    internal bool Lists(ClassPort port) => Service?.Spec.Ports?.Any(port.Matches) == true;
+
     /// <param name="slices">All EndpointSlices of the Service.</param>
     internal IEnumerable<Diagnostic> FindProblems(IEnumerable<EndpointSlice> slices)
     {
@@ -67,11 +71,11 @@ public sealed record ExistingService(ObjectKey Key, Service? Service, string Cla
         }
         else if (IsServed)
         {
-            foreach (var port in (Service.Spec.Ports ?? []).Where(port => FindClassPort(port) is null))
+            foreach (var port in (Service.Spec.Ports ?? []).Where(port => !FindPorts(port).Any()))
             {
                 yield return RoutingReason.SettingIgnored.ToDiagnostic(
                     $"Clarion supplies no endpoints for port {port.Port}/{port.Protocol ?? "TCP"} of Service {Key}.",
-                    "Move the port to a Service that selects its application, or name it http or https.");
+                    $"Add the port to the annotation {IngressClassAnnotations.Ports}, or name it http or https.");
             }
 
             foreach (var slice in slices.Where(HasForeignEndpoints).OrderBy(slice => slice.Metadata.Key).Take(1))
@@ -87,6 +91,11 @@ public sealed record ExistingService(ObjectKey Key, Service? Service, string Cla
 
     private static bool HasForeignEndpoints(EndpointSlice slice) => !ProxyEndpointSlices.IsProxySlice(slice)
         && slice.Endpoints?.Any(endpoint => endpoint.Conditions?.Ready != false) == true;
+
+    /// <summary>Returns the ports of the class that can serve a port of the Service, the preferred one first.</summary>
+    private IEnumerable<ExposedPort> FindPorts(ServicePort port) =>
+        FurtherPorts.Where(further => further.Matches(port)).Select(further => further.Exposed)
+            .Concat(IngressClassService.WebPorts.Where(web => web.Number == FindClassPort(port)));
 
     private Diagnostic DescribeForeignEndpoints(Service service, EndpointSlice slice) =>
         RoutingReason.ForeignEndpoints.ToDiagnostic(

@@ -5,6 +5,7 @@ using Clarion.Routing.Distribution;
 using Clarion.Translation.Backends;
 using Clarion.Translation.Exposure;
 using Clarion.Translation.Inputs;
+using Clarion.Translation.Policies;
 using Clarion.Translation.Reasons;
 
 namespace Clarion.Translation.Ingresses.Classes;
@@ -14,13 +15,16 @@ internal sealed class ExposedClass
 {
     private readonly IngressClassService service;
     private readonly List<Diagnostic> errors;
+    private readonly List<RelayedPort> relayedPorts;
 
-    public ExposedClass(IngressClassState state, TrackedObjects objects, ControlPlane controlPlane)
+    public ExposedClass(IngressClassState state, TrackedObjects objects, BackendResolver resolver)
     {
         service = state.Service;
-        errors = [.. state.Errors];
+        relayedPorts = [.. service.FurtherPorts.Select(port => new RelayedPort(port, state, resolver))];
+        errors = [.. state.Errors, .. FindUnlistedPorts()];
+        errors.AddRange(relayedPorts.Select(port => port.Error).OfType<Diagnostic>());
         var proxyPorts = new SortedDictionary<int, int>();
-        foreach (var port in IngressClassService.Ports.Select(port => port.Number))
+        foreach (var port in service.PortRequest.Ports.Distinct())
         {
             if (objects.FindProxyPort(service.PortOwner, port) is { } proxyPort)
                 proxyPorts.Add(port, proxyPort);
@@ -40,15 +44,24 @@ internal sealed class ExposedClass
         Result = new IngressClassResult(service, addresses, proxyPorts, problems);
         var hidesClientIP = inUse.Prepend(own ?? service.BuildService())
             .Any(entry => entry?.Spec.ExternalTrafficPolicy == "Cluster");
-        var ports = proxyPorts.Select(port => state.CreatePort(port.Key, port.Value))
+        var relays = relayedPorts.Where(port => proxyPorts.ContainsKey(port.Number))
+            .Select(port => port.ToSnapshot(proxyPorts[port.Number]));
+        var ports = IngressClassService.WebPorts.Where(port => proxyPorts.ContainsKey(port.Number))
+            .Select(port => state.CreatePort(port.Number, proxyPorts[port.Number])).Concat(relays)
             .Select(port => port with { Addresses = serviceAddresses, HidesClientIP = hidesClientIP })
-            .Select(port => controlPlane.AddTrust(port, objects.Tenancy));
+            .Select(port => resolver.ControlPlane.AddTrust(port, objects.Tenancy));
         Part = new SnapshotPart(new PartKey(PartKind.Gateway, state.Gateway), [.. ports]);
     }
 
     public IngressClassResult Result { get; }
 
     public SnapshotPart Part { get; }
+
+    /// <summary>The backends of the TCP and UDP ports.</summary>
+    public IEnumerable<Backend> Backends => relayedPorts.Select(port => port.Backend).OfType<Backend>();
+
+    /// <summary>The policies of those ports.</summary>
+    public IEnumerable<PolicyPart> PolicyParts => relayedPorts.Select(port => port.Policy).OfType<PolicyPart>();
 
     private string Name => service.Class.Metadata.Name;
 
@@ -63,6 +76,14 @@ internal sealed class ExposedClass
                 .Union(service?.Spec.ExternalIPs ?? []),
         ],
     };
+
+    /// <summary>Clarion never changes an existing Service, so only the operator can add a port to it.</summary>
+    private IEnumerable<Diagnostic> FindUnlistedPorts() =>
+        from port in service.FurtherPorts
+        where service.Existing is [{ Service: not null }, ..] && !service.Existing.Any(entry => entry.Lists(port))
+        select RoutingReason.SettingIgnored.ToDiagnostic(
+            $"Port {port.Name} is not published, because Service {service.Existing[0].Key} does not have it.",
+            "Add the port to that Service.").AtAnnotation(IngressClassAnnotations.Ports);
 
     private Service? FindOwnService(TrackedObjects objects)
     {

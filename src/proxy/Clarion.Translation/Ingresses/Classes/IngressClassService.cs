@@ -14,7 +14,7 @@ namespace Clarion.Translation.Ingresses.Classes;
 
 /// <summary>
 /// Builds the load balancer Service of an IngressClass and its EndpointSlices. The class is exposed like a Gateway with
-/// ports 80 and 443 in the namespace of the proxies.
+/// ports 80 and 443, and any further ones, in the namespace of the proxies.
 /// </summary>
 public sealed class IngressClassService
 {
@@ -33,10 +33,11 @@ public sealed class IngressClassService
         ArgumentNullException.ThrowIfNull(ingressClass);
         Class = ingressClass;
         PortOwner = new ObjectKey(ns, QualifiedName.AddKind(ingressClass.Metadata.Name, "IngressClass"));
+        FurtherPorts = ReadPorts();
         Existing =
         [
             .. ReadServiceKeys(IngressClassAnnotations.ExistingServices)
-                .Select(key => new ExistingService(key, findService(key), ingressClass.Metadata.Name)),
+                .Select(key => new ExistingService(key, findService(key), ingressClass.Metadata.Name, FurtherPorts)),
         ];
         AuthServices = [.. ReadServiceKeys(IngressClassAnnotations.AuthServices)];
         FixedStatus = ReadFixedStatus();
@@ -60,10 +61,13 @@ public sealed class IngressClassService
             errors.Add(CreateAnnotationError(IngressClassAnnotations.ExternalTrafficPolicy, "Use Local or Cluster."));
     }
 
-    public static ImmutableArray<ExposedPort> Ports { get; } =
+    public static ImmutableArray<ExposedPort> WebPorts { get; } =
         [new ExposedPort(80, "TCP", "http"), new ExposedPort(443, "TCP", "tls")];
 
     public IngressClass Class { get; }
+
+    /// <summary>The valid entries of <see cref="IngressClassAnnotations.Ports"/>.</summary>
+    public IReadOnlyList<ClassPort> FurtherPorts { get; }
 
     /// <summary>The key of the Service.</summary>
     public ObjectKey Key { get; }
@@ -100,9 +104,11 @@ public sealed class IngressClassService
     /// <summary>The proxy ports that the class needs.</summary>
     internal PortRequest PortRequest => new(PortOwner, StandIn, Key, [.. Ports.Select(port => port.Number)]);
 
+    private IEnumerable<ExposedPort> Ports => WebPorts.Concat(FurtherPorts.Select(port => port.Exposed));
+
     /// <summary>
-    /// Builds the class's own Service. It copies the restrictions of the first existing Service, so that the tests
-    /// before a cutover open the sites to no further clients.
+    /// Builds the class's own Service. It copies the restrictions and the ports of the first existing Service, so that
+    /// the tests before a cutover open nothing to further clients.
     /// </summary>
     public Service BuildService(string? loadBalancerClass = null)
     {
@@ -110,7 +116,9 @@ public sealed class IngressClassService
         var settings = new GatewayServiceSettings(
             ExternalTrafficPolicy: externalTrafficPolicy ?? original?.Spec.ExternalTrafficPolicy,
             LoadBalancerClass: original is null ? loadBalancerClass : original.Spec.LoadBalancerClass);
-        var service = GatewayService.Build(StandIn, Ports, Key.Name, settings);
+        var further = FurtherPorts.Where(port => Existing.Count == 0 || Existing[0].Lists(port));
+        var ports = WebPorts.Concat(further.Select(port => port.Exposed));
+        var service = GatewayService.Build(StandIn, ports, Key.Name, settings);
         var spec = service.Spec;
         if (original is not null && spec.Type == "LoadBalancer")
             spec = spec with { LoadBalancerSourceRanges = ExistingService.GetSourceRanges(original) };
@@ -185,6 +193,31 @@ public sealed class IngressClassService
         }
 
         return keys;
+    }
+
+    private List<ClassPort> ReadPorts()
+    {
+        const string Annotation = IngressClassAnnotations.Ports;
+        var ports = new List<ClassPort>();
+        foreach (var entry in ClassPort.Split(FindAnnotation(Annotation) ?? "").Distinct())
+        {
+            var (port, fix) = ClassPort.Parse(entry);
+            if (ports.Exists(other => other.Name == port?.Name))
+                fix = "List each port only once.";
+            else if (ports.Count == ClassPort.MaxCount)
+                fix = $"List at most {ClassPort.MaxCount} ports, and use a Gateway for the others.";
+            if (fix is null)
+            {
+                ports.Add(port!);
+                continue;
+            }
+
+            errors.Add(RoutingReason.SettingIgnored
+                .ToDiagnostic($"The entry {UserText.Quote(entry)} in annotation {Annotation} is ignored.", fix)
+                .AtAnnotation(Annotation));
+        }
+
+        return ports;
     }
 
     private List<GatewayAddress> ReadAddresses()

@@ -29,6 +29,7 @@ internal sealed class IngressClassState
         IsNginxCompatible = service.FindAnnotation(IngressClassAnnotations.NginxCompatible) == "true";
         ForcesSsl = service.FindAnnotation(IngressClassAnnotations.ForceSslRedirect) == "true";
         RedirectsTlsHosts = service.FindAnnotation(IngressClassAnnotations.SslRedirect) != "false";
+        IgnoresPassthrough = service.FindAnnotation(IngressClassAnnotations.SslPassthrough) == "false";
         const TargetFeatures Features = (TargetFeatures.All & ~TargetFeatures.Service) | TargetFeatures.IngressClass;
         Policies = binder.Bind("IngressClass", service.Class.Metadata.Key, Features, _ => null);
         Tls = new ListenerPolicies([.. Policies.ForObject], []).FindTlsSettings();
@@ -83,6 +84,9 @@ internal sealed class IngressClassState
 
     /// <summary>The default of the annotation <c>ssl-redirect</c>.</summary>
     public bool RedirectsTlsHosts { get; }
+
+    /// <summary>Whether the annotation <c>ssl-passthrough</c> has no effect.</summary>
+    public bool IgnoresPassthrough { get; }
 
     /// <summary>The default certificate, or null. Its key in the snapshot is <see cref="Gateway"/>.</summary>
     public ListenerCertificate? DefaultCertificate { get; }
@@ -194,7 +198,7 @@ internal sealed class IngressClassState
         [
             IngressClassAnnotations.ServeNginxClass, IngressClassAnnotations.WriteNginxStatus,
             IngressClassAnnotations.NginxCompatible, IngressClassAnnotations.ForceSslRedirect,
-            IngressClassAnnotations.SslRedirect,
+            IngressClassAnnotations.SslRedirect, IngressClassAnnotations.SslPassthrough,
         ];
         errors.AddRange(switches.Where(name => service.FindAnnotation(name) is not (null or "true" or "false"))
             .Select(name => service.CreateAnnotationError(name, "Use \"true\" or \"false\".")));
@@ -205,6 +209,7 @@ internal sealed class IngressClassState
             IngressClassAnnotations.ExternalTrafficPolicy, IngressClassAnnotations.ServiceAnnotations,
             IngressClassAnnotations.AuthServices, IngressClassAnnotations.ServeClasses,
             IngressClassAnnotations.ExistingServices, IngressClassAnnotations.StatusAddress,
+            IngressClassAnnotations.Ports,
         ];
         errors.AddRange((service.Class.Metadata.Annotations?.Keys ?? []).Except(known)
             .Where(name => name.StartsWith(IngressClassAnnotations.Prefix, StringComparison.Ordinal))

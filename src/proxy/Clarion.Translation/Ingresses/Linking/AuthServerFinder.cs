@@ -1,4 +1,5 @@
 using Clarion.Api.Meta;
+using Clarion.Api.Networking;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
@@ -113,16 +114,22 @@ internal sealed class AuthServerFinder(IngressState ingress)
 
     private Location? FindLocation(MergedHost host)
     {
-        var path = new CanonicalRequest("GET", "", auth.Url.PathAndQuery).Path.ToString();
+        var request = new CanonicalRequest(auth.Method, auth.Url.Host ?? host.Name, auth.Url.PathAndQuery);
+        var path = request.Path.ToString();
         var location = host.FindLocation(path, steps);
         if (location is null or { Kind: LocationKind.NotFound })
             return null;
 
         // The backend could respond with 200 to a path that a snippet replaces.
         var rewrite = host.Snippets.Rules.Find(entry => (!entry.IsScoped || entry.Ingress == location.Ingress)
-            && entry.Rule.Step is { } step
+            && entry.Rule.Step is { } step && CanBeMet(step.Condition)
             && RegexSubstitution.Get(step.Rewrite)!.Apply(path, "", "", steps).Status != SubstitutionStatus.NoMatch);
         return rewrite is null ? location : location with { Kind = LocationKind.Snippet };
+
+        // The client chooses the headers of the authorization request, and the values of the URL's variables.
+        bool CanBeMet(RequestCondition? condition) => condition is null or { Source: ConditionSource.Header }
+            || (condition.Source == ConditionSource.RequestUri && AnnotationSyntax.HasVariable(auth.Url.PathAndQuery))
+            || condition.IsMet(request, request, steps) || steps.IsExhausted;
     }
 
     private AuthResolution CreateMissingPathError(MergedHost host) => CreateMissingServerError(
@@ -145,8 +152,9 @@ internal sealed class AuthServerFinder(IngressState ingress)
         if (!isTrusted && auth.ValidateConsent(path.Service!.Value) is { } error)
             return new AuthResolution(null, error);
         var isOwnRoot = name == protectedHost.Name && IsRoot(location) && !IsListed(location);
+        var backend = server.CreateBackend(path);
         return new AuthResolution(
-            auth.CreateServer(server.CreateBackend(path), GetTarget(location), server.Settings.Backend.Host),
+            auth.CreateServer(backend, GetTarget(location), server.Settings.Backend.GetHost(backend.Name)),
             Warning: isOwnRoot ? CreateRootWarning(location) : null);
     }
 

@@ -35,6 +35,9 @@ public sealed record AnnotationProblem(
     /// <summary>Whether the Ingress acknowledges the problem. An invalid value is never acknowledged.</summary>
     public bool IsAcknowledged { get; init; }
 
+    /// <summary>Whether the problem concerns only some locations of a snippet, which reject their requests.</summary>
+    public bool IsConfined { get; init; }
+
     /// <summary>Whether the Ingress must reject all requests because of this problem.</summary>
-    public bool FailsClosed => CouldRestrictAccess && !IsAcknowledged;
+    public bool FailsClosed => CouldRestrictAccess && !IsAcknowledged && !IsConfined;
 }

@@ -150,7 +150,8 @@ internal sealed class AnnotationReader(ObjectKey ingress, IReadOnlyDictionary<st
         fix);
 
     /// <summary>Adds a problem, and applies the acknowledgment to it.</summary>
-    public void Add(AnnotationProblem problem)
+    /// <returns>Whether the problem is acknowledged.</returns>
+    public bool Add(AnnotationProblem problem)
     {
         if (problem is { CouldRestrictAccess: true, Kind: not AnnotationProblemKind.InvalidValue })
         {
@@ -167,6 +168,7 @@ internal sealed class AnnotationReader(ObjectKey ingress, IReadOnlyDictionary<st
         }
 
         Problems.Add(problem);
+        return problem.IsAcknowledged;
     }
 
     private static string GetDigest(string text) =>

@@ -14,6 +14,9 @@ internal static class BackendAnnotations
     /// <summary>The longest timeout that .NET's timers all support. A longer timeout is shortened to it.</summary>
     public static readonly TimeSpan MaxTimeout = TimeSpan.FromDays(24);
 
+    private static readonly string[] RedirectVariables =
+        ["scheme", "host", "http_host", "best_http_host", "server_port"];
+
     public static NginxSettings Read(AnnotationReader reader, NginxSettings settings)
     {
         var upstream = new UpstreamRule
@@ -40,7 +43,11 @@ internal static class BackendAnnotations
             Affinity = ReadAffinity(reader),
             ErrorCodes = [.. (errorCodes ?? []).Select(code => int.Parse(code, CultureInfo.InvariantCulture))],
             DefaultBackend = defaultBackend is null ? null : new ObjectKey(reader.Namespace, defaultBackend),
-            Policy = settings.Policy with { Upstream = upstream == new UpstreamRule() ? null : upstream },
+            Policy = settings.Policy with
+            {
+                Upstream = upstream == new UpstreamRule() ? null : upstream,
+                LocationRewrite = ReadLocationRewrite(reader),
+            },
         };
     }
 
@@ -78,12 +85,36 @@ internal static class BackendAnnotations
     private static string? ReadHost(AnnotationReader reader)
     {
         const string Name = "upstream-vhost";
-        const string Fix = "Use a hostname with an optional port.";
-        var host = reader.ReadText(Name, value => AnnotationSyntax.ParseAuthority(value) is not null, Fix);
-        if (host is null || !AnnotationSyntax.HasVariable(host))
+        const string Fix = "Use a hostname with an optional port. It can contain $service_name, $namespace and "
+            + "$service_port.";
+        static string Expand(string value) => NginxBackend.ExpandHost(value, BackendId.ForService("a", "a", 1));
+
+        var host = reader.ReadText(Name, value => AnnotationSyntax.ParseAuthority(Expand(value)) is not null, Fix);
+        if (host is null || !AnnotationSyntax.HasVariable(Expand(host)))
             return host;
         if (host is not ("$host" or "$http_host" or "$best_http_host"))
-            reader.ReportUnsupported(Name, "it contains an nginx variable", Fix);
+            reader.ReportUnsupported(Name, "it contains another nginx variable", Fix);
+        return null;
+    }
+
+    /// <summary>As in ingress-nginx, both annotations are needed, and <c>default</c> matches no real URL.</summary>
+    private static TextReplacement? ReadLocationRewrite(AnnotationReader reader)
+    {
+        var from = ReadRedirectText(reader, "proxy-redirect-from");
+        var to = from is null or "off" or "default" ? null : ReadRedirectText(reader, "proxy-redirect-to");
+        return to is null or "off" ? null : new TextReplacement(from!, to);
+    }
+
+    private static string? ReadRedirectText(AnnotationReader reader, string name)
+    {
+        const string Fix = "Use the start of a URL. It can contain $scheme, $host and $http_host.";
+        if (!reader.HasValue(name) || reader.ReadText(name, AnnotationSyntax.IsUrlText, Fix) is not { } text)
+            return null;
+        var hasKnownVariables =
+            AuthUrlVariables.UsesOnly(text, RedirectVariables) && text.Count('$') <= RedirectVariables.Length;
+        if (text[0] != '~' && hasKnownVariables)
+            return text;
+        reader.ReportUnsupported(name, "it is a regular expression or has other nginx variables", Fix);
         return null;
     }
 
@@ -150,7 +181,7 @@ internal static class BackendAnnotations
         if (reader.ReadText(Name, AnnotationSyntax.IsUrlText, fix) is not { } key)
             return null;
         var inputs = key.Split('$').Skip(1)
-            .Select(rest => string.Concat(rest.TrimStart('{').TakeWhile(IsVariableCharacter)))
+            .Select(rest => string.Concat(rest.TrimStart('{').TakeWhile(AnnotationSyntax.IsVariableCharacter)))
             .Select(ToHashInput)
             .ToList();
         if (inputs.Count is > 0 and <= MaxHashInputs && !inputs.Contains(null))
@@ -158,8 +189,6 @@ internal static class BackendAnnotations
         reader.ReportUnsupported(Name, "Clarion cannot hash by these variables", fix);
         return null;
     }
-
-    private static bool IsVariableCharacter(char character) => char.IsAsciiLetterOrDigit(character) || character == '_';
 
     private static HashInput? ToHashInput(string variable) => variable switch
     {

@@ -15,7 +15,7 @@ internal static class HarmlessDirectives
         "proxy_force_ranges", "proxy_http_version", "proxy_ignore_", "proxy_intercept_errors", "proxy_next_upstream",
         "proxy_no_cache", "proxy_pass_header", "proxy_socket_keepalive", "proxy_ssl_server_name", "proxy_ssl_session_",
         "reset_timedout_connection", "resolver", "rewrite_log", "server_tokens", "ssl_buffer_size", "ssl_session_",
-        "ssl_stapling", "underscores_in_headers",
+        "ssl_stapling", "sub_filter_last_modified", "underscores_in_headers",
     ];
 
     /// <summary>The directives for buffers, sockets and files, which the proxy manages itself or lacks.</summary>
@@ -32,7 +32,8 @@ internal static class HarmlessDirectives
     {
         ["proxy_set_header", var name, var value] => SnippetHeaderRules.IsRedundant(name, value),
         ["proxy_cache_bypass", "$http_upgrade"] or ["proxy_http_version", "1.1"] => true,
-        ["server_tokens" or "proxy_redirect" or "proxy_cache", "off"] => true,
+        ["server_tokens" or "proxy_redirect" or "proxy_cache" or "sub_filter_last_modified", "off"] => true,
+        ["proxy_ssl_server_name", "on"] => true,
         ["large_client_header_buffers", var count, [_, ..] size] =>
             ushort.TryParse(count, CultureInfo.InvariantCulture, out var number) && number > 0
                 && LimitAnnotations.ParseSize(size) <= NginxDifferences.MaxRequestHeaderBytes / number,

@@ -30,7 +30,15 @@ public static class NginxAnnotationCatalog
         Support("server-alias", "Serves the rules under up to 64 further hostnames."),
         Support("ssl-passthrough", "Passes TLS connections to the backend without decrypting them."),
         Support("backend-protocol", "Selects HTTP (the default), HTTPS, GRPC or GRPCS."),
-        Support("upstream-vhost", "Sets the Host header for the backend to a fixed value."),
+        Support(
+            "upstream-vhost",
+            "Sets the Host header for the backend. It can contain $service_name, $namespace and $service_port."),
+        Support(
+            "proxy-redirect-from", "Selects the redirects of the backend by the start of their URL.",
+            harmlessValue: "off"),
+        Support(
+            "proxy-redirect-to", "Replaces that start. Both can contain $scheme, $host and $http_host.",
+            requires: "proxy-redirect-from", harmlessValue: "off"),
         Support(
             "proxy-ssl-secret", "Names a Secret with ca.crt and an optional client certificate for backends.",
             requires: "backend-protocol HTTPS or GRPCS", restrictsAccess: true),
@@ -135,10 +143,10 @@ public static class NginxAnnotationCatalog
             "auth-tls-pass-certificate-to-upstream", "Sends the client certificate in the header ssl-client-cert.",
             requires: "client certificate validation"),
         Support(
-            "configuration-snippet", "Applies directives for access, redirects, headers, timeouts and the body size.",
+            "configuration-snippet", "Applies directives for access, redirects, headers, bodies and timeouts.",
             restrictsAccess: true),
         Support(
-            "server-snippet", "Applies the same directives, and rewrites. The oldest one applies to its whole host.",
+            "server-snippet", "Applies the same directives. The oldest one applies to its whole host.",
             restrictsAccess: true),
         Support(
             "auth-snippet", "Sets headers of authorization requests.", requires: "auth-url", restrictsAccess: true),
@@ -266,9 +274,6 @@ public static class NginxAnnotationCatalog
         .. Reject(
             "proxy-cookie-domain proxy-cookie-path", "Clarion does not rewrite cookies.",
             "Set the cookie's attributes in the application.", harmlessValue: "off"),
-        .. Reject(
-            "proxy-redirect-from proxy-redirect-to", "Clarion does not rewrite the Location header.",
-            "Set the external URL in the application.", harmlessValue: "off"),
         .. Reject(
             "relative-redirects use-port-in-redirects", "The format of redirects is not configurable.",
             "Use a RequestRedirect filter in an HTTPRoute.", harmlessValue: "false"),

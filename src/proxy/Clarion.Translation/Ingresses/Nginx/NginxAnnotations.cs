@@ -19,13 +19,17 @@ public static class NginxAnnotations
     /// <param name="ingress">The Ingress, whose namespace is the default for references.</param>
     /// <param name="annotations">All annotations of the Ingress, or null if it has none.</param>
     /// <param name="isNginxClass">Whether ingress-nginx served the Ingress, and ignored other annotations.</param>
+    /// <param name="ignoresPassthrough">Whether the class turns <c>ssl-passthrough</c> off.</param>
     public static NginxSettings Read(
-        ObjectKey ingress, IReadOnlyDictionary<string, string>? annotations, bool isNginxClass = false)
+        ObjectKey ingress, IReadOnlyDictionary<string, string>? annotations, bool isNginxClass = false,
+        bool ignoresPassthrough = false)
     {
         if (annotations is null || annotations.Count == 0)
             return NginxSettings.Empty;
         var reader = new AnnotationReader(ingress, annotations);
         var settings = RoutingAnnotations.Read(reader, NginxSettings.Empty);
+        if (ignoresPassthrough)
+            settings = settings with { IsPassthrough = false };
         settings = BackendAnnotations.Read(reader, settings);
         settings = LimitAnnotations.Read(reader, settings);
         settings = AuthAnnotations.Read(reader, settings);

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Policies;
@@ -154,7 +155,11 @@ public sealed record NginxRewrite(string Target)
 /// <param name="IsUserMap">
 /// True if each key of the Secret is a user name with its hash. False if the key <c>auth</c> is an htpasswd file.
 /// </param>
-public sealed record NginxBasicAuth(ObjectKey Secret, bool IsUserMap, string Realm);
+public sealed record NginxBasicAuth(ObjectKey Secret, bool IsUserMap, string Realm)
+{
+    /// <summary>Whether a snippet passes the header <c>Authorization</c> to the backend.</summary>
+    public bool PassesPassword { get; init; }
+}
 
 /// <summary>The settings for external authorization.</summary>
 /// <param name="SignInUrl">The value for <see cref="AuthServer.SignInUrl"/>.</param>
@@ -167,6 +172,9 @@ public sealed record NginxExternalAuth(
 {
     /// <summary>The value for <see cref="AuthSubrequest.Headers"/>.</summary>
     public HttpHeaderFilter? RequestHeaders { get; init; }
+
+    /// <summary>The value for <see cref="AuthSubrequest.DerivedHeaders"/>.</summary>
+    public IReadOnlyList<HttpHeader>? DerivedHeaders { get; init; }
 }
 
 /// <summary>The URL of an authorization server.</summary>
@@ -184,10 +192,29 @@ public sealed record NginxClientValidation(
 }
 
 /// <summary>The settings for requests to the backends.</summary>
-/// <param name="Host">The <c>Host</c> header, with an optional port, or null to keep the client's.</param>
+/// <param name="Host">The <c>Host</c> header, for <see cref="ExpandHost"/>, or null to keep the client's.</param>
 /// <param name="Tls">The further TLS settings, or null to neither verify the backend nor present a certificate.</param>
-public sealed record NginxBackend(
-    bool UsesTls = false, bool UsesHttp2 = false, string? Host = null, NginxBackendTls? Tls = null);
+public sealed partial record NginxBackend(
+    bool UsesTls = false, bool UsesHttp2 = false, string? Host = null, NginxBackendTls? Tls = null)
+{
+    /// <summary>The value of a snippet's <c>proxy_ssl_name</c>, or null. The annotation takes precedence.</summary>
+    public string? ServerName { get; init; }
+
+    [GeneratedRegex(@"\$(\{)?(?<name>service_name|namespace|service_port)\b(?(1)\})")]
+    private static partial Regex ServiceVariable { get; }
+
+    /// <summary>Returns the <c>Host</c> header for a backend, or null to keep the client's.</summary>
+    internal string? GetHost(BackendId? backend) => Host is null || backend is null ? null : ExpandHost(Host, backend);
+
+    /// <summary>Replaces the variables for the Service of a path in <c>upstream-vhost</c>.</summary>
+    internal static string ExpandHost(string host, BackendId backend) =>
+        ServiceVariable.Replace(host, match => match.Groups["name"].Value switch
+        {
+            "service_name" => backend.Service.Name,
+            "namespace" => backend.Service.Namespace,
+            _ => $"{backend.ServicePort}",
+        });
+}
 
 /// <summary>The <c>proxy-ssl-*</c> settings, named as in <see cref="BackendTlsSettings"/>.</summary>
 /// <param name="Secret">The Secret with <c>ca.crt</c> and, optionally, a client certificate and its key.</param>

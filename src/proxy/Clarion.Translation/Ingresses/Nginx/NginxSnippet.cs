@@ -16,7 +16,8 @@ internal sealed class NginxSnippet
 
     /// <param name="name"><see cref="Server"/> or <see cref="Configuration"/>.</param>
     /// <param name="server">The <c>server-snippet</c> from which this snippet inherits, or null.</param>
-    public NginxSnippet(string name, string text, NginxSnippet? server = null)
+    /// <param name="hasTarget">Whether an annotation rewrites or redirects the paths, after the snippet.</param>
+    public NginxSnippet(string name, string text, NginxSnippet? server = null, bool hasTarget = false)
     {
         Name = name;
         Text = text.Trim();
@@ -32,14 +33,15 @@ internal sealed class NginxSnippet
                 IsUnlogged = true;
             else if (IsServer && HeaderNames.Add(directive.Words) is { } headerNames)
                 HeaderNames = headerNames;
-            else if (Rules.Count < MaxRules && SnippetRules.Read(directive, IsServer, DefaultType) is { } rule)
-                Rules.Add(rule);
-            else
+            else if (SnippetSubstitutions.Add(Substitution, directive.Words) is { } substitution)
+                Substitution = substitution;
+            else if (!TryAddRule(directive, hasTarget))
                 Directives.Add(directive);
         }
 
         // A request that does not pass the rewrites, such as that for an authorization server, is denied too.
-        if (Rules.Exists(rule => rule is { Kind: SnippetRuleKind.Return, IsDenial: true }))
+        if (Rules.TakeWhile(rule => rule.Step is not { KeepsRule: true })
+            .Any(rule => rule is { Kind: SnippetRuleKind.Return, IsDenial: true }))
             ranges.TryAdd(["deny", "all"]);
         Ranges = ranges.Result;
     }
@@ -64,7 +66,10 @@ internal sealed class NginxSnippet
     /// <summary>Whether the snippet has <c>access_log off</c> outside of locations.</summary>
     public bool IsUnlogged { get; }
 
-    /// <summary>The supported locations, rewrites and returns, in the order in which they were written.</summary>
+    /// <summary>The settings of <c>sub_filter</c>, or null if there are none.</summary>
+    public SubstitutionRule? Substitution { get; }
+
+    /// <summary>The locations, conditions, rewrites and returns, in the order in which they were written.</summary>
     public List<SnippetRule> Rules { get; } = [];
 
     /// <summary>All other directives, including the unsupported ones.</summary>
@@ -74,6 +79,17 @@ internal sealed class NginxSnippet
 
     /// <summary>The part of <see cref="Directives"/> that also applies outside the paths of the Ingress.</summary>
     public SharedDirectives Shared => field ??= new SharedDirectives(this);
+
+    /// <returns>Whether the directive is supported. A location that is not can still become a rule.</returns>
+    private bool TryAddRule(SnippetDirective directive, bool hasTarget)
+    {
+        // A rewrite with break would skip the annotation's rewrite or redirect for some requests.
+        if (Rules.Count == MaxRules || SnippetRules.Read(directive, IsServer, DefaultType) is not { } rule
+            || (hasTarget && rule.Step is { KeepsRule: true }))
+            return false;
+        Rules.Add(rule);
+        return rule.Unsupported is null;
+    }
 }
 
 /// <summary>A part of a snippet that responds to some requests or rewrites them. It never has a backend.</summary>
@@ -93,9 +109,13 @@ internal sealed record SnippetRule(SnippetRuleKind Kind, HttpPathMatch Match, Pr
     /// <summary>Whether the rule keeps clients from the backend with an error status.</summary>
     public bool IsDenial { get; init; }
 
+    /// <summary>The directive because of which a location rejects its requests, or null.</summary>
+    public SnippetDirective? Unsupported { get; init; }
+
     /// <summary>The approximate memory that the expressions need in a proxy.</summary>
     public long ExpressionBytes => (ParsedExpression.Parse(Policy)?.Bytes ?? 0)
         + (Step is null ? 0 : ParsedExpression.Parse(Step.Rewrite).Bytes)
+        + (Step?.Condition?.Match is { Type: not null } test ? ParsedExpression.Parse(test.Value).Bytes : 0)
         + (Match.Type == MatchTypes.RegexPrefix ? ParsedExpression.Parse(Match.Value!).Bytes : 0);
 }
 
@@ -109,4 +129,7 @@ internal enum SnippetRuleKind
 
     Rewrite,
     Return,
+
+    /// <summary>An <c>if</c> whose block responds.</summary>
+    Condition,
 }

@@ -24,13 +24,13 @@ internal sealed class SharedDirectives
         }
 
         var settings = common.AddTo(NginxSettings.Empty with { Policy = timeouts });
-        Common = settings.Policy;
+        Common = settings.Policy with { Substitution = snippet.Substitution };
         HiddenHeaders = settings.HiddenHeaders;
         ChangesInput = common.ChangesInput;
         AddedHeaders = added.AddTo(NginxSettings.Empty).Policy;
     }
 
-    /// <summary>The directives of the headers-more module, and the timeouts for clients.</summary>
+    /// <summary>The directives of the headers-more and sub_filter modules, and the timeouts for clients.</summary>
     public ProxyPolicy Common { get; }
 
     /// <summary>The <c>add_header</c> directives.</summary>

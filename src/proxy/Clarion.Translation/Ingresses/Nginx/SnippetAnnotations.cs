@@ -1,4 +1,6 @@
 using System.Globalization;
+using Clarion.Api.Networking;
+using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Translation.Ingresses.Nginx;
@@ -20,10 +22,21 @@ internal sealed class SnippetAnnotations
     }
 
     /// <param name="settings">The settings from all other annotations.</param>
-    public static NginxSettings Read(AnnotationReader reader, NginxSettings settings) =>
-        reader.Has(NginxSnippet.Server) || reader.Has(NginxSnippet.Configuration) || reader.Has(Auth)
-            ? new SnippetAnnotations(reader, settings).ReadAll()
-            : settings;
+    public static NginxSettings Read(AnnotationReader reader, NginxSettings settings)
+    {
+        if (!reader.Has(NginxSnippet.Server) && !reader.Has(NginxSnippet.Configuration) && !reader.Has(Auth))
+            return settings;
+        var hasTarget = settings is { Rewrite: not null } or { RedirectsAll: true };
+        var server = Parse(NginxSnippet.Server, null);
+        var location = Parse(NginxSnippet.Configuration, server);
+        if (settings.ExternalAuth is { } auth && location is not null)
+            settings = settings with { ExternalAuth = AuthVariables.Apply(auth, location.Directives) };
+        settings = settings with { ServerSnippet = server, ConfigurationSnippet = location };
+        return new SnippetAnnotations(reader, settings).ApplyAll();
+
+        NginxSnippet? Parse(string name, NginxSnippet? parent) =>
+            TakeText(reader, name) is { } text ? new NginxSnippet(name, text, parent, hasTarget) : null;
+    }
 
     /// <returns>The changed policy, or null if the directive is not a valid timeout.</returns>
     public static ProxyPolicy? SetTimeout(ProxyPolicy policy, string[] words)
@@ -68,27 +81,40 @@ internal sealed class SnippetAnnotations
         return seconds > 0 ? TimeSpan.FromSeconds(Math.Max(seconds, 1)) : null;
     }
 
-    private NginxSettings ReadAll()
-    {
-        var server = Parse(NginxSnippet.Server, null);
-        var location = Parse(NginxSnippet.Configuration, server);
-        settings = settings with { ServerSnippet = server, ConfigurationSnippet = location };
-        Apply(NginxSnippet.Server, server?.Directives ?? []);
-        Apply(NginxSnippet.Configuration, location?.Directives ?? []);
-        if (reader.Has("auth-url"))
-            Apply(Auth, SnippetParser.Parse(TakeText(Auth) ?? ""));
-        var ranges = SnippetRanges.Intersect(settings.Inherit(server?.Ranges), settings.LocationRanges);
-        return headers.AddTo(settings with { Policy = settings.Policy with { SourceRanges = ranges } });
-    }
-
-    private NginxSnippet? Parse(string name, NginxSnippet? server) =>
-        TakeText(name) is { } text ? new NginxSnippet(name, text, server) : null;
-
     /// <summary>Returns a snippet with its leading blank lines, which count for line numbers, or null.</summary>
-    private string? TakeText(string name) =>
+    private static string? TakeText(AnnotationReader reader, string name) =>
         reader.Take(name) is { Length: > 0 } ? reader.All[NginxAnnotations.Prefix + name] : null;
 
-    private void Apply(string snippet, List<SnippetDirective> directives)
+    private static AnnotationProblem CreateProblem(
+        string snippet, AnnotationProblemKind kind, List<SnippetDirective> directives, string finding, string fix,
+        DiagnosticEffect effect)
+    {
+        var annotation = NginxAnnotations.Prefix + snippet;
+        var detail = $"Annotation {annotation} has {finding}: {DirectiveNames.Describe(directives)}.";
+        var problem = new AnnotationProblem(kind, annotation, Join(directives), detail, fix);
+        return problem with { Diagnostic = problem.Diagnostic with { Effect = effect } };
+    }
+
+    private static string Join(List<SnippetDirective> directives) =>
+        string.Join('\n', directives.Select(directive => directive.Text));
+
+    private NginxSettings ApplyAll()
+    {
+        var server = settings.ServerSnippet;
+        var location = settings.ConfigurationSnippet;
+        Apply(NginxSnippet.Server, server?.Directives ?? [], server?.Rules ?? []);
+        Apply(NginxSnippet.Configuration, location?.Directives ?? [], location?.Rules ?? []);
+        if (reader.Has("auth-url"))
+            Apply(Auth, SnippetParser.Parse(TakeText(reader, Auth) ?? ""), []);
+        var policy = settings.Policy with
+        {
+            SourceRanges = SnippetRanges.Intersect(settings.Inherit(server?.Ranges), settings.LocationRanges),
+            Substitution = SnippetSubstitutions.Inherit(server?.Substitution, location?.Substitution),
+        };
+        return headers.AddTo(settings with { Policy = policy });
+    }
+
+    private void Apply(string snippet, List<SnippetDirective> directives, List<SnippetRule> rules)
     {
         var overridden = new List<SnippetDirective>();
         var misplaced = new List<SnippetDirective>();
@@ -101,7 +127,7 @@ internal sealed class SnippetAnnotations
             if (snippet == NginxSnippet.Server && words is [var name, ..] && !settings.Inherits(name))
             {
                 // The directive must still be valid, because a missing semicolon can hide another one.
-                var isValid = new SnippetHeaders(settings).TryAdd(words);
+                var isValid = SnippetHeaderRules.KeepsClientValue(words) || new SnippetHeaders(settings).TryAdd(words);
                 (isValid ? overridden : unsupported).Add(directive);
             }
             else if (IsSetByAnnotation(words))
@@ -122,40 +148,46 @@ internal sealed class SnippetAnnotations
         }
 
         Report(
-            snippet, AnnotationProblemKind.NoEffect, overridden, "directives that the settings of each path override",
+            snippet, overridden, "directives that the settings of each path override",
             $"Remove them, or move those for headers to {NginxSnippet.Configuration}.");
         Report(
-            snippet, AnnotationProblemKind.NoEffect, misplaced, "directives that can only apply to a whole host",
+            snippet, misplaced, "directives that can only apply to a whole host",
             $"Move them to {NginxSnippet.Server}.");
         Report(
-            snippet, AnnotationProblemKind.NoEffect, missed,
+            snippet, missed,
             "directives that Clarion ignores, although the site or a protection can depend on them",
             "Configure the same behavior in the application or in a TrafficPolicy, and then remove them.",
             DiagnosticEffect.Degraded);
         Report(
-            snippet, AnnotationProblemKind.NoEffect, ignored, "directives that Clarion ignores",
+            snippet, ignored, "directives that Clarion ignores",
             "Remove them, or use the corresponding setting of a TrafficPolicy.");
-        Report(
-            snippet, AnnotationProblemKind.Unsupported, unsupported, "unsupported configuration",
-            "To keep a restriction, use a location with only deny or return and without a lookahead, or serve the path "
-                + "from a separate Ingress with allowlist-source-range or auth-url.");
+        if (unsupported.Count > 0)
+            ReportUnsupported(snippet, unsupported, rules);
     }
 
     private void Report(
-        string snippet, AnnotationProblemKind kind, List<SnippetDirective> directives, string finding, string fix,
+        string snippet, List<SnippetDirective> directives, string finding, string fix,
         DiagnosticEffect effect = DiagnosticEffect.Ignored)
     {
-        if (directives.Count == 0)
-            return;
-        var annotation = NginxAnnotations.Prefix + snippet;
-        var value = string.Join('\n', directives.Select(directive => directive.Text));
-        var detail = $"Annotation {annotation} has {finding}: {DirectiveNames.Describe(directives)}.";
-        var problem = new AnnotationProblem(kind, annotation, value, detail, fix);
-        reader.Add(problem with
-        {
-            Diagnostic = problem.Diagnostic with { Effect = effect },
-            CouldRestrictAccess = kind == AnnotationProblemKind.Unsupported,
-        });
+        if (directives.Count > 0)
+            reader.Add(CreateProblem(snippet, AnnotationProblemKind.NoEffect, directives, finding, fix, effect));
+    }
+
+    /// <summary>Closes the Ingress or only some locations. After an acknowledgment, those do not exist.</summary>
+    private void ReportUnsupported(string snippet, List<SnippetDirective> directives, List<SnippetRule> rules)
+    {
+        const string Fix = "To keep a restriction, use a location with only deny or return and without a lookahead, "
+            + "or serve the path from a separate Ingress with allowlist-source-range or auth-url.";
+        const AnnotationProblemKind Kind = AnnotationProblemKind.Unsupported;
+        var inLocations = rules.Select(rule => rule.Unsupported).OfType<SnippetDirective>().ToList();
+        var isConfined = inLocations.Count == directives.Count;
+        var problem = isConfined
+            ? CreateProblem(
+                snippet, Kind, inLocations, "locations that reject their requests because of unsupported directives",
+                Fix, DiagnosticEffect.Degraded)
+            : CreateProblem(snippet, Kind, directives, "unsupported configuration", Fix, DiagnosticEffect.Ignored);
+        if (reader.Add(problem with { Value = Join(directives), CouldRestrictAccess = true, IsConfined = isConfined }))
+            rules.RemoveAll(rule => rule.Unsupported is not null);
     }
 
     private bool IsSetByAnnotation(string[] words) => words switch
@@ -169,9 +201,14 @@ internal sealed class SnippetAnnotations
     private bool TryApply(string snippet, string[] words)
     {
         if (snippet == Auth)
-            return headers.TryAddForAuthServer(words);
+            return SnippetHeaderRules.KeepsClientValue(words) || headers.TryAddForAuthServer(words);
         switch (words)
         {
+            case [_, var name, _] when SnippetHeaderRules.KeepsClientValue(words):
+                return TryKeepClientValue(name);
+            case ["proxy_ssl_name", var name] when AnnotationSyntax.IsHostname(name):
+                settings = settings with { Backend = settings.Backend with { ServerName = name } };
+                return true;
             case ["proxy_request_buffering", "on" or "off"]:
                 SetUpstream(upstream => upstream with { BuffersBody = words[1] == "on" });
                 return true;
@@ -188,6 +225,15 @@ internal sealed class SnippetAnnotations
             default:
                 return headers.TryAdd(words);
         }
+    }
+
+    /// <returns>False if a login removes the client's header, because it could forge an identity.</returns>
+    private bool TryKeepClientValue(string name)
+    {
+        var isPassword = name.Equals("Authorization", StringComparison.OrdinalIgnoreCase);
+        if (isPassword && settings.BasicAuth is { } login)
+            settings = settings with { BasicAuth = login with { PassesPassword = true } };
+        return settings.ExternalAuth?.ResponseHeaders.Contains(name, CanonicalHeaderName.Comparer) != true;
     }
 
     private void SetUpstream(Func<UpstreamRule, UpstreamRule> change)

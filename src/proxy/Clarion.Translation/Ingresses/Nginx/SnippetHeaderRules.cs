@@ -13,7 +13,8 @@ internal static class SnippetHeaderRules
     private const int MaxValueLength = 4_096;
 
     /// <summary>The variables whose values a client cannot choose.</summary>
-    private static readonly string[] ConnectionVariables = ["scheme", "remote_addr", "server_port"];
+    private static readonly string[] ConnectionVariables =
+        ["scheme", "remote_addr", "server_port", "namespace", "ingress_name", "service_name", "service_port"];
 
     private static readonly string[] Variables =
     [
@@ -58,6 +59,11 @@ internal static class SnippetHeaderRules
     /// <summary>Returns whether a value is the client's value of the same header.</summary>
     public static bool IsClientValue(string name, string value) =>
         CanonicalHeaderName.Comparer.Equals(value, $"$http_{name}");
+
+    /// <summary>Returns whether a directive sets a header to the client's value, which the proxy forwards.</summary>
+    public static bool KeepsClientValue(string[] words) => words is ["proxy_set_header", var name, var value]
+        && IsClientValue(name, value) && CanonicalHeaderName.IsCanonical(name) && IsWritable(name)
+        && !CanonicalHeaderName.IsReserved(name);
 
     /// <summary>Returns whether the proxy achieves the purpose of a <c>proxy_set_header</c> without it.</summary>
     public static bool IsRedundant(string name, string value) => (Normalize(name), value.ToLowerInvariant())

@@ -47,6 +47,14 @@ internal sealed class SnippetParser
         return directives;
     }
 
+    /// <summary>Returns the directives of a block, with their lines in the whole snippet.</summary>
+    public static List<SnippetDirective> ParseBlock(SnippetDirective block)
+    {
+        var body = block.Block!.Value.Body;
+        var offset = block.Line - 1 + block.Text.Count('\n') - body.Count('\n');
+        return Parse(body).ConvertAll(directive => directive with { Line = directive.Line + offset });
+    }
+
     private static bool IsSpace(char character) => character is ' ' or '\t' or '\r' or '\n';
 
     private static bool EndsWord(char character) => IsSpace(character) || character is ';' or '{';

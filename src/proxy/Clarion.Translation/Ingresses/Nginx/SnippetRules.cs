@@ -9,7 +9,7 @@ using Clarion.Translation.Policies.Reading;
 
 namespace Clarion.Translation.Ingresses.Nginx;
 
-/// <summary>Reads the directives <c>location</c>, <c>rewrite</c> and <c>return</c>.</summary>
+/// <summary>Reads the directives <c>location</c>, <c>if</c>, <c>rewrite</c> and <c>return</c>.</summary>
 internal static class SnippetRules
 {
     /// <summary>The limit on the length of a default type, which each rule of its snippet repeats.</summary>
@@ -17,27 +17,30 @@ internal static class SnippetRules
 
     private static readonly HttpPathMatch AllPaths = new("PathPrefix", "/");
 
-    /// <param name="isServer">Whether a rewrite can change the path before the location is selected.</param>
+    /// <param name="isServer">Whether a rewrite changes the path before the location is selected.</param>
     /// <param name="defaultType">The value of <see cref="NginxSnippet.DefaultType"/>.</param>
     /// <returns>The rule, or null if the directive is another one or is unsupported.</returns>
     public static SnippetRule? Read(SnippetDirective directive, bool isServer, string defaultType)
     {
-        if (directive.Block is (["location", .. var arguments], var body))
-            return ReadLocation(arguments, SnippetParser.Parse(body), defaultType);
+        if (directive.Block is (["location", .. var arguments], _))
+            return ReadLocation(arguments, SnippetParser.ParseBlock(directive), defaultType);
+        if (directive.Block is (["if", .. var condition], _))
+            return ReadCondition(condition, SnippetParser.ParseBlock(directive), defaultType);
         var words = directive.Words;
         if (ReadResponse(words, "^", defaultType) is { } response)
         {
             var kind = words[0] == "return" ? SnippetRuleKind.Return : SnippetRuleKind.Rewrite;
             return new SnippetRule(kind, AllPaths, response)
             {
-                Step = new RewriteStep(new RegexRewriteRule(response.RegexRedirect?.Pattern ?? "^", "/")),
+                Step = CreateStep(response),
                 IsDenial = response.DirectResponse?.StatusCode >= 400,
             };
         }
 
-        if (!isServer || words is not ["rewrite", var pattern, var target, .. ([] or ["last" or "break"]) and var flag])
+        if (words is not ["rewrite", var pattern, var target, .. ([] or ["last" or "break"]) and var flag]
+            || !(isServer || flag is ["break"]))
             return null;
-        var step = new RewriteStep(new RegexRewriteRule(pattern, target), IsLast: flag.Length > 0);
+        var step = new RewriteStep(new RegexRewriteRule(pattern, target), flag.Length > 0) { KeepsRule = !isServer };
         return RegexSubstitution.Create(step.Rewrite).Error is null
             ? new SnippetRule(SnippetRuleKind.Rewrite, AllPaths, new ProxyPolicy()) { Step = step }
             : null;
@@ -61,13 +64,15 @@ internal static class SnippetRules
         var contentType = FindContentType(path, body, defaultType);
         var ranges = new SnippetRanges();
         var headers = new SnippetHeaders(NginxSettings.Empty);
-        ProxyPolicy? response = null;
-        foreach (var words in body.Select(directive => directive.Words))
+        var kind = modifier == "^~" ? SnippetRuleKind.PriorityLocation : SnippetRuleKind.Location;
+        var (response, others) = FindResponse(body, pattern, contentType);
+        others.RemoveAll(entry =>
+            IsLocationSetting(entry.Words) || ranges.TryAdd(entry.Words) || headers.TryAddToResponse(entry.Words));
+        if (others is [var unsupported, ..])
         {
-            if (response is null && ReadResponse(words, pattern, contentType) is { } first)
-                response = first;
-            else if (!IsLocationSetting(words) && !ranges.TryAdd(words) && !headers.TryAddToResponse(words))
-                return null;
+            return others.TrueForAll(StaysInLocation)
+                ? new SnippetRule(kind, match, ProxyPolicy.DenyAll) { IsDenial = true, Unsupported = unsupported }
+                : null;
         }
 
         // Without proxy_pass, nginx looks for a file, and ingress-nginx has none.
@@ -79,7 +84,6 @@ internal static class SnippetRules
             RegexRedirect = isInternal ? null : response?.RegexRedirect,
             DirectResponse = returns ? response!.DirectResponse : new DirectResponseRule(404),
         };
-        var kind = modifier == "^~" ? SnippetRuleKind.PriorityLocation : SnippetRuleKind.Location;
         return new SnippetRule(kind, match, policy)
         {
             IsUnlogged = body.Exists(directive => directive.Words is ["access_log", "off"]),
@@ -88,6 +92,48 @@ internal static class SnippetRules
                 || ranges.Result is { Allow: not null } or { Deny: not null },
         };
     }
+
+    private static SnippetRule? ReadCondition(string[] arguments, List<SnippetDirective> body, string defaultType)
+    {
+        var headers = new SnippetHeaders(NginxSettings.Empty);
+        var (response, others) = FindResponse(body, "^", FindContentType("", body, defaultType));
+        if (SnippetConditions.Parse(arguments) is not { } condition || response is null
+            || !others.TrueForAll(entry => DescribesBody(entry.Words) || headers.TryAddToResponse(entry.Words)))
+            return null;
+        var denies = response.DirectResponse?.StatusCode >= 400;
+        var policy = headers.AddTo(NginxSettings.Empty with { Policy = response }).Policy;
+        return new SnippetRule(SnippetRuleKind.Condition, AllPaths, policy)
+        {
+            Step = CreateStep(response) with { Condition = condition with { Denies = denies } },
+            AddsHeaders = body.Exists(directive => directive.Words is ["add_header", ..]),
+            // A redirect that depends on a header, such as a cookie, can lead to a sign-in page.
+            IsDenial = denies || condition.Source == ConditionSource.Header,
+        };
+    }
+
+    /// <summary>Creates the step for a response. Its replacement is not used.</summary>
+    private static RewriteStep CreateStep(ProxyPolicy response) =>
+        new(new RegexRewriteRule(response.RegexRedirect?.Pattern ?? "^", "/"));
+
+    /// <summary>Separates the first response of a block from its other directives.</summary>
+    private static (ProxyPolicy? Response, List<SnippetDirective> Others) FindResponse(
+        List<SnippetDirective> body, string pattern, string contentType)
+    {
+        foreach (var (index, directive) in body.Index())
+        {
+            if (ReadResponse(directive.Words, pattern, contentType) is { } response)
+                return (response, [.. body[..index], .. body[(index + 1)..]]);
+        }
+
+        return (null, [.. body]);
+    }
+
+    /// <summary>
+    /// Returns whether a directive affects only the requests that select its location. A nested location can take those
+    /// of other locations, and a syntax error can hide the end of the block.
+    /// </summary>
+    private static bool StaysInLocation(SnippetDirective directive) =>
+        directive is { Words: [not "include", ..] } or { Block: ([not "location", ..], _) };
 
     /// <summary>Separates the modifier of a location from its path. nginx needs no space between them.</summary>
     private static (string Modifier, string Path) SplitModifier(string[] arguments) => arguments switch
@@ -115,7 +161,11 @@ internal static class SnippetRules
 
     /// <summary>Returns whether a directive is read separately, or has no effect without a backend.</summary>
     private static bool IsLocationSetting(string[] words) =>
-        words is ["internal"] or ["access_log" or "log_not_found", "off"] || GetContentType(words) is not null;
+        words is ["internal"] or ["access_log" or "log_not_found", "off"] || DescribesBody(words);
+
+    /// <summary>The responses to CORS preflight requests often state that they have no body.</summary>
+    private static bool DescribesBody(string[] words) =>
+        words is ["add_header", "Content-Length", "0", .. [] or ["always"]] || GetContentType(words) is not null;
 
     private static string? GetContentType(string[] words) => words switch
     {

@@ -8,7 +8,7 @@ using Clarion.Translation.Validation;
 namespace Clarion.Translation.Ingresses.Parsing;
 
 /// <summary>Holds everything that depends only on the annotations of an Ingress.</summary>
-internal sealed class ParsedIngress(Ingress ingress, bool isNginxClass)
+internal sealed class ParsedIngress(Ingress ingress, bool isNginxClass, bool ignoresPassthrough = false)
 {
     /// <summary>The number of capture groups that a rewrite can use.</summary>
     private const int MaxGroups = 9;
@@ -16,7 +16,7 @@ internal sealed class ParsedIngress(Ingress ingress, bool isNginxClass)
     public Ingress Ingress => ingress;
 
     public NginxSettings Settings { get; } =
-        NginxAnnotations.Read(ingress.Metadata.Key, ingress.Metadata.Annotations, isNginxClass);
+        NginxAnnotations.Read(ingress.Metadata.Key, ingress.Metadata.Annotations, isNginxClass, ignoresPassthrough);
 
     /// <summary>The supported annotations that the Ingress has, sorted by name.</summary>
     public IReadOnlyList<(AnnotationInfo Info, string Key, string Value)> SupportedAnnotations => field ??=

@@ -79,6 +79,9 @@ internal static class ConnectionReader
                 : null,
             FailoverAttempts: upstream.FailoverAttempts is { } attempts
                 ? context.ReadNumber(attempts, $"{Field}.failoverAttempts", 1, UpstreamRule.MaxFailoverAttempts)
+                : null,
+            ProxyProtocol: upstream.ProxyProtocol is { } version
+                ? context.ReadEnum<ProxyProtocolVersion>(version, $"{Field}.proxyProtocol")
                 : null);
     }
 

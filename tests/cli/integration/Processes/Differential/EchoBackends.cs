@@ -93,6 +93,7 @@ internal sealed class EchoBackends : IAsyncDisposable
     {
         var response = context.Response;
         response.StatusCode = ReadStatus(context.Request, "x-status");
+        response.Headers.Location = context.Request.Headers["x-location"];
         var action = context.Request.Headers["x-action"];
         for (var i = 0; action == "trickle" && i < TrickleCount; i++)
         {

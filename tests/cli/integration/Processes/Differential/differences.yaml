@@ -21,8 +21,8 @@
   nginx: Each of these annotations has a parser in internal/ingress/annotations and an effect in the template.
   explanation: >-
     Traefik ignores denylist-source-range, limit-allowlist, limit-whitelist, auth-tls-verify-depth, auth-tls-match-cn,
-    auth-tls-error-page, auth-signin-redirect-param, satisfy, proxy-ssl-verify-depth, proxy-ssl-protocols and
-    proxy-ssl-ciphers.
+    auth-tls-error-page, auth-signin-redirect-param, satisfy, proxy-ssl-verify-depth, proxy-ssl-protocols,
+    proxy-ssl-ciphers, proxy-redirect-from and proxy-redirect-to.
 
 - name: invalid-access-control
   nginx: The parsers return LocationDeniedError, and the template then responds with 503.

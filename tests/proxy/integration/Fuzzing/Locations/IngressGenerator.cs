@@ -60,6 +60,7 @@ internal sealed class IngressGenerator(int seed)
         "rewrite ^/x(/.*)$ $1;", "rewrite ^/api/users /a?;", "rewrite ^/apix /new permanent;",
         "rewrite keys http://new.example/;", "allow 127.0.0.1; deny 127.0.0.0/8;",
         "deny 10.0.0.0/8; allow all; deny all;", "allow 127.0.0.2; deny 127.0.0.0/8;",
+        "if ($uri ~ ^/api/v1$) { return 410; }", "if ($request_uri ~* ^/API-) { return 302 /moved; }",
     ];
 
     private readonly Random random = new(seed);

@@ -107,7 +107,7 @@ internal sealed class TenantTrial
         return
         [
             .. ports.Select(port => served!.FindPort(port!.Value)!.Value.Table.Find(
-                new RoutableRequest(request, target), new MatchMeter(RuleSelector.MaxInlineSteps))),
+                new RoutableRequest(request, target, request.Headers), new MatchMeter(RuleSelector.MaxInlineSteps))),
         ];
     }
 

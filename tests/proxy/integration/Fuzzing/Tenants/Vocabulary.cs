@@ -43,6 +43,10 @@ internal static class Vocabulary
         "proxy_read_timeout 1@s; client_max_body_size 0;", "proxy_buffering off<;>", "<proxy_buffering 1${>;",
         "<location ~ ^/@(a|b)*x { deny all; }>", "<rewrite ^/(.*)@ /$1$1;>", "location ^~ /# { return 200 <a>; }",
         "<allow 2001:db8:@::1;> deny ::/0;", "<rewrite (a|b)*@ https://h#.example/$1;>",
+        "<if ($http_x_@ ~* (a|b)*@) { return 403; }>", "if ($uri !~ ^/<(a*)*>#) { return 302 /a; }",
+        "<sub_filter a@ b;>", "sub_filter <a> <b>;", "<rewrite ^/(.*)@ /$1$1 break;>",
+        "<location /@ { proxy_pass http://a; }>",
+        "auth_request_set $a $upstream_http_a; <proxy_set_header X-@ $a;>", "proxy_ssl_name h#.example;",
     ];
 
     private static readonly string[] Numbers = ["0", "1", "2", "80", "1@", "301", "404", "50@"];

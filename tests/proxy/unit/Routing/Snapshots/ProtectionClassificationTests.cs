@@ -64,7 +64,7 @@ public sealed class ProtectionClassificationTests
     public void Every_ProxyPolicy_property_is_classified() => AssertClassified(
         "DeniesAll SourceRanges BasicAuth Jwt SignIn ExternalAuth DirectResponse",
         "RateLimits ConnectionLimit MaxBodyBytes BodyTimeout BlockedUserAgents SuccessHeaders HasHeaderVariables "
-        + "SendTimeout RedirectsToHttps RegexRedirect RegexRewrite RequestHeaders "
+        + "SendTimeout RedirectsToHttps RegexRedirect RegexRewrite RequestHeaders LocationRewrite Substitution "
             + "ResponseHeaders Upstream ErrorPages Compression Overridable Overrides PreservedHeaders IdentityProvider",
         typeof(ProxyPolicy).GetProperties(BindingFlags.Public | BindingFlags.Instance)
             .ToLookup(Protects, entry => entry.Name));

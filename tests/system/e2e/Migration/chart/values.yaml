@@ -1,4 +1,5 @@
 controller:
+  hostNetwork: false
   podAnnotations: {}
   service:
     labels: {}

@@ -64,7 +64,7 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
         for (var i = 0; i < servers.Length; i++)
         {
             if (isSkipped[i] || servers[i].Settings.Protocol == "HTTP")
-                HttpAuth.RemoveSpoofedHeaders(headers, servers[i].Settings.Http, trustedHeaders, isSkipped[i]);
+                HttpAuth.RemoveSpoofedHeaders(headers, servers[i], trustedHeaders, isSkipped[i]);
         }
 
         if (!isSkipped.Contains(false))

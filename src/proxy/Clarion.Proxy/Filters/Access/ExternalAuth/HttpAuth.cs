@@ -45,9 +45,14 @@ internal sealed class HttpAuth : IAuthProtocol
     /// <param name="trustedHeaders">The headers that an earlier authorization server has set. They are kept.</param>
     /// <param name="isSkipped">Whether the server is not queried, and therefore needs none of the headers.</param>
     public static void RemoveSpoofedHeaders(
-        IHeaderDictionary headers, ExternalAuthSettings? settings, HashSet<string> trustedHeaders, bool isSkipped)
+        IHeaderDictionary headers, AuthServer server, HashSet<string> trustedHeaders, bool isSkipped)
     {
+        var settings = server.Settings.Http;
         var allowedResponseHeaders = (settings?.AllowedResponseHeaders ?? []).ToHashSet(CanonicalHeaderName.Comparer);
+
+        // The server can need the client's value of a header that its response then replaces, such as a cookie.
+        if (!isSkipped && server.Subrequest?.DerivedHeaders is { } derived)
+            allowedResponseHeaders.ExceptWith(derived.Select(header => header.Name));
         foreach (var name in headers.Keys.ToList())
         {
             var canonicalName = CanonicalHeaderName.Create(name);
@@ -112,6 +117,8 @@ internal sealed class HttpAuth : IAuthProtocol
         if (IsGatewayFilter(server) ? status == StatusCodes.Status200OK : response.IsSuccessStatusCode)
         {
             CopyHeaders(context, server, response);
+            if (server.Subrequest?.DerivedHeaders is { } derived)
+                SetDerivedHeaders(exchange, derived, response);
             foreach (var name in UserHeaders)
             {
                 if (response.Headers.NonValidated.TryGetValues(name, out var user))
@@ -211,6 +218,20 @@ internal sealed class HttpAuth : IAuthProtocol
             else if (HeaderRules.IsAccessibleToAuthServer(name) && HeaderRules.IsEndToEnd(name, connectionOptions)
                 && (copiesAll || listed.Contains(name, StringComparer.OrdinalIgnoreCase)))
                 context.Request.Headers[name] = values.ToArray();
+        }
+    }
+
+    /// <summary>As in nginx, a header with an empty value is not sent.</summary>
+    private static void SetDerivedHeaders(
+        Exchange exchange, IReadOnlyList<HttpHeader> templates, HttpResponseMessage response)
+    {
+        var expanded = RequestVariables.Expand(new HttpHeaderFilter(Set: templates), exchange, response.Headers)
+            ?? throw new IOException("The values of auth_request_set are too long.");
+        foreach (var header in expanded.Set!)
+        {
+            exchange.Headers.Remove(header.Name);
+            if (header.Value.Trim(' ') is { Length: > 0 } value)
+                exchange.Headers[header.Name] = value;
         }
     }
 

@@ -24,6 +24,17 @@
     - send: GET https://passthrough.example/
       expect: {certificate: CN=backend, backend.sni: passthrough.example, backend.x-forwarded-for: absent}
 
+- name: redirects of the backend
+  ingresses:
+    - host: moved.example
+      annotations: {proxy-redirect-from: "http://inner/", proxy-redirect-to: "https://moved.example/app/"}
+  requests:
+    - send: GET http://moved.example/
+      headers: {x-status: 302, x-location: "http://inner/login"}
+      expect: {status: 302, location: "https://moved.example/app/login"}
+      traefik: {location: "http://inner/login"}
+      because: [ignored-annotation]
+
 - name: backend TLS
   ingresses:
     - host: verified.example

@@ -1,3 +1,4 @@
+{{- if not .Values.controller.hostNetwork }}
 apiVersion: v1
 kind: Service
 metadata:
@@ -11,6 +12,8 @@ spec:
   ports:
     - {name: http, port: 80, targetPort: http, appProtocol: http}
     - {name: https, port: 443, targetPort: https, appProtocol: https}
+    - {name: 2222-tcp, port: 2222, targetPort: 2222-tcp}
+{{- end }}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -23,6 +26,8 @@ spec:
       labels: {app.kubernetes.io/name: ingress-nginx, app.kubernetes.io/component: controller}
       annotations: {{ toJson .Values.controller.podAnnotations }}
     spec:
+      hostNetwork: {{ .Values.controller.hostNetwork }}
+      dnsPolicy: ClusterFirstWithHostNet
       containers:
         - name: controller
           image: registry.k8s.io/ingress-nginx/controller:v1.11.0
@@ -30,7 +35,11 @@ spec:
             - /nginx-ingress-controller
             - --publish-service=ingress-nginx/ingress-nginx-controller
             - --configmap=ingress-nginx/ingress-nginx-controller
-          ports: [{name: http, containerPort: 80}, {name: https, containerPort: 443}]
+            - --tcp-services-configmap=ingress-nginx/ingress-nginx-tcp
+          ports:
+            - {name: http, containerPort: 80}
+            - {name: https, containerPort: 443}
+            - {name: 2222-tcp, containerPort: 2222}
           readinessProbe: {tcpSocket: {port: http}, periodSeconds: 1, timeoutSeconds: 10}
           resources: {requests: {cpu: 100m}}
 ---
@@ -38,6 +47,11 @@ apiVersion: v1
 kind: ConfigMap
 metadata: {name: ingress-nginx-controller}
 data: {allow-snippet-annotations: "true", annotations-risk-level: Critical}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: ingress-nginx-tcp}
+data: {"2222": "web/page:80"}
 ---
 apiVersion: networking.k8s.io/v1
 kind: IngressClass
