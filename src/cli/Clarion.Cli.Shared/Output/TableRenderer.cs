@@ -56,16 +56,21 @@ internal sealed class TableRenderer(Terminal terminal)
         var rows = table.Rows.Take(table.Limit?.Rows ?? int.MaxValue).ToList();
         if (table.Columns[0].Heading.Length > 0)
             rows.Insert(0, [.. table.Columns.Select(column => ((Cell)column.Heading).WithTone(Tone.Heading))]);
-        WriteRows(rows, indent, table.Columns);
+        var columns = table.Columns.ToList();
+        while (columns.FindLastIndex(column => column.IsOptional) is >= 0 and var omitted && Overflows(rows, indent))
+        {
+            columns.RemoveAt(omitted);
+            rows = rows.ConvertAll(row => row.Where((_, i) => i != omitted).ToArray());
+        }
+
+        WriteRows(rows, indent, columns);
         if (table.Limit is { } limit && table.Rows.Count > limit.Rows)
             text.Append(indent).Append($"and {table.Rows.Count - limit.Rows} more: {limit.Hint}").Append('\n');
     }
 
-    private void WriteRows(List<Cell[]> rows, string indent, IReadOnlyList<Column>? columns = null)
+    private void WriteRows(List<Cell[]> rows, string indent, List<Column>? columns = null)
     {
-        var widths = rows[0].Select((_, i) => rows.Max(row => TextWidth.Measure(TextWidth.Sanitize(row[i].Text))))
-            .ToArray();
-        var lastColumnOffset = indent.Length + widths.SkipLast(1).Sum(width => width + ColumnGap.Length);
+        var (widths, lastColumnOffset) = Measure(rows, indent);
         var remainingWidth = terminal.Width - lastColumnOffset;
         var wrapWidth = remainingWidth >= MinWrapWidth ? remainingWidth.Value : int.MaxValue;
         foreach (var row in rows)
@@ -77,6 +82,19 @@ internal sealed class TableRenderer(Terminal terminal)
             foreach (var continuation in lines.Skip(1))
                 text.Append(' ', lastColumnOffset).Append(terminal.Colorize(continuation, row[^1].Tone)).Append('\n');
         }
+    }
+
+    private bool Overflows(List<Cell[]> rows, string indent)
+    {
+        var (widths, lastColumnOffset) = Measure(rows, indent);
+        return lastColumnOffset + Math.Min(widths[^1], MinWrapWidth) > terminal.Width;
+    }
+
+    private static (int[] Widths, int LastColumnOffset) Measure(List<Cell[]> rows, string indent)
+    {
+        var widths = rows[0].Select((_, i) => rows.Max(row => TextWidth.Measure(TextWidth.Sanitize(row[i].Text))))
+            .ToArray();
+        return (widths, indent.Length + widths.SkipLast(1).Sum(width => width + ColumnGap.Length));
     }
 
     private string Align(Cell cell, int width, bool isNumber)

@@ -69,4 +69,7 @@ internal sealed record Column(string Heading, string Key)
 {
     /// <summary>Whether the column is numeric and therefore right-aligned.</summary>
     public bool IsNumber { get; init; }
+
+    /// <summary>Whether the column is omitted from a table that does not fit the terminal.</summary>
+    public bool IsOptional { get; init; }
 }

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Primitives;
 
 namespace Clarion.Proxy.Requests;
 
-/// <summary>Describes a completed request for the access log, without allocating memory.</summary>
+/// <summary>Describes a completed request for the access log, normally without allocating memory.</summary>
 internal static class RequestLog
 {
     private static readonly HeaderName TraceParent = HeaderName.Get("traceparent");
@@ -18,7 +18,7 @@ internal static class RequestLog
         // Filters can change the headers, but the log shows what the client has sent.
         var received = exchange.ReceivedHeaders;
         var request = exchange.Context.Request;
-        var referer = GetFirst(received.Referer);
+        var referer = RemoveCredentials(GetFirst(received.Referer));
         var entry = new AccessLogEntry
         {
             Method = request.Method,
@@ -51,6 +51,17 @@ internal static class RequestLog
     }
 
     private static string? GetFirst(StringValues values) => values.Count > 0 ? values[0] : null;
+
+    /// <summary>Removes the user and the password of a URL, which browsers never send and scripts can.</summary>
+    private static ReadOnlySpan<char> RemoveCredentials(ReadOnlySpan<char> url)
+    {
+        var start = url.IndexOf("//") + 2;
+        if (start < 2)
+            return url;
+        var rest = url[start..];
+        var end = (rest.IndexOfAny('/', '?', '#') is >= 0 and var length ? rest[..length] : rest).LastIndexOf('@');
+        return end < 0 ? url : string.Concat(url[..start], rest[(end + 1)..]);
+    }
 
     private static ReadOnlySpan<char> RemoveQuery(ReadOnlySpan<char> url) =>
         url.IndexOfAny('?', '#') is >= 0 and var end ? url[..end] : url;

@@ -22,10 +22,16 @@ internal static class SiteReport
                 session, view, site.Routes.Select(route => route.Id), cancellationToken, site.Host),
         };
         var path = await FollowAsync(session, cluster, view, site, argument, cancellationToken);
+        var backends = view.Served.GetBackends(site.Rules).Select(entry => entry.Name).ToList();
         var (findings, gaps) = await new SilentPods(session, cluster.Snapshot, view, cancellationToken)
-            .AddBarrierAsync(path.Findings, view.Served.GetBackends(site.Rules).Select(entry => entry.Name));
+            .AddBarrierAsync(path.Findings, backends);
         var hasProblem = path.State >= StepState.Degraded || findings.Any(finding => finding.IsError);
-        var notes = await TargetPortNotes.ReadAsync(session, cluster, site, cancellationToken);
+        var traffic = BackendTraffic.FindAll(view.Failures.Traffic[site.Host]).ToList();
+        var unproven = backends.Except(
+            traffic.Where(entry => entry.Failures < entry.Requests).Select(entry => entry.Backend));
+        var notes = await TargetPortNotes.ReadAsync(session, cluster, site.Host, unproven, cancellationToken);
+        if (!hasProblem && backends.Count > 0 && traffic.Count == 0 && view.Failures.RespondingProxies > 0)
+            notes = [.. notes, "No running proxy has recently forwarded a request, so the backends are not verified."];
         if (!findings.Any(finding => finding.Effect == DiagnosticEffect.FailsClosed))
         {
             var advice = site.Routes.Select(route => view.Served.Find(route.Id)?.AuthAdvice).OfType<string>();

@@ -2,7 +2,6 @@ using Clarion.Api;
 using Clarion.Api.Core;
 using Clarion.Api.Discovery;
 using Clarion.Api.Meta;
-using Clarion.Inspection.Sites;
 using Clarion.Kubernetes.Client;
 
 namespace Clarion.Commands.Explain;
@@ -16,13 +15,13 @@ internal static class TargetPortNotes
     /// <summary>The number of a site's backends that are examined. Each one takes two requests.</summary>
     private const int MaxBackends = 8;
 
-    /// <summary>Returns the sentences for the ports of the backend Services that a site uses.</summary>
+    /// <summary>Returns the sentences for the ports of a site's backends.</summary>
     public static async Task<IEnumerable<string>> ReadAsync(
-        ClusterSession session, ClusterView cluster, Site site, CancellationToken cancellationToken)
+        ClusterSession session, ClusterView cluster, string host, IEnumerable<BackendId> backends,
+        CancellationToken cancellationToken)
     {
-        var backends = site.Served.GetBackends(site.Rules).Select(entry => entry.Name)
-            .GroupBy(name => name.Service).Where(names => !names.Key.IsEmpty);
-        var notes = await Task.WhenAll(backends.Take(MaxBackends).Select(async names =>
+        var services = backends.GroupBy(name => name.Service).Where(names => !names.Key.IsEmpty);
+        var notes = await Task.WhenAll(services.Take(MaxBackends).Select(async names =>
         {
             var key = new ObjectKey(names.Key.Namespace, names.Key.Name);
             if (!(await session.Client.GetAsync(Kinds.Service, key, cancellationToken)).TryGet(out var service, out _))
@@ -31,7 +30,7 @@ internal static class TargetPortNotes
             var ports = service.Spec.Ports
                 ?.Where(port => names.Contains(BackendId.ForService(key.Namespace, key.Name, port.Port))).ToList();
             service = service with { Spec = service.Spec with { Ports = ports } };
-            return await ReadAsync(session, cluster, service, site.Host, cancellationToken);
+            return await ReadAsync(session, cluster, service, host, cancellationToken);
         }));
         return notes.SelectMany(list => list);
     }

@@ -18,6 +18,9 @@ internal sealed class LineOutput(Terminal terminal, TimeProvider time, LogsQuery
     /// <summary>The width of an IPv4 address.</summary>
     private const int ClientWidth = 15;
 
+    /// <summary>The width of the terminal below which the clients are not aligned.</summary>
+    private const int MinAlignedWidth = 80;
+
     /// <summary>The width below which the target is not cut. The line wraps instead.</summary>
     private const int MinTargetWidth = 20;
 
@@ -69,7 +72,7 @@ internal sealed class LineOutput(Terminal terminal, TimeProvider time, LogsQuery
         Append(RequestText.FormatTime(request.Time, time.GetUtcNow()), Tone.Faint);
         Append(RequestText.FormatStatus(request), tone);
         Append(RequestText.FormatDuration(request.Micros).PadLeft(DurationWidth), Tone.Plain);
-        Append((request.Client ?? "-").PadRight(ClientWidth), Tone.Plain);
+        Append((request.Client ?? "-").PadRight(width < MinAlignedWidth ? 0 : ClientWidth), Tone.Plain);
         var problemWidth = problem is null ? 0 : Gap.Length + problem.Length;
         Append(
             RequestText.FormatTarget(request, showsHost), Tone.Plain,

@@ -187,7 +187,8 @@ internal sealed class LogsSettings
             text, ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK", "yyyy-MM-dd'T'HH:mmK", "yyyy-MM-dd"], CultureInfo.InvariantCulture,
             DateTimeStyles.AssumeUniversal, out var timestamp)
             ? timestamp
-            : throw new FormatException("Use an age such as 15m, a UTC time such as 14:05, or 2027-01-04T14:05:00Z.");
+            : throw new FormatException(
+                "Use an age such as 15m or 24h, a UTC time such as 14:05, or 2027-01-04T14:05:00Z.");
     }
 }
 

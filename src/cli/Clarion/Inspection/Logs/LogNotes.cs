@@ -23,14 +23,14 @@ internal static class LogNotes
         var subject = count == 1 ? "The log of 1 proxy reaches" : $"The logs of {count} proxies reach";
         if (window.TailLines is { } lines)
             subject = $"The last {lines} lines of each proxy's log reach";
-        var others = start - earliest >= NotableDifference ? $", and some to {Format(earliest)}" : "";
-        yield return CreateNote(Tone.Faint, $"{subject} back to {Format(start)}{others}.");
+        var others = start - earliest >= NotableDifference ? $" Only some go on to {Format(earliest)}." : "";
+        yield return CreateNote(Tone.Faint, $"{subject} back to {Format(start)}.{others}");
         if ((window.Since ?? window.Until) < start)
         {
             yield return CreateNote(
                 Tone.Warning,
-                "Earlier requests can be missing, because the kubelet serves only the current log file of an existing "
-                + "pod. To keep more, raise its containerLogMaxSize.");
+                "Earlier requests can be missing, because a proxy has been replaced or its log has been rotated. To "
+                + "keep them, use a log collector.");
         }
 
         string Format(DateTimeOffset time) =>

@@ -44,9 +44,10 @@ internal sealed class TopCounter(TopField field)
     {
         Column[] columns =
         [
-            new("REQUESTS", "requests") { IsNumber = true }, new("SHARE", "share") { IsNumber = true },
+            new("REQUESTS", "requests") { IsNumber = true },
+            new("SHARE", "share") { IsNumber = true, IsOptional = true },
             new("4XX", "clientErrors") { IsNumber = true }, new("5XX", "serverErrors") { IsNumber = true },
-            new("PEAK", "peakPerSecond") { IsNumber = true }, new("AT (UTC)", "peakTime"),
+            new("PEAK", "peakPerSecond") { IsNumber = true }, new("AT (UTC)", "peakTime") { IsOptional = true },
             new(field.Name.ToUpperInvariant(), field.Name),
         ];
         var top = entries.Values.OrderByDescending(entry => entry.Requests)

@@ -9,7 +9,8 @@ internal static class BackendTable
 {
     private static readonly Column[] Columns =
     [
-        new Column("BACKEND", "backend"), new Column("RATE", "requestsPerSecond") { IsNumber = true },
+        new Column("BACKEND", "backend"),
+        new Column("RATE", "requestsPerSecond") { IsNumber = true, IsOptional = true },
         new Column("ERRORS", "errorShare") { IsNumber = true }, new Column("P95", "p95MaxSeconds") { IsNumber = true },
         new Column("AVERAGE WAIT FOR", "averageSeconds"),
     ];

@@ -23,6 +23,8 @@ public sealed class LogsCommandTests
     [InlineData("yaml", "--tail 2 -o yaml", null)]
     [InlineData("top-80", "--top client", 80)]
     [InlineData("top-agent-80", "--top agent", 80)]
+    [InlineData("top-agent-60", "--top agent", 60)]
+    [InlineData("lines-60", "", 60)]
     [InlineData("top-json", "--top status --since 35s -o json", null)]
     public async Task Output_is_as_recorded(string name, string arguments, int? width)
     {
@@ -174,7 +176,7 @@ public sealed class LogsCommandTests
         var run = await RunAsync(cluster, arguments);
 
         Assert.StartsWith(
-            "The logs of 2 proxies reach back to 11:40:00 UTC (20m ago), and some to 11:00:00 UTC (60m ago).\n",
+            "The logs of 2 proxies reach back to 11:40:00 UTC (20m ago). Only some go on to 11:00:00 UTC (60m ago).\n",
             run.Error, StringComparison.Ordinal);
         Assert.Equal(isTooShort, run.Error.Contains("Earlier requests can be missing", StringComparison.Ordinal));
     }

@@ -30,6 +30,19 @@ public sealed class BackendFindingTests
     }
 
     [Theory]
+    [InlineData("", true)]
+    [InlineData($"{{backend: 'shop/web:80', seconds: 20, requests: 10, latencies: [{Fast}10]}}", false)]
+    public async Task Site_without_recent_requests_says_that_its_backends_are_not_verified(string backends, bool isSaid)
+    {
+        await using var api = await StartAsync(backends);
+
+        var (text, exitCode) = await RunAsync(api, Explain);
+
+        Assert.Equal(isSaid, text.Contains("the backends are not verified", StringComparison.Ordinal));
+        Assert.Equal(ExitCode.Success, exitCode);
+    }
+
+    [Theory]
     [InlineData(97, 3)]
     [InlineData(0, 2)]
     public async Task Few_slow_requests_do_not_make_a_site_slow(int fast, int slow)

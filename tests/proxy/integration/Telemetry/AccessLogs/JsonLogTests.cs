@@ -25,7 +25,8 @@ public sealed class JsonLogTests() : AccessLogTest(new AccessLogSettings())
             isHttp2: isHttp2);
 
         await SendRawAsync(CreateRequest(
-            "POST /a?token=1", "User-Agent: curl/8\r\nReferer: https://b.example/c?code=2\r\nContent-Length: 3\r\n")
+            "POST /a?token=1",
+            "User-Agent: curl/8\r\nReferer: https://ann:p@ss@b.example/c?code=a@b\r\nContent-Length: 3\r\n")
             + "abc");
 
         await AccessLog.AssertNextAsync(
