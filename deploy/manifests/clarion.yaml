@@ -3432,6 +3432,12 @@ spec:
                         minimum: 1
                         maximum: 100
                     description: "An active health check, which each proxy sends to each endpoint."
+                  proxyProtocol:
+                    type: string
+                    description: "The version of the PROXY protocol header with which each connection of a TCP or TLS route starts."
+                    enum:
+                    - V1
+                    - V2
                   readTimeout:
                     type: string
                     description: "The maximum time between two reads from an endpoint, from 10ms to 720h."

@@ -43,6 +43,13 @@ public sealed class IngressChartTests
     }
 
     [Fact]
+    public void Ports_become_one_annotation_of_the_class() => Assert.Contains(
+        "ingress.clarion-lb.dev/ports: \"22=git/ssh:22, 25=mail/smtp:25 send-proxy\"",
+        Render(
+            "--set=ingress.enabled=true",
+            """--set-json=ingress.ports=["22=git/ssh:22","25=mail/smtp:25 send-proxy"]"""));
+
+    [Fact]
     public void GatewayClass_is_rendered_without_access_to_a_cluster() =>
         Assert.Contains("kind: GatewayClass", Render("--set=ingress.enabled=true,gateway.enabled=true"));
 

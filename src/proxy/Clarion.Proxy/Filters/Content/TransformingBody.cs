@@ -2,7 +2,6 @@ using System.Buffers;
 using System.IO.Pipelines;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Forwarding.Http1;
-using Clarion.Proxy.Protocols.Http;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace Clarion.Proxy.Filters.Content;

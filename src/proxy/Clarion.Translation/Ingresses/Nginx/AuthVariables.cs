@@ -24,7 +24,7 @@ internal sealed partial class AuthVariables
 
     private readonly List<HttpHeader> headers = [];
 
-    [GeneratedRegex(@"\$(?:\{(?<name>[A-Za-z0-9_]+)\}|(?<name>[A-Za-z0-9_]*))")]
+    [GeneratedRegex(@"\$(?:\{(?<name>[A-Za-z0-9_]+)\}|(?<name>[A-Za-z0-9_]*))", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex Variable { get; }
 
     /// <summary>Applies the directives that concern the authorization server, and removes them from the list.</summary>

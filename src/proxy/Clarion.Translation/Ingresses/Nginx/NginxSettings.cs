@@ -200,7 +200,8 @@ public sealed partial record NginxBackend(
     /// <summary>The value of a snippet's <c>proxy_ssl_name</c>, or null. The annotation takes precedence.</summary>
     public string? ServerName { get; init; }
 
-    [GeneratedRegex(@"\$(\{)?(?<name>service_name|namespace|service_port)\b(?(1)\})")]
+    [GeneratedRegex(
+        @"\$(\{)?(?<name>service_name|namespace|service_port)\b(?(1)\})", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex ServiceVariable { get; }
 
     /// <summary>Returns the <c>Host</c> header for a backend, or null to keep the client's.</summary>

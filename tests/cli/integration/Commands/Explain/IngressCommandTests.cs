@@ -195,6 +195,33 @@ public sealed class IngressCommandTests
     }
 
     [Fact]
+    public async Task Class_lists_its_ports_and_reports_one_without_a_backend()
+    {
+        await using var api = await StartAsync();
+        api.Modify("IngressClass", "clarion", item => item["metadata"]!["annotations"] = new JsonObject
+        {
+            [IngressClassAnnotations.Ports] = "22=shop/web:80, 25=shop/missing:25",
+        });
+
+        var output = (await RecordedCli.RunAsync(api, "explain ingressclass/clarion -v")).Output;
+
+        Assert.Matches(@"22\S* +shop/web:80 +2", output);
+        Assert.Matches("(?s)What to do.*shop/missing", output);
+    }
+
+    [Fact]
+    public async Task Hand_written_endpoints_with_another_port_name_are_reported_as_that()
+    {
+        await using var api = await StartAsync();
+        api.Remove("Service", "web").Set("EndpointSlice/web-1/ports", "[{name: ui, port: 8080}]").Add(
+            "{kind: Service, metadata: {name: web, namespace: shop}, spec: {ports: [{name: http, port: 80}]}}");
+
+        var output = (await RecordedCli.RunAsync(api, "warnings -o json")).Output;
+
+        Assert.Matches("names its port .*http.*, but EndpointSlice web-1 has .*ui", output);
+    }
+
+    [Fact]
     public async Task Without_a_class_of_Clarion_its_Ingresses_are_a_problem()
     {
         await using var api = await StartAsync();

@@ -34,7 +34,24 @@ public sealed class MigrateClassSafetyTests
     }
 
     [Theory]
-    [InlineData("sso.example/required: 'true'", "none", "none", null)]
+    [InlineData("{}", true)]
+    [InlineData("{loadBalancer: {ingress: [{ip: 192.0.2.9}]}}", false)]
+    public async Task Ingress_with_an_unknown_class_is_unused_unless_it_has_an_address(string status, bool isUnused)
+    {
+        await using var api = await StartClusterAsync();
+        api.Add($$"""
+            {kind: Ingress, metadata: {name: old, namespace: shop}, status: {{status}},
+             spec: {ingressClassName: gone, defaultBackend: {service: {name: web, port: {number: 80} } } } }
+            """);
+
+        var run = await RecordedCli.RunAsync(api, "migrate -o json");
+
+        Assert.Equal(isUnused, run.Output.Contains("the Ingress is not in use", StringComparison.Ordinal));
+        Assert.Equal(isUnused, !run.Output.Contains("installation-wide settings", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("sso.example/required: 'true'", "none", "none", "nginx")]
     [InlineData("", "networkpolicies", "none", null)]
     [InlineData("", "none", "IngressClass", null)]
     [InlineData(Nginx + "auth-type: basic, " + Nginx + "auth-secret: missing", "none", "none", "nginx")]

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Clarion.CommandLine;
 using static Clarion.Tests.Integration.Commands.Migrate.ClassScenarios;
 
@@ -51,16 +52,17 @@ public sealed class MigrateOutageTests
     }
 
     [Theory]
-    [InlineData(22, "LoadBalancer")]
-    [InlineData(23, "ClusterIP")]
-    public async Task Port_is_published_only_if_the_old_Service_has_it(int published, string type)
+    [InlineData(22, "22=git/ssh:22")]
+    [InlineData(23, null)]
+    public async Task Port_is_published_only_if_the_old_Service_has_it(int published, string? ports)
     {
         await using var api = await StartClusterAsync();
         api.Add(Backend).Add("{kind: ConfigMap, metadata: {name: ports, namespace: edge}, data: {'22': 'git/ssh:22'}}")
-            .Modify("Service", "front", item => item["spec"]!["ports"]![0]!["port"] = published);
+            .Modify("Service", "front", item => item["spec"]!["ports"]!.AsArray().Add(
+                new JsonObject { ["port"] = published }));
         var run = await RecordedCli.RunAsync(api, "migrate -o json");
-        Assert.Equal(ExitCode.RequestsBroken, run.ExitCode);
-        Assert.Equal(type, (string?)Assert.Single(GetOutput(run.Output, "Service"))["spec"]!["type"]);
+        Assert.Equal(ports is null ? ExitCode.RequestsBroken : ExitCode.Success, run.ExitCode);
+        Assert.Equal(ports, FindAnnotation(Assert.Single(GetClasses(run.Output)), "ports"));
     }
 
     [Theory]

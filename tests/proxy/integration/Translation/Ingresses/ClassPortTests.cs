@@ -4,8 +4,8 @@ using System.Text;
 using Clarion.Api.Core;
 using Clarion.Testing.Network;
 using Clarion.Testing.Processes;
+using Clarion.Testing.Sources;
 using Clarion.Testing.Waiting;
-using Clarion.Translation.Ingresses;
 using Clarion.Translation.Ingresses.Classes;
 using Clarion.Translation.Views;
 
@@ -174,6 +174,8 @@ public sealed class ClassPortTests : AnnotationTest
     [NeedsTools]
     public async Task Git_clones_over_SSH()
     {
+        TestTools.RequireRoot("the privilege separation of sshd");
+        TestTools.RequirePrograms("git", "ssh", "ssh-keygen");
         var folder = Directory.CreateTempSubdirectory("clarion-ssh-").FullName;
         var port = FreePorts.Take(1)[0];
         await RunAsync($"""
@@ -182,7 +184,7 @@ public sealed class ClassPortTests : AnnotationTest
             git -C origin -c user.name=Test -c user.email=test@example.com commit -q -m Test
             """);
         await using var server = new Command(
-            "/usr/sbin/sshd", "-D", "-e", "-f", "/dev/null", "-h", $"{folder}/key", "-o", "PidFile=none",
+            TestTools.GetProgram("sshd"), "-D", "-e", "-f", "/dev/null", "-h", $"{folder}/key", "-o", "PidFile=none",
             "-o", $"ListenAddress=127.0.0.1:{port}", "-o", $"AuthorizedKeysFile={folder}/key.pub",
             "-o", "StrictModes=no", "-o", "PasswordAuthentication=no").Start();
         Cluster.PutService("git/server", port);

@@ -1,5 +1,4 @@
 using System.Net;
-using Clarion.Testing.Network;
 
 namespace Clarion.Tests.Integration.Proxy.Translation.Ingresses;
 

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.WebSockets;
 using System.Text.Json.Nodes;
 using Clarion.Api.Core;
-using Clarion.Testing.Network;
 using Clarion.Testing.Sources;
 using Clarion.Translation.Ingresses.Classes;
 using Microsoft.AspNetCore.Server.Kestrel.Core;

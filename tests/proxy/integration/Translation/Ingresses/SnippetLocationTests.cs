@@ -171,7 +171,7 @@ public sealed class SnippetLocationTests : AnnotationTest
         await StartServiceAsync($"a/{Solver}");
         Cluster.PutIngress(
             "a/site", $"rules: [{Rule("shop.example", "Prefix / web", $"Exact {Challenge}1 {Solver}")}]",
-            Nginx("server-snippet=if ($http_a) { return 403; }"));
+            Nginx("server-snippet=if ($cookie_a) { return 403; }"));
         Put("a/api", "Prefix /api api");
         Put("a/solver", $"Exact {Challenge}2 {Solver}");
         Put("a/impostor", $"Exact {Challenge}3 api");
