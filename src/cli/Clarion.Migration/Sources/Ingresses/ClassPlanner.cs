@@ -51,7 +51,8 @@ internal sealed class ClassPlanner
             ConvertInstallation(plan, plan.Installation!);
             ReportAmbiguity(plan, plan.Installation!);
             plan.Ingresses.ForEach(ingress => CheckArguments(ingress, plan.Installation!.Arguments));
-            ReportLegacyClass(plan, ingresses.Except(plan.Ingresses));
+            var served = plan.Ingresses.Select(ingress => ingress.Report);
+            ReportLegacyClass(plan, ingresses.ExceptBy(served, ingress => ingress.Report));
         }
 
         NginxLogKeys.Reconcile([.. nginxPlans.Select(plan => plan.Reports[^1])]);

@@ -16,6 +16,10 @@ internal sealed record NginxPod(
 {
     private const string HostPortsGuide = "https://clarion-lb.dev/guides/migrate-from-ingress-nginx/#host-ports";
 
+    /// <summary>The paths at and below which nginx loads no code or configuration, unless a snippet says so.</summary>
+    private static readonly string[] DataFolders =
+        ["/usr/local/certificates", "/tmp", "/etc/localtime", "/var/log", "/var/cache"];
+
     public static void ReportCustomization(ObjectReport report, string path, string subject) => report.Lose(
         path, $"{subject} can change how ingress-nginx handles requests, and was not checked.",
         "If it restricts access, add an equivalent to the TrafficPolicy of the class.", LossImpact.NotChecked);
@@ -33,7 +37,7 @@ internal sealed record NginxPod(
 
         foreach (var mountPath in Mounts.EnumerateObjects().Select(mount => $"{mount["mountPath"]}".TrimEnd('/')))
         {
-            if (mountPath is not ("/usr/local/certificates" or "/tmp" or "/etc/localtime" or "/var/log/nginx"))
+            if (!DataFolders.Any(folder => $"{mountPath}/".StartsWith($"{folder}/", StringComparison.Ordinal)))
                 ReportCustomization(report, path, $"The volume at {mountPath}");
         }
 

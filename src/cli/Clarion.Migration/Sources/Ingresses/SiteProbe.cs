@@ -48,6 +48,13 @@ internal sealed class SiteProbe(TranslationResult result, ClassPlan plan)
         return new Outage(kind ?? OutageKind.OtherRoute, response.Url) { Route = response.Rule?.Route };
     }
 
+    private static bool OptsOutOfGlobalLogin(IngressCandidate site)
+    {
+        const string Name = $"{NginxAnnotations.Prefix}enable-global-auth";
+        var value = site.Ingress.Metadata.Annotations?.GetValueOrDefault(Name);
+        return site.Settings.ExternalAuth is null && AnnotationSyntax.ParseBoolean(value) == false;
+    }
+
     private static IEnumerable<string> CreateSamples(string path)
     {
         yield return path;
@@ -73,6 +80,9 @@ internal sealed class SiteProbe(TranslationResult result, ClassPlan plan)
             return new Outage(OutageKind.Login, cleartext.Url, "no-auth-locations");
         if (plan.Installation is null || isChallenge)
             return null;
+        if (plan.Installation.Config["global-auth-url"] is not null && OptsOutOfGlobalLogin(site)
+            && cleartext.Policy.Find(policy => policy.ExternalAuth) is not null)
+            return new Outage(OutageKind.Login, cleartext.Url);
         if (redirects && IsListed("no-tls-redirect-locations"))
             return new Outage(OutageKind.AddedRedirect, cleartext.Url, "no-tls-redirect-locations");
         var isForced = site.Settings.Redirects.ForcesSsl ?? ReadBoolean("force-ssl-redirect") == true;

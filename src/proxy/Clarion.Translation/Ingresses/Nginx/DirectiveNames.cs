@@ -42,7 +42,9 @@ public static class DirectiveNames
         var parts = word.Split('_');
         var isName = word.Length <= MaxNameLength && FirstWords.Contains(parts[0])
             && parts.Skip(1).All(part => part.All(char.IsAsciiLetterLower));
-        if (directive is { Words: [], Block: null })
+
+        // Lua has another syntax than nginx.
+        if (directive is { Words: [], Block: null } && !word.EndsWith("_lua_block", StringComparison.Ordinal))
             return isName ? $"{word} with a syntax error" : "a syntax error";
         return isName ? word : "an unknown directive";
     }

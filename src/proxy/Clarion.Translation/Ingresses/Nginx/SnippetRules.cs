@@ -70,7 +70,7 @@ internal static class SnippetRules
             IsLocationSetting(entry.Words) || ranges.TryAdd(entry.Words) || headers.TryAddToResponse(entry.Words));
         if (others is [var unsupported, ..])
         {
-            return others.TrueForAll(StaysInLocation)
+            return others.TrueForAll(entry => StaysInLocation(entry, isPlainPrefix: modifier == ""))
                 ? new SnippetRule(kind, match, ProxyPolicy.DenyAll) { IsDenial = true, Unsupported = unsupported }
                 : null;
         }
@@ -129,11 +129,12 @@ internal static class SnippetRules
     }
 
     /// <summary>
-    /// Returns whether a directive affects only the requests that select its location. A nested location can take those
-    /// of other locations, and a syntax error can hide the end of the block.
+    /// Returns whether a directive affects only the requests that select its location. Inside a plain prefix, a nested
+    /// location can take those of the outer expressions. A syntax error can hide the end of the block.
     /// </summary>
-    private static bool StaysInLocation(SnippetDirective directive) =>
-        directive is { Words: [not "include", ..] } or { Block: ([not "location", ..], _) };
+    private static bool StaysInLocation(SnippetDirective directive, bool isPlainPrefix) =>
+        directive is { Words: [not "include", ..] } or { Block: ([not "location", ..], _) }
+        || (!isPlainPrefix && directive.Block is not null);
 
     /// <summary>Separates the modifier of a location from its path. nginx needs no space between them.</summary>
     private static (string Modifier, string Path) SplitModifier(string[] arguments) => arguments switch

@@ -138,6 +138,14 @@ public sealed class SnippetProtectionTests : AnnotationTest
         Assert.Equal("a/web", await GetOutcomeAsync($"{Url}/admin/a"));
     }
 
+    [Fact]
+    public async Task Nested_locations_close_only_a_prefix_that_precedes_the_expressions()
+    {
+        PutSite("server-snippet=location ^~ /.well-known { location = /.well-known/a { try_files $uri =404; } }");
+
+        await AssertOutcomesAsync($"{Url}/ -> a/web", $"{Url}/.well-known/a -> 500", $"{Url}/.well-known/b -> 500");
+    }
+
     [Theory]
     [InlineData("web", "400")]
     [InlineData("api", "a/web")]
