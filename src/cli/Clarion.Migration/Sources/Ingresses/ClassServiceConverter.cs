@@ -152,7 +152,7 @@ internal sealed class ClassServiceConverter(MigrationContext context, ClassPlan 
 
     private void ReportPorts(ControllerService service)
     {
-        foreach (var port in service.OtherPorts.Where(port => !FurtherPorts.Any(entry => entry.IsTargetOf(port))))
+        foreach (var port in service.OtherPorts.Where(port => !FurtherPorts.Any(entry => entry.Receives(port))))
         {
             report.Lose(service.Path,
                 $"Port {port["port"]} of Service {service.Key} has no endpoints after the cutover.",

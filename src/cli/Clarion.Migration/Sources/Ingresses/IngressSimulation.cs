@@ -102,7 +102,7 @@ internal sealed class IngressSimulation(MigrationContext context)
         Translator.Translate(CreateObjects(ingressClass, policy: null, [], []) with { FindService = _ => null })
             .Ingresses.Classes[ingressClass.Metadata.Name].Problems
             .Where(problem => problem.Code != nameof(RoutingReason.AddressNotAssigned))
-            .Where(problem => !ClassPort.IsSubjectOf(problem));
+            .Where(problem => !ClassPort.IsPortProblem(problem));
 
     /// <summary>Returns whether a Secret exists, and Clarion cannot use its certificate.</summary>
     public bool HasUnusableCertificate(ObjectKey key) =>

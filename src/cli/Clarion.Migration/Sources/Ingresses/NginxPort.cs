@@ -29,10 +29,10 @@ internal sealed record NginxPort(string Path, string Protocol, string Port, stri
     /// <summary>Returns the ports of a Service that lead here. The chart adds each port to all its Services.</summary>
     public IEnumerable<string> FindPublishedPorts(ControllerService service) => service.Item is null
         ? [Port]
-        : service.Spec.GetArray("ports").EnumerateObjects().Where(IsTargetOf).Select(port => $"{port["port"]}");
+        : service.Spec.GetArray("ports").EnumerateObjects().Where(Receives).Select(port => $"{port["port"]}");
 
     /// <summary>Returns whether a port of a Service leads here.</summary>
-    public bool IsTargetOf(JsonObject port) => HasProtocol(port)
+    public bool Receives(JsonObject port) => HasProtocol(port)
         && $"{port["targetPort"] ?? port["port"]}" is var target && (target == Port || target == PortName);
 
     public bool HasProtocol(JsonObject port) => (port.GetString("protocol") ?? "TCP") == Protocol;

@@ -94,7 +94,7 @@ internal sealed class NginxPortConverter(NginxInstallation installation, IReadOn
     /// <summary>A class has one backend for each number, whichever Service a client connects to.</summary>
     private bool LeadsElsewhere(NginxPort entry, string number) => services.Where(service => service.Item is not null)
         .SelectMany(service => service.Spec.GetArray("ports").EnumerateObjects())
-        .Any(port => $"{port["port"]}" == number && entry.HasProtocol(port) && !entry.IsTargetOf(port));
+        .Any(port => $"{port["port"]}" == number && entry.HasProtocol(port) && !entry.Receives(port));
 
     private string[] GetTrustedProxies() =>
         AnnotationSyntax.Split($"{installation.Config["proxy-real-ip-cidr"]}") is [_, ..] ranges

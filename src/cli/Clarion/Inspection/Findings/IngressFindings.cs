@@ -23,7 +23,7 @@ internal static class IngressFindings
             return [Finding.Create(DiagnosticSeverity.Error, FindingReason.IngressDisabled, subject, null)];
 
         var findings = FindProblems(view, subject, ingressClass.Metadata).ToList();
-        findings.RemoveAll(ClassPort.IsSubjectOf);
+        findings.RemoveAll(ClassPort.IsPortProblem);
         var isExplained = findings.Exists(finding => finding.Code == nameof(RoutingReason.AddressNotAssigned));
         if (view.Served.Find(subject) is { Addresses: [], Service: { } service } && !isExplained)
         {
@@ -42,7 +42,7 @@ internal static class IngressFindings
         var subject = new ObjectId("IngressClass", ingressClass.Metadata.Name);
         return
         [
-            .. FindProblems(view, subject, ingressClass.Metadata).Where(ClassPort.IsSubjectOf),
+            .. FindProblems(view, subject, ingressClass.Metadata).Where(ClassPort.IsPortProblem),
             .. GatewayFindings.FindBackendsWithoutEndpoints(view, subject),
             .. TrafficFindings.CheckRequests(view, subject.Kind, ingressClass.Metadata),
         ];

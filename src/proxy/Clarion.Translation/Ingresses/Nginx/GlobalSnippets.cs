@@ -32,7 +32,7 @@ public static class GlobalSnippets
     }
 }
 
-/// <summary>What is lost with a snippet, from the least to the most severe.</summary>
+/// <summary>The kinds of loss that a snippet can cause, from the least to the most severe.</summary>
 public enum SnippetLoss
 {
     /// <summary>The snippet only tunes nginx, or defines what another snippet could use.</summary>

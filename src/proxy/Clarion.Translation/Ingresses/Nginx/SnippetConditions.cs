@@ -22,7 +22,8 @@ internal static class SnippetConditions
         if (words is not [['(', ..], ..] || words is not [.., [.., ')']])
             return null;
         string[] arguments = words is [var only] ? [only[1..^1]] : [words[0][1..], .. words[1..^1], words[^1][..^1]];
-        arguments = arguments[(words[0] == "(" ? 1 : 0)..^(words[^1] == ")" ? 1 : 0)];
+        var start = words[0] == "(" ? 1 : 0;
+        arguments = words[^1] == ")" ? arguments[start..^1] : arguments[start..];
         if (arguments is not [var variable, .. var test] || FindSource(variable) is not { } source)
             return null;
         var name = source == ConditionSource.Header ? variable[HeaderPrefix.Length..].Replace('_', '-') : "";

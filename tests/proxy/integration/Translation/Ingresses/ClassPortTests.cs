@@ -86,7 +86,7 @@ public sealed class ClassPortTests : AnnotationTest
         var problem = Assert.Single(Class.Problems);
         Assert.Contains(entry, problem.Message);
         Assert.Contains(fix, problem.Fix);
-        Assert.True(ClassPort.IsSubjectOf(problem));
+        Assert.True(ClassPort.IsPortProblem(problem));
         Assert.Equal("echo:a", await ExchangeAsync("a"));
     }
 
