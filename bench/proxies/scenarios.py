@@ -48,7 +48,10 @@ def run_access_log(recorder):
     """Compares the requests to two sites of one proxy, of which only one writes the default log."""
     with _open_plain_site(recorder) as (clarion, proxy_core):
         _create_tls_site(Api(), UNLOGGED_SITE, PLAIN_SITE | {"nginx.ingress.kubernetes.io/enable-access-log": "false"})
-        command = [item for item in clarion if item != products.NO_ACCESS_LOG]
+        # As in a pod, the log goes to a pipe. Its reader runs on the cores of the client.
+        reader = f"taskset --cpu-list {','.join(map(str, os.sched_getaffinity(0)))} cat >/dev/null"
+        command = ["bash", "-c", f'exec "$@" > >({reader})', "proxy",
+                   *(item for item in clarion if item != products.NO_ACCESS_LOG)]
         for _ in _alternate({"Clarion": command}, proxy_core, recorder.choose(16, quick=1)):
             _wait_until_served(UNLOGGED_SITE)
             for load in (clients.SMALL_LOAD, clients.SMALL_TLS_LOADS[-1]):
