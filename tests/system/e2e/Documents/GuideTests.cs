@@ -122,8 +122,8 @@ public sealed partial class GuideTests(ClusterFixture fixture) : InstalledCluste
 
     private Task<string> RunBlock(string block) => RunShell(Guide.CreateScript(block, folder.FullName));
 
-    /// <summary>Matches a command that needs an Ingress or a TrafficPolicy.</summary>
-    [GeneratedRegex("clarion (gateway|logs) | (ingress|trafficpolicy)/NAME")]
+    /// <summary>Matches a command that needs a site, an Ingress or a TrafficPolicy.</summary>
+    [GeneratedRegex("clarion (gateway|logs) | HOST| (ingress|trafficpolicy)/NAME")]
     private static partial Regex ProxyCommand();
 
     /// <summary>Matches the explanation that follows a command on the same line.</summary>

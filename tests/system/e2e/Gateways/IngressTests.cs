@@ -47,6 +47,7 @@ public sealed class IngressTests(ClusterFixture fixture) : InstalledClusterTest(
         await WaitForOutcome($"308 https://{Host}/", "http", address);
         await WaitForOutcome("200", "https", address);
         Assert.Matches(@"Certificate +ok +Secret web/\S+ valid until", await RunTroubleshootingBlock("ingress/NAME"));
+        Assert.Contains("web/page:80", await RunTroubleshootingBlock("HOST --verbose"), StringComparison.Ordinal);
 
         await Apply(
             """
