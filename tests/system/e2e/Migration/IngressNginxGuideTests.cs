@@ -37,11 +37,11 @@ public sealed class IngressNginxGuideTests(ClusterFixture fixture) : InstalledCl
         Assert.Empty(await RunShell($"head -n -1 {folder}/lan.log | sed /nginx/d"));
 
         await File.WriteAllTextAsync($"{folder}/cutover.yaml", Guide.FindBlock("resource-policy", Page), Cancellation);
-        await RunBlock("--for=create");
+        await RunBlock("-f cutover.yaml");
         await WaitForServer(isNginx: false);
         await RunBlock("--reset-values");
         await WaitForServer(isNginx: true);
-        await RunBlock("--for=create");
+        await RunBlock("-f cutover.yaml");
         await WaitForServer(isNginx: false);
 
         const string Upgrade =
@@ -53,7 +53,7 @@ public sealed class IngressNginxGuideTests(ClusterFixture fixture) : InstalledCl
 
         // With the earlier values, the next upgrade would restart nginx while it receives traffic.
         await RunBlock("helm get values");
-        await RunBlock("--for=create");
+        await RunBlock("-f cutover.yaml");
         await WaitForServer(isNginx: false);
 
         await RunBlock("helm uninstall");
@@ -70,7 +70,7 @@ public sealed class IngressNginxGuideTests(ClusterFixture fixture) : InstalledCl
     [Fact]
     public async Task Controller_on_host_ports_moves_to_a_new_IP_or_keeps_that_of_its_node()
     {
-        const string GetStatus = "kubectl get ingress -n web shop -o jsonpath={.status..ip}";
+        const string GetStatus = "kubectl get ingress -n web shop -o 'jsonpath={..loadBalancer.ingress[0].ip}'";
         await RunInFolder("helm install ingress-nginx ingress-nginx/ingress-nginx -n ingress-nginx --create-namespace "
             + "--wait --set controller.hostNetwork=true");
         var node = await RunShell("kubectl get pods -n ingress-nginx -o jsonpath={..status.hostIP}");
