@@ -30,7 +30,10 @@ internal static class IngressClassReport
         var hasProblem = findings.Any(finding => finding.IsError);
         var facts = GetAddressFacts(cluster, view, ingressClass);
         return ExplainCommand.CreateOutcome(
-            [new FactsSection("ingressClass", facts) { Title = $"IngressClass {name}" }],
+            [
+                new FactsSection("ingressClass", facts) { Title = $"IngressClass {name}" },
+                .. CreatePortTable(view, [.. view.Served.RulesByRoute[new ObjectId("IngressClass", name)]]),
+            ],
             RouteReport.GetAdvice(cluster, view, findings, ProxyFailures.None),
             [
                 HealthCells.CreateTable(service?.Health.Addresses ?? []),
@@ -39,7 +42,6 @@ internal static class IngressClassReport
                     EmptyText = "No Ingress uses this class.",
                     Limit = (MaxListedRows, "use -o json to list all"),
                 },
-                .. CreatePortTable(view, [.. view.Served.RulesByRoute[new ObjectId("IngressClass", name)]]),
                 CreateEventsTable(cluster, view, ingressClass.Metadata),
             ],
             [

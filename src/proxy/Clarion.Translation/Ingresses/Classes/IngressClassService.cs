@@ -25,6 +25,7 @@ public sealed class IngressClassService
 
     private readonly List<Diagnostic> errors = [];
     private readonly string? externalTrafficPolicy;
+    private readonly IReadOnlyList<string>? sourceRanges;
 
     /// <param name="ns">The namespace of the proxies.</param>
     /// <param name="findService">Returns a Service, or null if it does not exist.</param>
@@ -51,6 +52,9 @@ public sealed class IngressClassService
                 Infrastructure = new GatewayInfrastructure(Annotations: ReadServiceAnnotations()),
             },
         };
+        sourceRanges = ClassSourceRanges.Read(
+            FindAnnotation(IngressClassAnnotations.ServiceAnnotations) ?? "", StandIn.Spec.Infrastructure.Annotations,
+            errors);
         var isValidName = name.Length <= MaxNameLength && !name.Contains('.');
         Key = isValidName ? StandIn.Metadata.Key : GatewayService.GetKey(StandIn);
 
@@ -120,8 +124,9 @@ public sealed class IngressClassService
         var ports = WebPorts.Concat(further.Select(port => port.Exposed));
         var service = GatewayService.Build(StandIn, ports, Key.Name, settings);
         var spec = service.Spec;
-        if (original is not null && spec.Type == "LoadBalancer")
-            spec = spec with { LoadBalancerSourceRanges = ExistingService.GetSourceRanges(original) };
+        var copied = original is null ? [] : ExistingService.GetSourceRanges(original);
+        if (spec.Type == "LoadBalancer")
+            spec = spec with { LoadBalancerSourceRanges = copied.Count > 0 ? copied : sourceRanges };
 
         // kube-proxy does not restrict a family for which there are no source ranges.
         if (original?.Spec.IpFamilies is { } families && spec.IpFamilies is null)

@@ -203,7 +203,7 @@ public sealed class IngressCommandTests
             [IngressClassAnnotations.Ports] = "22=shop/web:80, 25=shop/missing:25",
         });
 
-        var output = (await RecordedCli.RunAsync(api, "explain ingressclass/clarion -v")).Output;
+        var output = (await RecordedCli.RunAsync(api, "explain ingressclass/clarion")).Output;
 
         Assert.Matches(@"22\S* +shop/web:80 +2", output);
         Assert.Matches("(?s)What to do.*shop/missing", output);

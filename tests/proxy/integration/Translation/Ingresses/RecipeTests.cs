@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.WebSockets;
 using System.Text.Json.Nodes;
-using Clarion.Api.Core;
 using Clarion.Testing.Sources;
 using Clarion.Translation.Ingresses.Classes;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -30,7 +29,23 @@ public sealed class RecipeTests : IngressProxyTest
         var service = result.Service.BuildService();
         Assert.Empty(result.Problems);
         Assert.Equal("192.168.1.241", service.Spec!.LoadBalancerIP);
-        Assert.Equal("192.168.1.0/24", service.Metadata.Annotations![Service.SourceRangesAnnotation]);
+        Assert.Equal(["192.168.1.0/24", "::/128"], service.Spec.LoadBalancerSourceRanges);
+    }
+
+    [Theory]
+    [InlineData("10.0.0.0/8, fd00::/8\"}", "10.0.0.0/8 fd00::/8", 0)]
+    [InlineData("fd00::/8, lan\"}", "fd00::/8 0.0.0.0/32", 1)]
+    [InlineData("lan\"}", "0.0.0.0/32 ::/128", 1)]
+    [InlineData("10.0.0.0/8}", "0.0.0.0/32 ::/128", 1)]
+    [InlineData("\"}", "", 0)]
+    public void Mistake_in_the_source_ranges_admits_no_further_client(string value, string expected, int problems)
+    {
+        Apply("A second IP for internal sites", text => text.Replace("192.168.1.0/24\"}", value));
+
+        var result = Cluster.Translate().Ingresses.Classes["internal"];
+
+        Assert.Equal(expected, string.Join(' ', result.Service.BuildService().Spec!.LoadBalancerSourceRanges ?? []));
+        Assert.Equal(problems, result.Problems.Count);
     }
 
     [Fact]
