@@ -202,8 +202,12 @@ public sealed class OutageTests(Chromium chromium, IngressFixture cluster)
 
         await using var backend = StartBackend(port, TimeSpan.Zero);
 
-        var findings = await SendUntil("repaired.example.com", "#warnings", "requests? succeeded, after");
-        Assert.DoesNotContain("targetPort", findings, StringComparison.Ordinal);
+        // After 32 successes, the notice ends too, which can happen between two updates of the page.
+        for (var count = 0; count < 10; count++)
+            await cluster.SendAsync("repaired.example.com", "/app");
+
+        await WaitForText("#warnings", "requests? succeeded, after");
+        Assert.DoesNotContain("targetPort", await GetText("#warnings"), StringComparison.Ordinal);
         await WaitForText("#verdict", @"repaired.example.com\s+Up");
     }
 
