@@ -16,7 +16,7 @@ internal static class ClassSourceRanges
 
     /// <param name="text">The value of <see cref="IngressClassAnnotations.ServiceAnnotations"/>.</param>
     /// <param name="annotations">The parsed value, or null if it is invalid.</param>
-    /// <returns>The ranges, or null if all clients are allowed. An invalid range admits nobody.</returns>
+    /// <returns>The ranges, or null if all clients are allowed. An invalid range admits no client.</returns>
     public static IReadOnlyList<string>? Read(
         string text, IReadOnlyDictionary<string, string>? annotations, List<Diagnostic> errors)
     {
