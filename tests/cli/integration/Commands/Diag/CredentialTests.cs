@@ -69,7 +69,7 @@ public sealed class CredentialTests : IngressProxyTest
         AssertMentions("bundle/objects/trafficpolicies.yaml", "X-Key");
         AssertMentions("validate", "the value is not a list");
         AssertMentions("migrate --list-open", "The value is \"X-Key: (removed)\".");
-        AssertMentions("migrate --list-open", "It has map on line 1.");
+        AssertMentions("migrate --list-open", "It has auth_basic on line 1");
         AssertMentions("migrate --list-open", "https://(removed)@login.example/verify?(removed)");
     }
 

@@ -10,7 +10,7 @@ controller:
     global-auth-signin: https://ann:pw42-global-sign-in@login.example/
     global-auth-snippet: proxy_set_header X-Key pw42-global-snippet;
     global-auth-request-redirect: /done?key=pw42-global-redirect
-    http-snippet: map $http_x_key $ok { pw42-http-snippet 1; }
+    http-snippet: auth_basic pw42-realm; map $http_x_key $ok { pw42-http-snippet 1; }
     server-snippet: set $a pw42-server-snippet;
     location-snippet: pw42-location-snippet
     main-snippet: env KEY=pw42-main-snippet;

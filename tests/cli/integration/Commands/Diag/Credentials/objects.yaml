@@ -7,7 +7,7 @@ metadata:
   uid: unsupported
   annotations:
     nginx.ingress.kubernetes.io/configuration-snippet: |
-      if ($http_x_api_key != "pw42-if") { return 403; }
+      if ($cookie_api_key != "pw42-if") { return 403; }
       set $token pw42-set;
       proxy_set_header Authorization "Bearer pw42-variable$token";
       proxy_cookie_path / /pw42-cookie;
@@ -112,6 +112,8 @@ metadata:
     nginx.ingress.kubernetes.io/server-snippet: |
       rewrite ^/old /new?key=pw42-snippet-rewrite last;
       location = /text { return 200 pw42-text; }
+      if ($http_x_api_key = "pw42-condition") { return 403; }
+      sub_filter pw42-search pw42-replacement;
       location = /moved { return 302 https://a.example/?key=pw42-return; }
     kubectl.kubernetes.io/last-applied-configuration: '{"a": "pw42-last-applied"}'
 spec:
