@@ -148,7 +148,8 @@ internal sealed class Upstream
         AllowAutoRedirect = false,
         UseCookies = false,
         ActivityHeadersPropagator = null,
-        EnableMultipleHttp2Connections = true,
+        // A login belongs to one connection. The handler can open another one while it still registers the first.
+        EnableMultipleHttp2Connections = !IsPrivate,
         KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
         KeepAlivePingDelay = PingDelay,
         KeepAlivePingTimeout = PingTimeout,
