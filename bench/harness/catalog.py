@@ -19,6 +19,7 @@ SCENARIOS = {
     "many-nodes": Scenario("largecluster.scenarios:run_many_nodes"),
     "scale": Scenario("largecluster.scenarios:run_scale"),
     "proxy": Scenario("proxies.scenarios:run_proxy", chart_filter="100 bytes: CPU time"),
+    "features": Scenario("proxies.features:run_features"),
     "access-log": Scenario("proxies.scenarios:run_access_log"),
     "sign-in": Scenario("proxies.scenarios:run_sign_in"),
     "routes": Scenario("proxies.scenarios:run_routes"),

@@ -68,6 +68,13 @@ def measure_load(arguments, seconds, pid):
     return count, end - start
 
 
+def measure_requests(arguments, count, pid):
+    """Returns the same as measure_load, for a number of requests and without a warm-up."""
+    before = read_cpu_seconds(pid)
+    responses = _count_responses(run("h2load", f"--requests={count}", *arguments))
+    return responses, read_cpu_seconds(pid) - before
+
+
 def _count_responses(output):
     succeeded = re.search(r"([1-9]\d*) succeeded, 0 failed, 0 errored", output)
     if not succeeded or " 0 3xx, 0 4xx, 0 5xx" not in output:

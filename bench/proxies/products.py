@@ -34,6 +34,16 @@ _FORWARDED_HEADERS = [
     ("X-Forwarded-Port", "$server_port", "%[dst_port]"),
     ("X-Forwarded-Proto", "$scheme", "%[ssl_fc,iif(https,http)]"),
 ]
+# These stream bodies like the other proxies. By default, nginx would copy large ones to temporary files.
+NGINX_PROXY_SETTINGS = """
+    proxy_http_version 1.1;
+    proxy_buffers 4 64k;
+    proxy_max_temp_file_size 0;
+    proxy_request_buffering off;
+    client_body_buffer_size 64k;
+    proxy_set_header Connection "";
+    proxy_set_header Host $http_host;
+    """ + "\n".join(f"proxy_set_header {name} {value};" for name, value, _ in _FORWARDED_HEADERS)
 _UPGRADE = "proxy_http_version 1.1; proxy_set_header Upgrade websocket; proxy_set_header Connection upgrade;"
 # The test cluster starts its processes with a higher GOGC, which is not Traefik's default.
 _TRAEFIK = [
@@ -47,11 +57,7 @@ def start_backend(api):
     """Starts nginx as the endpoint of the Service "web", and creates the certificate of the site."""
     write_file(STATE / "www/large", "x" * BODY_BYTES["/large"])
     start_nginx_backend("backend", BACKEND_PORT)
-    api.create(SERVICES, {"metadata": {"name": "web"}, "spec": {"ports": [{"port": 80}]}})
-    api.create(SLICES, {
-        "metadata": {"name": "web", "labels": {"kubernetes.io/service-name": "web"}},
-        "addressType": "IPv4", "ports": [{"port": BACKEND_PORT}],
-        "endpoints": [{"addresses": [BACKEND_IP], "conditions": {"ready": True, "serving": True}}]})
+    create_service(api, "web", BACKEND_PORT)
     run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", KEY,
         "-out", CERTIFICATE, "-subj", f"/CN={SITE}", "-addext", f"subjectAltName=DNS:{SITE}")
     api.create("/api/v1/namespaces/default/secrets", {
@@ -59,13 +65,30 @@ def start_backend(api):
         "stringData": {"tls.crt": CERTIFICATE.read_text(), "tls.key": KEY.read_text()}})
 
 
+def create_service(api, name, port):
+    api.create(SERVICES, {"metadata": {"name": name}, "spec": {"ports": [{"port": 80}]}})
+    api.create(SLICES, {
+        "metadata": {"name": name, "labels": {"kubernetes.io/service-name": name}},
+        "addressType": "IPv4", "ports": [{"port": port}],
+        "endpoints": [{"addresses": [BACKEND_IP], "conditions": {"ready": True, "serving": True}}]})
+
+
+def add_piped_log(command):
+    """Turns the access log on. As in a pod, it goes to a pipe, whose reader runs on the cores of this process."""
+    reader = f"taskset --cpu-list {','.join(map(str, os.sched_getaffinity(0)))} cat >/dev/null"
+    return ["bash", "-c", f'exec "$@" > >({reader})', "proxy", *(item for item in command if item != NO_ACCESS_LOG)]
+
+
 def start_nginx_backend(name, port):
-    start_process(name, HOST, _write_nginx_configuration(name, f"""
+    start_process(name, HOST, write_nginx_configuration(name, f"""
         server {{
             listen {port} backlog=4096;
             root {STATE}/www;
             sendfile on;
             location = /small {{ return 200 {"x" * BODY_BYTES["/small"]}; }}
+            location /api/ {{ return 200 {"x" * BODY_BYTES["/small"]}; }}
+            location = /allow {{ return 204; }}
+            types {{ text/html html; }}
             # Unlike "return", this location responds only after it has read the body.
             location = /upload {{
                 client_body_buffer_size 1m;
@@ -129,9 +152,7 @@ def configure_traefik_from_file():
 
 
 def configure_nginx():
-    """Streams bodies like the other proxies. By default, nginx would copy large ones to temporary files."""
-    headers = "\n".join(f"proxy_set_header {name} {value};" for name, value, _ in _FORWARDED_HEADERS)
-    return _write_nginx_configuration("nginx", f"""
+    return write_nginx_configuration("nginx", f"""
         upstream web {{
             server {BACKEND_IP}:{BACKEND_PORT};
             keepalive 128;
@@ -146,14 +167,7 @@ def configure_nginx():
             ssl_protocols TLSv1.3;
             location / {{
                 proxy_pass http://web;
-                proxy_http_version 1.1;
-                proxy_buffers 4 64k;
-                proxy_max_temp_file_size 0;
-                proxy_request_buffering off;
-                client_body_buffer_size 64k;
-                proxy_set_header Connection "";
-                proxy_set_header Host $http_host;
-                {headers}
+                {NGINX_PROXY_SETTINGS}
             }}
             location = /socket {{ proxy_pass http://web; {_UPGRADE} }}
         }}""")
@@ -195,14 +209,16 @@ def _create_ingress_class(api, controller):
                {"metadata": {"name": "bench"}, "spec": {"controller": controller}})
 
 
-def _write_nginx_configuration(name, servers, connection_count=2_048):
+def write_nginx_configuration(name, servers, connection_count=2_048, stream=""):
     """Returns the command that starts nginx as a single process."""
     write_file(STATE / f"{name}.conf", f"""
+        {"load_module /usr/lib/nginx/modules/ngx_stream_module.so;" if stream else ""}
         daemon off;
         master_process off;
         pid {STATE}/{name}.pid;
         error_log stderr;
         events {{ worker_connections {connection_count}; }}
+        {f"stream {{ {stream} }}" if stream else ""}
         http {{
             access_log off;
             keepalive_requests 1000000000;

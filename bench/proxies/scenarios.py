@@ -48,10 +48,7 @@ def run_access_log(recorder):
     """Compares the requests to two sites of one proxy, of which only one writes the default log."""
     with _open_plain_site(recorder) as (clarion, proxy_core):
         _create_tls_site(Api(), UNLOGGED_SITE, PLAIN_SITE | {"nginx.ingress.kubernetes.io/enable-access-log": "false"})
-        # As in a pod, the log goes to a pipe. Its reader runs on the cores of the client.
-        reader = f"taskset --cpu-list {','.join(map(str, os.sched_getaffinity(0)))} cat >/dev/null"
-        command = ["bash", "-c", f'exec "$@" > >({reader})', "proxy",
-                   *(item for item in clarion if item != products.NO_ACCESS_LOG)]
+        command = products.add_piped_log(clarion)
         for _ in _alternate({"Clarion": command}, proxy_core, recorder.choose(16, quick=1)):
             _wait_until_served(UNLOGGED_SITE)
             for load in (clients.SMALL_LOAD, clients.SMALL_TLS_LOADS[-1]):
@@ -71,7 +68,7 @@ def run_routes(recorder):
             for count in recorder.choose([100, 5_000], quick=[10, 100]):
                 hosts = [f"site-{index}.example.com" for index in range(existing_count, count)]
                 existing_count = count
-                api.load(INGRESSES, map(_create_ingress, hosts), batch_size=1)
+                api.load(INGRESSES, map(create_ingress, hosts), batch_size=1)
                 start_process("proxy", products.HOST, command)
                 for host in hosts:
                     _wait_until_served(host)
@@ -117,7 +114,7 @@ def _open_plain_site(recorder):
 
 
 def _create_tls_site(api, host, annotations):
-    ingress = _create_ingress(host)
+    ingress = create_ingress(host)
     ingress["metadata"]["annotations"] = annotations
     ingress["spec"]["tls"] = [{"hosts": [host], "secretName": "site"}]
     api.create(INGRESSES, ingress)
@@ -279,7 +276,7 @@ def _measure_new_ingresses(recorder, product, api, count):
         if clients.is_served(host):
             raise ClusterError(f"{product} serves {host} without an Ingress. Remove its default backend.")
         start = time.monotonic()
-        api.create(INGRESSES, _create_ingress(host))
+        api.create(INGRESSES, create_ingress(host))
         _wait_until_served(host)
         recorder.add(f"{count:,} Ingresses: new Ingress served", product, (time.monotonic() - start) * 1000, "ms")
     time.sleep(recorder.choose(SETTLE_SECONDS, quick=0))
@@ -296,7 +293,7 @@ def _wait_until_served(host):
     wait_until(f"{host} is served", lambda: clients.is_served(host), TIMEOUT_SECONDS, POLL_SECONDS)
 
 
-def _create_ingress(host):
+def create_ingress(host):
     path = {"path": "/", "pathType": "Prefix", "backend": {"service": {"name": "web", "port": {"number": 80}}}}
     return {"apiVersion": "networking.k8s.io/v1", "kind": "Ingress", "metadata": {"name": host, "namespace": "default"},
             "spec": {"ingressClassName": "bench", "rules": [{"host": host, "http": {"paths": [path]}}]},
