@@ -1,3 +1,4 @@
+using System.Text;
 using Clarion.Api.Gateways;
 using Clarion.Routing.Paths;
 using Clarion.Routing.Patterns;
@@ -17,6 +18,9 @@ internal sealed class CompiledMatch
     private readonly string suffix = "";
 
     private readonly bool isPattern;
+
+    /// <summary>The letters, digits and separators with which each match of an expression starts, or empty.</summary>
+    private readonly string patternStart = "";
 
     public CompiledMatch(HttpRule rule, HttpRouteMatch match)
     {
@@ -44,6 +48,13 @@ internal sealed class CompiledMatch
         if (Kind == PathMatchKind.SegmentPrefix)
             Path = Path.TrimEnd('/');
         pathMatcher = new StringMatcher(type, Path);
+        if (isPattern)
+        {
+            // A near miss can lack the final slash.
+            patternStart = string.Concat(RegexPrefixes.GetLiteralPrefix(Path).TakeWhile(
+                character => char.IsAsciiLetterOrDigit(character) || character is '/' or '-' or '_')).TrimEnd('/');
+        }
+
         FoldedPath = isPattern || PathSteps.IsPlain(Path) ? Path : PathSteps.Fold(Path.ToCharArray()).ToString();
         if (IsIndexed)
             FoldedPath = FoldedPath.TrimEnd('/');
@@ -88,8 +99,9 @@ internal sealed class CompiledMatch
     /// <param name="path">The canonical path, or an interpretation of the client's path.</param>
     public bool Matches(CanonicalRequest request, ReadOnlySpan<char> path, MatchMeter meter)
     {
-        if (!meter.TryExamine(suffix.Length) || (method is not null && method != request.Method)
-            || !path.EndsWith(suffix) || !MatchesHeaders(request, meter))
+        if (!meter.TryExamine(suffix.Length + patternStart.Length) || LacksPatternStart(path)
+            || (method is not null && method != request.Method) || !path.EndsWith(suffix)
+            || !MatchesHeaders(request, meter))
             return false;
         foreach (var (name, value) in parameters)
         {
@@ -170,6 +182,13 @@ internal sealed class CompiledMatch
         return false;
     }
 
+    /// <summary>Rules out most expressions of a host without running them. Other letters can fold to ASCII.</summary>
+    private bool LacksPatternStart(ReadOnlySpan<char> path)
+    {
+        var start = path[..Math.Min(path.Length, patternStart.Length)];
+        return !Ascii.EqualsIgnoreCase(start, patternStart) && Ascii.IsValid(start);
+    }
+
     private bool MatchesHeaders(CanonicalRequest request, MatchMeter meter, bool isLenient = false)
     {
         if (Rule.IsGrpc && !request.IsGrpc)
@@ -191,7 +210,7 @@ internal sealed class CompiledMatch
         if (isPattern)
         {
             if (request.IsPlain)
-                return MatchesPatternLeniently(path, meter);
+                return !LacksPatternStart(path) && MatchesPatternLeniently(path, meter);
             return MatchesDecodedOrEncoded(path, meter)
                 || (!folded.SequenceEqual(path) && MatchesDecodedOrEncoded(folded, meter));
         }
