@@ -126,13 +126,14 @@ internal sealed class Attempt(Exchange exchange)
         Framing.HasBody ? new RequestBody(exchange, Replay) { Timer = timer } : null;
 
     /// <summary>Starts the read and send timeouts, which close a connection. Returns null if there are none.</summary>
+    /// <remarks><see cref="ConnectionReaper"/> watches the timer if the request outlasts its next scan.</remarks>
     public TransferTimer? StartTimer(Http1Connection connection) =>
         HasTransferTimeouts ? new TransferTimer(Settings!, connection.Dispose, exchange.Time) : null;
 
     /// <summary>Starts the read and send timeouts, which cancel a source. Returns null if there are none.</summary>
     /// <param name="source">The source. It can be null only if <see cref="HasTransferTimeouts"/> is false.</param>
     public TransferTimer? StartTimer(CancellationTokenSource? source) =>
-        HasTransferTimeouts ? new TransferTimer(Settings!, source!.Cancel, exchange.Time) : null;
+        HasTransferTimeouts ? new TransferTimer(Settings!, source!.Cancel, exchange.Time).Watch() : null;
 
     /// <summary>Creates a source that is canceled when the deadline passes or the client disconnects.</summary>
     public CancellationTokenSource CreateDeadlineSource()

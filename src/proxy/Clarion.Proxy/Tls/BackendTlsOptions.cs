@@ -24,7 +24,10 @@ internal static class BackendTlsOptions
         SslApplicationProtocol? protocol,
         Action<Failure> onRejected)
     {
-        var policy = TrustedCas.CreateChainPolicy(settings.CaCertificates);
+        // SslStream always builds a chain. Without verification, it need not search the system's CAs.
+        var policy = settings.IsVerified
+            ? TrustedCas.CreateChainPolicy(settings.CaCertificates)
+            : ChainPolicies.Create([]);
         return new SslClientAuthenticationOptions()
         {
             TargetHost = settings.Hostname,

@@ -9,7 +9,8 @@ namespace Clarion.Proxy.Backends.Connections;
 /// </summary>
 /// <remarks>
 /// The scans repeat while requests start or end. Afterward, the timer waits for the earliest deadline. A request that
-/// outlasts a scan, such as a WebSocket, gets a registration that closes it when its client disconnects.
+/// outlasts a scan, such as a WebSocket, gets a registration that closes it when its client disconnects, and its
+/// <see cref="TransferTimer"/> starts checking.
 /// </remarks>
 internal sealed class ConnectionReaper : IDisposable
 {

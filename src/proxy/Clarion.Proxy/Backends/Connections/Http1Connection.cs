@@ -189,6 +189,7 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
                 return null;
             }
 
+            Timer?.Watch();
             if (disconnectRegistration == default)
                 disconnectRegistration = clientDisconnected.UnsafeRegister(OnDisconnected, this);
             return deadline;

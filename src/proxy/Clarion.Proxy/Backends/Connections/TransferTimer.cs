@@ -27,7 +27,7 @@ internal sealed class TransferTimer : IDisposable
     private readonly TimeSpan sendTimeout;
     private readonly Action onExpired;
     private readonly TimeProvider time;
-    private readonly ITimer timer;
+    private ITimer? timer;
     private long readStartedAt;
     private long? writeStartedAt;
     private long? pausedAt;
@@ -42,18 +42,33 @@ internal sealed class TransferTimer : IDisposable
         this.onExpired = onExpired;
         this.time = time;
         readStartedAt = time.GetTimestamp();
-        timer = time.CreateTimer(_ => Check(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        Schedule(TimeSpan.MaxValue);
     }
 
     /// <summary>The timeout that has expired, or null. It does not change after <see cref="Dispose"/>.</summary>
     public Failure? Failure { get; private set; }
 
+    /// <summary>
+    /// Starts the checks, unless they have started. Until then, the timeouts run but cannot expire, so an attempt that
+    /// ends quickly needs no timer.
+    /// </summary>
+    public TransferTimer Watch()
+    {
+        lock (gate)
+        {
+            if (isDisposed || timer is not null)
+                return this;
+            timer = time.CreateTimer(_ => Check(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        }
+
+        Check();
+        return this;
+    }
+
     public void Dispose()
     {
         lock (gate)
             isDisposed = true;
-        timer.Dispose();
+        timer?.Dispose();
     }
 
     /// <summary>Pauses both timeouts until the next read or <see cref="Resume"/>.</summary>
@@ -183,6 +198,6 @@ internal sealed class TransferTimer : IDisposable
     {
         var ticks = Math.Min(remaining.Ticks, Math.Min(readTimeout.Ticks, sendTimeout.Ticks));
         var delay = TimeSpan.FromTicks(Math.Clamp(ticks, MinCheckInterval.Ticks, MaxCheckInterval.Ticks));
-        timer.Change(delay, Timeout.InfiniteTimeSpan);
+        timer!.Change(delay, Timeout.InfiniteTimeSpan);
     }
 }

@@ -17,7 +17,7 @@ internal sealed record SessionToken(string EndpointAddress, long StartedAt, long
 {
     private const int NonceLength = 12;
 
-    private const int TagLength = 16;
+    private const int TagLength = Ciphers.TagLength;
 
     private const int TimestampsLength = 16;
 
@@ -37,7 +37,7 @@ internal sealed record SessionToken(string EndpointAddress, long StartedAt, long
         Encoding.ASCII.GetBytes(EndpointAddress, plaintext[TimestampsLength..]);
         Span<byte> token = stackalloc byte[Length];
         RandomNumberGenerator.Fill(token[..NonceLength]);
-        using var cipher = new AesGcm(key, TagLength);
+        var cipher = Ciphers.Get(key);
         cipher.Encrypt(token[..NonceLength], plaintext, token[NonceLength..^TagLength], token[^TagLength..]);
         return Base64Url.EncodeToString(token);
     }
@@ -52,7 +52,7 @@ internal sealed record SessionToken(string EndpointAddress, long StartedAt, long
         Span<byte> plaintext = stackalloc byte[PlaintextLength];
         try
         {
-            using var cipher = new AesGcm(key, TagLength);
+            var cipher = Ciphers.Get(key);
             cipher.Decrypt(token[..NonceLength], token[NonceLength..^TagLength], token[^TagLength..], plaintext);
         }
         catch (CryptographicException)

@@ -164,7 +164,7 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
         connection.BecomeStream();
         await using var endpoint = new UpgradedStream(connection);
         // The stream measures both directions, so the connection must not measure the reads again.
-        var timer = connection.Timer;
+        var timer = connection.Timer?.Watch();
         connection.Timer = null;
         await upgrade.RelayHttp1Async(connection.ResponseHeaders, TimedStream.Wrap(endpoint, timer));
         return AttemptResult.Completed;

@@ -118,7 +118,7 @@ public sealed class UpstreamTimeoutTests : ManualTimeProxyTest
     public async Task Timeouts_do_not_count_a_pause_in_the_upload()
     {
         using var timer = new TransferTimer(
-            new UpstreamRule { ReadTimeout = Limit, SendTimeout = Limit }, () => { }, Time);
+            new UpstreamRule { ReadTimeout = Limit, SendTimeout = Limit }, () => { }, Time).Watch();
         timer.SetUploading(true);
         await timer.MeasureWriteAsync(ValueTask.CompletedTask);
 
@@ -132,7 +132,7 @@ public sealed class UpstreamTimeoutTests : ManualTimeProxyTest
     {
         var time = new ManualTime();
         var settings = new UpstreamRule { ReadTimeout = Limit, SendTimeout = Limit * 100 };
-        using var timer = new TransferTimer(settings, () => { }, time);
+        using var timer = new TransferTimer(settings, () => { }, time).Watch();
         for (var i = 0; i < 10; i++)
         {
             var read = new TaskCompletionSource<int>();

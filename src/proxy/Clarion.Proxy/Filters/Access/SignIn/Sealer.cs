@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Buffers.Text;
-using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
@@ -20,7 +19,7 @@ internal sealed class Sealer(IReadOnlyList<SessionKey> keys, string purpose)
 {
     private const int IdLength = sizeof(ushort);
     private const int NonceLength = 12;
-    private const int TagLength = 16;
+    private const int TagLength = Ciphers.TagLength;
     private const int HeaderLength = IdLength + NonceLength + TagLength;
 
     private readonly CipherKey[] derivedKeys = [.. keys.Select(key => new CipherKey(key, purpose))];
@@ -79,10 +78,6 @@ internal sealed class Sealer(IReadOnlyList<SessionKey> keys, string purpose)
 
     private sealed class CipherKey(SessionKey source, string purpose)
     {
-        /// <summary>A cipher is expensive to create and not thread-safe, so each thread keeps its own.</summary>
-        [ThreadStatic]
-        private static ConditionalWeakTable<CipherKey, AesGcm>? ciphers;
-
         private readonly byte[] secret = HKDF.DeriveKey(
             HashAlgorithmName.SHA256, Convert.FromBase64String(source.Secret), SHA256.HashSizeInBytes,
             info: Encoding.UTF8.GetBytes(purpose));
@@ -92,6 +87,6 @@ internal sealed class Sealer(IReadOnlyList<SessionKey> keys, string purpose)
         /// <summary>The low bits of the number of the key's first day.</summary>
         public ushort Id { get; } = unchecked((ushort)(source.NotBefore.UtcTicks / TimeSpan.TicksPerDay));
 
-        public AesGcm Cipher => (ciphers ??= []).GetOrAdd(this, static key => new AesGcm(key.secret, TagLength));
+        public AesGcm Cipher => Ciphers.Get(secret);
     }
 }
