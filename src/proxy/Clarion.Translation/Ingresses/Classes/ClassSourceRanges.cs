@@ -1,5 +1,4 @@
 using Clarion.Api.Core;
-using Clarion.Api.Networking;
 using Clarion.Api.Vocabulary;
 using Clarion.Translation.Reasons;
 
@@ -17,31 +16,51 @@ internal static class ClassSourceRanges
     /// <param name="text">The value of <see cref="IngressClassAnnotations.ServiceAnnotations"/>.</param>
     /// <param name="annotations">The parsed value, or null if it is invalid.</param>
     /// <returns>The ranges, or null if all clients are allowed. An invalid range admits no client.</returns>
-    public static IReadOnlyList<string>? Read(
+    public static IReadOnlyList<Prefix>? Read(
         string text, IReadOnlyDictionary<string, string>? annotations, List<Diagnostic> errors)
     {
-        if (annotations is null)
-            return text.Contains(Service.SourceRangesAnnotation, StringComparison.Ordinal) ? NoClients : null;
-        if (AnnotationSyntax.Split(annotations.GetValueOrDefault(Service.SourceRangesAnnotation) ?? "")
-            is not [_, ..] entries)
-            return null;
+        if (annotations is null && text.Contains(Service.SourceRangesAnnotation, StringComparison.Ordinal))
+        {
+            errors.Add(CreateError(
+                "The class admits no client, because its source ranges cannot be read.", "Correct the JSON."));
+            return [];
+        }
 
-        var ranges = new List<string>();
-        foreach (var entry in entries)
+        var value = annotations?.GetValueOrDefault(Service.SourceRangesAnnotation);
+        if (string.IsNullOrWhiteSpace(value))
+            return null;
+        var ranges = new List<Prefix>();
+        var entries = value.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        foreach (var entry in entries.DefaultIfEmpty(value))
         {
             if (Prefix.TryParse(entry, out var range))
             {
-                ranges.Add($"{range}");
+                ranges.Add(range);
                 continue;
             }
 
-            errors.Add(RoutingReason.SettingIgnored.ToDiagnostic(
+            errors.Add(CreateError(
                 $"The source range {UserText.Quote(entry)} of the Service is invalid, and admits no client.",
-                "Use a CIDR such as 192.0.2.0/24.").AtAnnotation(IngressClassAnnotations.ServiceAnnotations));
+                "Use a CIDR such as 192.0.2.0/24."));
         }
 
-        return [.. ranges, .. NoClients.Where(none => !ranges.Exists(range => IsIPv6(range) == IsIPv6(none)))];
+        return ranges;
     }
+
+    /// <summary>Returns the value for <see cref="ServiceSpec.LoadBalancerSourceRanges"/>.</summary>
+    public static List<string>? Format(IReadOnlyList<Prefix>? ranges)
+    {
+        var texts = ranges?.Select(range => $"{range}").ToList();
+        return texts?.Concat(NoClients.Where(none => !texts.Exists(text => IsIPv6(text) == IsIPv6(none)))).ToList();
+    }
+
+    /// <summary>Reports a Service in use that cannot enforce the ranges, and that hides the client's IP.</summary>
+    public static Diagnostic DescribeHiddenClients(ExistingService service) => CreateError(
+        $"The class admits no client, because Service {service.Key} has no source ranges and hides the client's IP.",
+        "Set its loadBalancerSourceRanges, or its externalTrafficPolicy to Local.");
+
+    private static Diagnostic CreateError(string detail, string fix) =>
+        RoutingReason.SettingIgnored.ToDiagnostic(detail, fix).AtAnnotation(IngressClassAnnotations.ServiceAnnotations);
 
     private static bool IsIPv6(string range) => range.Contains(':', StringComparison.Ordinal);
 }

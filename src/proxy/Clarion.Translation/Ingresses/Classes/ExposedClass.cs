@@ -36,6 +36,7 @@ internal sealed class ExposedClass
             .SelectMany(existing => existing.FindProblems(objects.GetEndpointSlices(existing.Key)))
             .Select(problem => problem.AtAnnotation(IngressClassAnnotations.ExistingServices)));
         var own = FindOwnService(objects);
+        var allowedSources = FindAllowedSources();
         var inUse = service.Existing.Where(existing => existing.IsServed).Select(existing => existing.Service);
         IReadOnlyList<string> serviceAddresses =
             [.. inUse.Prepend(own).SelectMany(ExternalNames.GetGatewayAddresses)];
@@ -49,6 +50,7 @@ internal sealed class ExposedClass
         var ports = IngressClassService.WebPorts.Where(port => proxyPorts.ContainsKey(port.Number))
             .Select(port => state.CreatePort(port.Number, proxyPorts[port.Number])).Concat(relays)
             .Select(port => port with { Addresses = serviceAddresses, HidesClientIP = hidesClientIP })
+            .Select(port => port with { AllowedSources = allowedSources })
             .Select(port => resolver.ControlPlane.AddTrust(port, objects.Tenancy));
         Part = new SnapshotPart(new PartKey(PartKind.Gateway, state.Gateway), [.. ports]);
     }
@@ -84,6 +86,19 @@ internal sealed class ExposedClass
         select RoutingReason.SettingIgnored.ToDiagnostic(
             $"Port {port.Name} is not published, because Service {service.Existing[0].Key} does not have it.",
             "Add the port to that Service.").AtAnnotation(IngressClassAnnotations.Ports);
+
+    /// <summary>Returns the source ranges that the proxies enforce, because an existing Service does not.</summary>
+    private IReadOnlyList<Prefix>? FindAllowedSources()
+    {
+        var open = service.Existing
+            .Where(entry => entry is { IsServed: true, Service.Spec.LoadBalancerSourceRanges: null or [] }).ToList();
+        if (service.SourceRanges is null || open.Count == 0)
+            return null;
+        if (open.Find(entry => entry.Service!.Spec.ExternalTrafficPolicy == "Cluster") is not { } hiding)
+            return service.SourceRanges;
+        errors.Add(ClassSourceRanges.DescribeHiddenClients(hiding));
+        return [];
+    }
 
     private Service? FindOwnService(TrackedObjects objects)
     {

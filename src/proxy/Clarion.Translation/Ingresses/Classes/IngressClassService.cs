@@ -25,7 +25,6 @@ public sealed class IngressClassService
 
     private readonly List<Diagnostic> errors = [];
     private readonly string? externalTrafficPolicy;
-    private readonly IReadOnlyList<string>? sourceRanges;
 
     /// <param name="ns">The namespace of the proxies.</param>
     /// <param name="findService">Returns a Service, or null if it does not exist.</param>
@@ -43,18 +42,21 @@ public sealed class IngressClassService
         AuthServices = [.. ReadServiceKeys(IngressClassAnnotations.AuthServices)];
         FixedStatus = ReadFixedStatus();
         var name = $"ingress-{ingressClass.Metadata.Name}";
+        var annotations = ReadServiceAnnotations();
+        SourceRanges = ClassSourceRanges.Read(
+            FindAnnotation(IngressClassAnnotations.ServiceAnnotations) ?? "", annotations, errors);
+
+        // The API server rejects the annotation on a Service that has no load balancer IP.
+        annotations = annotations?.Where(entry => entry.Key != Service.SourceRangesAnnotation).ToDictionary();
         StandIn = new Gateway
         {
             Metadata = new ObjectMeta { Name = name, Namespace = ns, Uid = ingressClass.Metadata.Uid },
             Spec = new GatewaySpec
             {
                 Addresses = ReadAddresses(),
-                Infrastructure = new GatewayInfrastructure(Annotations: ReadServiceAnnotations()),
+                Infrastructure = new GatewayInfrastructure(Annotations: annotations),
             },
         };
-        sourceRanges = ClassSourceRanges.Read(
-            FindAnnotation(IngressClassAnnotations.ServiceAnnotations) ?? "", StandIn.Spec.Infrastructure.Annotations,
-            errors);
         var isValidName = name.Length <= MaxNameLength && !name.Contains('.');
         Key = isValidName ? StandIn.Metadata.Key : GatewayService.GetKey(StandIn);
 
@@ -96,6 +98,9 @@ public sealed class IngressClassService
     /// <summary>Whether the class has the annotation for existing Services, even with an invalid value.</summary>
     internal bool NamesExistingServices => FindAnnotation(IngressClassAnnotations.ExistingServices) is { Length: > 0 };
 
+    /// <summary>The clients that the annotations for the Service allow, or null for all.</summary>
+    internal IReadOnlyList<Prefix>? SourceRanges { get; }
+
     /// <inheritdoc cref="IngressClassAnnotations.AuthServices"/>
     internal HashSet<ObjectKey> AuthServices { get; }
 
@@ -125,8 +130,9 @@ public sealed class IngressClassService
         var service = GatewayService.Build(StandIn, ports, Key.Name, settings);
         var spec = service.Spec;
         var copied = original is null ? [] : ExistingService.GetSourceRanges(original);
+        var ranges = copied.Count > 0 ? copied : ClassSourceRanges.Format(SourceRanges);
         if (spec.Type == "LoadBalancer")
-            spec = spec with { LoadBalancerSourceRanges = copied.Count > 0 ? copied : sourceRanges };
+            spec = spec with { LoadBalancerSourceRanges = ranges };
 
         // kube-proxy does not restrict a family for which there are no source ranges.
         if (original?.Spec.IpFamilies is { } families && spec.IpFamilies is null)

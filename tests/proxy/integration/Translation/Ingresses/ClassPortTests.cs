@@ -101,6 +101,28 @@ public sealed class ClassPortTests : AnnotationTest
         Assert.Equal("echo:a", await ExchangeAsync("a"));
     }
 
+    [Theory]
+    [InlineData("externalTrafficPolicy: Local", "127.0.0.2", "echo:a", 0)]
+    [InlineData("externalTrafficPolicy: Local", "127.0.0.3", "", 0)]
+    [InlineData("externalTrafficPolicy: Cluster", "127.0.0.2", "", 1)]
+    [InlineData("externalTrafficPolicy: Cluster, loadBalancerSourceRanges: [10.0.0.0/8]", "127.0.0.3", "echo:a", 0)]
+    public async Task Source_ranges_also_apply_behind_an_existing_Service_that_has_none(
+        string spec, string client, string expected, int problems)
+    {
+        Cluster.Put(Cluster.Informers.Services, $$"""
+            metadata: {namespace: old, name: public, labels: {ingress.clarion-lb.dev/class: clarion} }
+            spec: {type: LoadBalancer, ports: [{name: git, port: 22, protocol: TCP}], {{spec}} }
+            """);
+        Cluster.ConfigureClass(
+            "existing-services=old/public", "ports=22=git/ssh:ssh",
+            $$"""service-annotations={"{{Service.SourceRangesAnnotation}}": "127.0.0.2/32"}""");
+        ClientAddress = client;
+
+        Assert.Equal(expected, await ExchangeAsync("a"));
+        Assert.Equal(problems, Class.Problems.Count);
+        Assert.Empty(Class.Service.BuildService().Metadata.Annotations?.Keys ?? []);
+    }
+
     [Fact]
     public void Temporary_Service_has_only_the_ports_of_the_first_existing_Service()
     {

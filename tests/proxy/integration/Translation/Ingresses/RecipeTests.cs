@@ -36,7 +36,8 @@ public sealed class RecipeTests : IngressProxyTest
     [InlineData("10.0.0.0/8, fd00::/8\"}", "10.0.0.0/8 fd00::/8", 0)]
     [InlineData("fd00::/8, lan\"}", "fd00::/8 0.0.0.0/32", 1)]
     [InlineData("lan\"}", "0.0.0.0/32 ::/128", 1)]
-    [InlineData("10.0.0.0/8}", "0.0.0.0/32 ::/128", 1)]
+    [InlineData(",\"}", "0.0.0.0/32 ::/128", 1)]
+    [InlineData("10.0.0.0/8}", "0.0.0.0/32 ::/128", 2)]
     [InlineData("\"}", "", 0)]
     public void Mistake_in_the_source_ranges_admits_no_further_client(string value, string expected, int problems)
     {
