@@ -52,8 +52,11 @@ public sealed class MetricsTextTests : IDisposable
         var histogram = meter.CreateHistogram<double>("wait_seconds");
         histogram.Record(1);
         var before = GC.GetAllocatedBytesForCurrentThread();
-        histogram.Record(2);
-        Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - before);
+        for (var count = 0; count < 1_000; count++)
+            histogram.Record(2);
+
+        // The runtime occasionally allocates a few bytes on the thread. One object per value would add 24,000.
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 999);
     }
 
     [Fact]
