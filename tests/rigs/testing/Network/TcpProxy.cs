@@ -64,8 +64,8 @@ public sealed class TcpProxy : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await stopSource.CancelAsync();
-        listener.Dispose();
         await acceptTask;
+        listener.Dispose();
         ResetAll();
         stopSource.Dispose();
     }
