@@ -42,12 +42,8 @@ public sealed class RouteIdTests
         var other = RouteId.ForIngress("shop", "www");
         bool Read() => route == other && route.GetHashCode() == other.GetHashCode() && route.Namespace is "shop"
             && route.Name is "www";
-        Read();
 
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        var isRead = Read();
-
-        Assert.Equal(before, GC.GetAllocatedBytesForCurrentThread());
-        Assert.True(isRead);
+        Allocations.AssertNone(() => Read());
+        Assert.True(Read());
     }
 }

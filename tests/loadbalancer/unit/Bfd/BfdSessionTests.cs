@@ -175,11 +175,12 @@ public sealed class BfdSessionTests
         left.OnDeadline(now, outbox);
         Assert.True(outbox.Items[0].IsFinal);
 
-        outbox.Clear();
-        var allocatedBefore = GC.GetAllocatedBytesForCurrentThread();
-        left.OnPacket(poll, now);
-        left.OnDeadline(now, outbox);
-        Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - allocatedBefore);
+        Allocations.AssertNone(() =>
+        {
+            outbox.Clear();
+            left.OnPacket(poll, now);
+            left.OnDeadline(now, outbox);
+        });
     }
 
     private void Run(double seconds)

@@ -177,11 +177,9 @@ public sealed class ReceivedUpdateTests
     {
         var routes = string.Concat(Enumerable.Range(0, 500).Select(i => $"20 0a00{i >> 8:x2}{i & 255:x2}"));
         var body = Messages.CreateUpdateBody("", ValidAttributes, routes);
-        var count = ReceivedUpdate.Read(body, false, true).AdvertisedRouteCount;
-        var allocatedBefore = GC.GetAllocatedBytesForCurrentThread();
-        count += ReceivedUpdate.Read(body, false, true).AdvertisedRouteCount;
-        Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - allocatedBefore);
-        Assert.Equal(1_000, count);
+        var count = 0;
+        Allocations.AssertNone(() => count = ReceivedUpdate.Read(body, false, true).AdvertisedRouteCount);
+        Assert.Equal(500, count);
     }
 
     private static void AssertHandling(string attributes, ErrorHandling expected)

@@ -26,12 +26,7 @@ public sealed class AllocationCostTests
             [.. releaseEvents.Where((_, i) => i % 2 == 0), .. releaseEvents.Where((_, i) => i % 2 == 1)];
         AllocatorEvent[] round = [.. assignEvents, .. scatteredReleaseEvents];
 
-        Run(allocator, outbox, round);
-        Run(allocator, outbox, round);
-        var allocatedBefore = GC.GetAllocatedBytesForCurrentThread();
-        Run(allocator, outbox, round);
-
-        Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - allocatedBefore);
+        Allocations.AssertNone(() => Run(allocator, outbox, round));
         Assert.Equal(0, allocator.AddressCount);
     }
 

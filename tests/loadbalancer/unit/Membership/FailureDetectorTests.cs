@@ -67,14 +67,7 @@ public sealed class FailureDetectorTests
     }
 
     [Fact]
-    public void Rounds_and_acks_do_not_allocate()
-    {
-        RunAckedRounds(10);
-        var allocatedBefore = GC.GetAllocatedBytesForCurrentThread();
-        RunAckedRounds(100);
-        var allocatedAfter = GC.GetAllocatedBytesForCurrentThread();
-        Assert.Equal(allocatedBefore, allocatedAfter);
-    }
+    public void Rounds_and_acks_do_not_allocate() => Allocations.AssertNone(() => RunAckedRounds(100));
 
     private void RunAckedRounds(int count)
     {

@@ -186,15 +186,11 @@ public sealed class MatchCostTests : ProxyTest
         }
     }
 
-    /// <summary>Returns the fewest bytes that a selection allocates, because the first one fills the pools.</summary>
-    private static long MeasureAllocations(Func<SafeSpelling> select) => Enumerable.Range(0, 5).Min(_ =>
+    private static long MeasureAllocations(Func<SafeSpelling> select)
     {
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        var spelling = select();
-        var bytes = GC.GetAllocatedBytesForCurrentThread() - before;
-        Assert.Equal(SafeSpelling.Client, spelling);
-        return bytes;
-    });
+        Assert.Equal(SafeSpelling.Client, select());
+        return Allocations.Measure(() => select());
+    }
 
     private static HttpRule CreateExpensiveRule() => CreateRule() with
     {

@@ -146,22 +146,18 @@ public sealed class SiteTrafficTests : ProxyTest
         var listener = ports[0].Listeners[0];
         var backend = listener.Rules[0].Backends[0].Name!;
         Traffic.Sample(ports);
-        void Record()
+
+        Allocations.AssertNone(() =>
         {
             Statistics.Requests.Record("a/www", "a/web:80", 500, TimeSpan.FromSeconds(1));
             var site = Traffic.Find(SiteNames.Find(listener, listener.Rules[0], "a.example"))!;
             site.Count(200, TimeSpan.FromSeconds(1));
             site.RecordResult(isFailure: false);
             site.FindOrAddBackend(backend)!.CountSuccess(default(RequestTimes));
-        }
+        });
 
-        Record();
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        Record();
-
-        Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - before);
         Traffic.Sample(ports);
-        Assert.Equal([0, 0, 2], Traffic.Find("*.example")!.Intervals[0].Statuses);
+        Assert.Equal([0, 0, 5], Traffic.Find("*.example")!.Intervals[0].Statuses);
     }
 
     private GatewayPort[] CreatePorts(params string[] hosts) => [CreatePort(CreateRule() with { Hostnames = hosts })];

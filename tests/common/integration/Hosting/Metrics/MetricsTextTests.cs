@@ -50,13 +50,7 @@ public sealed class MetricsTextTests : IDisposable
     public void Recording_a_value_without_labels_does_not_allocate()
     {
         var histogram = meter.CreateHistogram<double>("wait_seconds");
-        histogram.Record(1);
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        for (var count = 0; count < 1_000; count++)
-            histogram.Record(2);
-
-        // The runtime occasionally allocates a few bytes on the thread. One object per value would add 24,000.
-        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 999);
+        Allocations.AssertNone(() => histogram.Record(1));
     }
 
     [Fact]

@@ -112,11 +112,11 @@ public sealed class ArpResponderTests
     {
         var request = KernelFrames.ArpRequest;
         var reply = new byte[ArpFrame.Length];
-        ArpResponder.TryReply(Owned, request, reply, out _, out _);
-        var allocatedBefore = GC.GetAllocatedBytesForCurrentThread();
-        for (var i = 0; i < 1_000; i++)
-            ArpResponder.TryReply(Owned, request, reply, out _, out _);
-        Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - allocatedBefore);
+        Allocations.AssertNone(() =>
+        {
+            for (var i = 0; i < 1_000; i++)
+                ArpResponder.TryReply(Owned, request, reply, out _, out _);
+        });
     }
 
     private static ArpFrame GetReply(ArpFrame request)

@@ -131,11 +131,11 @@ public sealed class NdpResponderTests
     {
         var request = KernelFrames.Solicitation;
         var reply = new byte[NdpFrame.MaxLength];
-        NdpResponder.TryReply(Owned, request, reply, out _, out _);
-        var allocatedBefore = GC.GetAllocatedBytesForCurrentThread();
-        for (var i = 0; i < 1_000; i++)
-            NdpResponder.TryReply(Owned, request, reply, out _, out _);
-        Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - allocatedBefore);
+        Allocations.AssertNone(() =>
+        {
+            for (var i = 0; i < 1_000; i++)
+                NdpResponder.TryReply(Owned, request, reply, out _, out _);
+        });
     }
 
     private static NdpFrame GetReply(NdpFrame message) => GetReply(Frames.Serialize(message));

@@ -108,13 +108,11 @@ public abstract class AccessLogTest : ProxyTest
             CreateRequest("GET /a?b", $"{LogIn("ann")}User-Agent: \"x\"\r\nReferer: http://b/?c\r\n"));
         await ReceiveUntilAsync(client, "\r\n\r\n");
         var exchange = await WaitForExchangeAsync(_ => true);
-        Clarion.Proxy.Requests.RequestLog.Write(AccessLog.Writer, exchange);
 
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        for (var i = 0; i < 1_000; i++)
-            Clarion.Proxy.Requests.RequestLog.Write(AccessLog.Writer, exchange);
-
-        // The runtime can allocate once, for example when the buffer's lock is first contended.
-        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 999);
+        Allocations.AssertNone(() =>
+        {
+            for (var i = 0; i < 200; i++)
+                Clarion.Proxy.Requests.RequestLog.Write(AccessLog.Writer, exchange);
+        });
     }
 }
