@@ -72,9 +72,10 @@ def prepare(options):
     os.environ["CLARION_BASELINE"] = options.baseline or ""
     for variable, build in builders.items():
         os.environ[variable] = os.path.abspath(os.environ.get(variable) or build())
-    # Without this file, the speaker would run in the larger executable and need twice the memory.
-    if not (node_executable := Path(os.environ["CLARION_EXECUTABLE"]).with_name("clarion-node")).exists():
-        sys.exit(f'Executable "{node_executable}" not found. Copy it from the output of build/publish.')
+    # Without these files, the components would run in the larger executable and need twice the memory.
+    for name in ["clarion-controller", "clarion-node", "clarion-proxy"]:
+        if not (executable := Path(os.environ["CLARION_EXECUTABLE"]).with_name(name)).exists():
+            sys.exit(f'Executable "{executable}" not found. Copy it from the output of build/publish.')
 
 
 def select_openssl():

@@ -1,4 +1,5 @@
 using System.Runtime.Versioning;
+using Clarion.Commands.Components;
 using Clarion.Components;
 using Clarion.Linux.Processes;
 
@@ -10,19 +11,30 @@ internal static class Program
     {
         var invocation = Invocation.CreateForCurrentProcess();
         var parsed = CommandTree.Create(invocation).Parse(args);
-        // clarion-node runs the speaker and the VIP agent with less memory (decision 0107).
-        var path = Path.Combine(AppContext.BaseDirectory, "clarion-node");
-        if (OperatingSystem.IsLinux() && StartsSpeakerOrVipAgent(parsed) && File.Exists(path))
+        if (OperatingSystem.IsLinux() && FindComponentExecutable(parsed) is { } path)
             return Task.FromResult(invocation.Fail(ReplaceProcess(path, args), ExitCode.ProblemFound));
 
         return CommandLineApp.RunAsync(parsed, invocation, CancellationToken.None);
     }
 
-    /// <summary>Returns false for help and usage errors, whose text depends on the complete command tree.</summary>
-    private static bool StartsSpeakerOrVipAgent(ParseResult parsed)
+    /// <summary>Finds the executable that runs the selected component with less memory (decision 0107).</summary>
+    /// <returns>The path, or null if this executable must run the command.</returns>
+    private static string? FindComponentExecutable(ParseResult parsed)
     {
         var command = parsed.CommandResult.Command;
-        return command is SpeakerCommand or VipCommand && parsed.Action == command.Action;
+        var name = command switch
+        {
+            SpeakerCommand or VipCommand => "clarion-node",
+            ControllerCommand => "clarion-controller",
+            GatewayProxyCommand => "clarion-proxy",
+            _ => null,
+        };
+
+        // The text of help and of usage errors depends on the complete command tree.
+        if (name is null || parsed.Action != command.Action)
+            return null;
+        var path = Path.Combine(AppContext.BaseDirectory, name);
+        return File.Exists(path) ? path : null;
     }
 
     /// <summary>Keeps <c>clarion</c> as argv[0], so that <c>ps</c> shows the command that the user ran.</summary>

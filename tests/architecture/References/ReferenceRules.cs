@@ -70,10 +70,16 @@ internal static class ReferenceRules
 
     public const string Executable = "clarion";
 
-    public const string NodeExecutable = "clarion-node";
+    /// <summary>The name of each executable that <c>clarion</c> starts for a component, by its project.</summary>
+    public static readonly Dictionary<string, string> ComponentExecutables = new()
+    {
+        ["Clarion.ControllerHost"] = "clarion-controller",
+        ["Clarion.Node"] = "clarion-node",
+        ["Clarion.ProxyHost"] = "clarion-proxy",
+    };
 
     /// <summary>The released executables, and the commands that they share.</summary>
-    public static readonly string[] Cli = [Executable, NodeExecutable, "Clarion.Cli.Shared"];
+    public static readonly string[] Cli = [Executable, .. ComponentExecutables.Values, "Clarion.Cli.Shared"];
 
     /// <summary>The executable for the lab and the embedded API server. It may use every other assembly.</summary>
     public const string LabExecutable = "clarion-lab";

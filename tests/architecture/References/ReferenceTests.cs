@@ -21,9 +21,8 @@ public sealed class ReferenceTests
                 .Select(name => name switch
                 {
                     "Clarion" => ReferenceRules.Executable,
-                    "Clarion.Node" => ReferenceRules.NodeExecutable,
                     "Clarion.LabCli" => ReferenceRules.LabExecutable,
-                    _ => name!,
+                    _ => ReferenceRules.ComponentExecutables.GetValueOrDefault(name!, name!),
                 })
                 .Order(StringComparer.OrdinalIgnoreCase));
 

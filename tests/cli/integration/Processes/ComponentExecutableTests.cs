@@ -3,33 +3,39 @@ using Clarion.Testing.Sources;
 
 namespace Clarion.Tests.Integration.Processes;
 
-/// <summary>Verifies which command lines <c>clarion</c> passes on to <c>clarion-node</c>.</summary>
+/// <summary>Verifies which command lines <c>clarion</c> passes on to a component's executable.</summary>
 [NeedsTools]
-public sealed class NodeExecutableTests : IAsyncLifetime
+public sealed class ComponentExecutableTests : IAsyncLifetime
 {
     private readonly string folder = Directory.CreateTempSubdirectory("clarion-executables-").FullName;
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    /// <summary>Copies the native or JIT build, and adds a second executable that prints its arguments.</summary>
+    /// <summary>Copies the native or JIT build, and adds executables that print their name and arguments.</summary>
     public async ValueTask InitializeAsync() => await Command.Bash($"""
         set -e
         shopt -s nullglob
         cd '{Path.GetDirectoryName(SourceTree.Program)}'
         cp clarion clarion.*.json *.dll {folder}
-        printf '#!/bin/sh\necho "$@"\n' >{folder}/clarion-node
-        chmod +x {folder}/clarion-node
+        for name in controller node proxy; do
+            printf '#!/bin/sh\necho %s "$@"\n' $name >{folder}/clarion-$name
+            chmod +x {folder}/clarion-$name
+        done
         """).RunOrThrowAsync(Cancellation);
 
     [Theory]
-    [InlineData("speaker --node-name n1")]
-    [InlineData("vip --address 192.0.2.5 --key-file status")]
-    public async Task Speaker_and_VIP_agent_are_passed_on(string line) =>
-        Assert.Equal(line, await new Command($"{folder}/clarion", line.Split(' ')).RunOrThrowAsync(Cancellation));
+    [InlineData("node", "speaker --node-name n1")]
+    [InlineData("node", "vip --address 192.0.2.5 --key-file status")]
+    [InlineData("controller", "controller --lb-class a")]
+    [InlineData("proxy", "gateway-proxy --access-log")]
+    public async Task Component_is_passed_on_to_its_executable(string executable, string line) => Assert.Equal(
+        $"{executable} {line}", await new Command($"{folder}/clarion", line.Split(' ')).RunOrThrowAsync(Cancellation));
 
     [Theory]
     [InlineData("vip --help")]
     [InlineData("--help speaker")]
+    [InlineData("gateway-proxy --trace-percent 101")]
+    [InlineData("controller --help")]
     [InlineData("vip stauts")]
     [InlineData("vip manifest --address 192.0.2.5")]
     [InlineData("vip --address 192.0.2.5 status")]
