@@ -30,6 +30,9 @@ internal sealed class ClientSocket(Socket socket, EventLoop loop) : LoopSocket(s
     /// </summary>
     public SocketEvents DisconnectEvents { get; set; }
 
+    /// <summary>Whether <see cref="StartTls"/> has been called.</summary>
+    public bool HasTls => receiveRecords is not null;
+
     public override bool HasInput => base.HasInput || tls is { HasInput: true };
 
     /// <summary>Takes over a session whose handshake is complete. Only the loop's thread can call it.</summary>

@@ -12,10 +12,13 @@ internal static partial class SystemCalls
 {
     public const int EAGAIN = 11;
     public const int EINPROGRESS = 115;
+    public const int F_SETPIPE_SZ = 1031;
     public const int MSG_PEEK = 0x2;
     public const int MSG_DONTWAIT = 0x40;
     public const int MSG_NOSIGNAL = 0x4000;
+    public const int MSG_MORE = 0x8000;
     public const int SHUT_WR = 1;
+    public const int SPLICE_F_NONBLOCK = 2;
 
     [LibraryImport("libc", EntryPoint = "epoll_create1", SetLastError = true)]
     public static partial SafeFileHandle CreateEpoll(int flags);
@@ -44,6 +47,13 @@ internal static partial class SystemCalls
 
     [LibraryImport("libc", EntryPoint = "send", SetLastError = true)]
     public static partial nint Send(SafeHandle socket, ReadOnlySpan<byte> data, nint length, int flags);
+
+    [LibraryImport("libc", EntryPoint = "splice", SetLastError = true)]
+    public static partial nint Splice(
+        SafeHandle source, nint sourceOffset, SafeHandle destination, nint destinationOffset, nint length, int flags);
+
+    [LibraryImport("libc", EntryPoint = "fcntl")]
+    public static partial int ControlFile(SafeHandle file, int command, int argument);
 
     [LibraryImport("libc", EntryPoint = "shutdown")]
     public static partial int Shutdown(SafeHandle socket, int direction);

@@ -45,13 +45,17 @@ internal sealed class LibraryStream(UpstreamSocket socket) : AsyncStream
         if (buffer.IsEmpty)
             return ValueTask.FromResult(0);
         immediateReads++;
-        var length = socket.ReceiveNow(buffer.Span, out var error);
-        return error switch
+        try
         {
-            SocketError.Success => ValueTask.FromResult(length),
-            SocketError.WouldBlock => socket.ReadAsync(buffer, cancellationToken),
-            _ => ValueTask.FromException<int>(LoopSocket.CreateException(new SocketException((int)error))),
-        };
+            var length = socket.ReceiveNow(buffer.Span);
+            return length == LoopSocket.WouldBlock
+                ? socket.ReadAsync(buffer, cancellationToken)
+                : ValueTask.FromResult(length);
+        }
+        catch (IOException exception)
+        {
+            return ValueTask.FromException<int>(exception);
+        }
     }
 
     public override async ValueTask WriteAsync(

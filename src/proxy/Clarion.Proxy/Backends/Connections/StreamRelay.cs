@@ -59,6 +59,7 @@ internal static class StreamRelay
         CancellationToken cancellationToken)
     {
         var connection = ClientConnection.Current;
+        var splicer = DownloadSplicer.Create(source, destination);
         var current = source;
         try
         {
@@ -69,20 +70,23 @@ internal static class StreamRelay
                 // without data, so only a bulk transfer gets a large buffer.
                 if (length < LargeBufferLength)
                     _ = await source.ReadAsync(Memory<byte>.Empty, cancellationToken);
-                var buffer =
-                    ArrayPool<byte>.Shared.Rent(length < SmallBufferLength ? SmallBufferLength : LargeBufferLength);
+                var isBulk = length >= SmallBufferLength;
+                var buffer = ArrayPool<byte>.Shared.Rent(isBulk ? LargeBufferLength : SmallBufferLength);
                 var backlog = 0;
                 connection?.Charge(buffer.Length);
                 try
                 {
-                    length = await source.ReadAsync(buffer, cancellationToken);
+                    (length, var sentLength) = isBulk && splicer is not null
+                        ? await splicer.ReadAsync(buffer, cancellationToken)
+                        : (await source.ReadAsync(buffer, cancellationToken), 0);
                     if (length == 0)
                         return;
                     transfer.OnActivity();
                     backlog = buffer.Length;
                     connection?.AddBufferBytes(backlog);
                     current = destination;
-                    await destination.WriteAsync(buffer.AsMemory(0, length), cancellationToken);
+                    if (sentLength < length)
+                        await destination.WriteAsync(buffer.AsMemory(sentLength..length), cancellationToken);
                     // An HTTP/2 stream to an endpoint holds data back until it is flushed.
                     await destination.FlushAsync(cancellationToken);
                     current = source;

@@ -113,11 +113,28 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint, Socket socket, Ev
 
     public override int TryReceive(Span<byte> buffer) => CountReceived(base.TryReceive(buffer));
 
-    /// <summary>Receives on any thread while no read is pending. The loop tolerates finding the socket empty.</summary>
-    public int ReceiveNow(Span<byte> buffer, out SocketError error)
+    /// <inheritdoc cref="SplicePipe.Fill"/>
+    public int Fill(SplicePipe pipe, int maxLength)
     {
         bufferLock?.OnReadStarted();
-        return CountReceived(Socket.Receive(buffer, SocketFlags.None, out error));
+        return CountReceived(pipe.Fill(this, maxLength));
+    }
+
+    /// <summary>Receives on any thread while no read is pending. The loop tolerates finding the socket empty.</summary>
+    /// <inheritdoc cref="LoopSocket.TryReceive(Span{byte})"/>
+    public int ReceiveNow(Span<byte> buffer)
+    {
+        bufferLock?.OnReadStarted();
+        // The loop records that it has emptied the socket, which saves the system calls that would find no data.
+        if (Loop.IsCurrent)
+            return TryReceive(buffer);
+        var length = Socket.Receive(buffer, SocketFlags.None, out var error);
+        return error switch
+        {
+            SocketError.Success => CountReceived(length),
+            SocketError.WouldBlock => WouldBlock,
+            _ => throw CreateException(new SocketException((int)error)),
+        };
     }
 
     /// <summary>
