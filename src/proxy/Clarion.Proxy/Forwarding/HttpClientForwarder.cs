@@ -18,7 +18,11 @@ namespace Clarion.Proxy.Forwarding;
 /// </summary>
 internal static class HttpClientForwarder
 {
-    private const int BufferLength = 16 * 1024;
+    /// <summary>The least room for a read. A small response and the read of its end share one 4 KiB block.</summary>
+    private const int SmallReadLength = 2 * 1024;
+
+    /// <summary>The least room after a read of <see cref="SmallReadLength"/> or more.</summary>
+    private const int LargeReadLength = 16 * 1024;
 
     private static readonly PropertyInfo? AllowRetry =
         typeof(HttpRequestException).GetProperty("AllowRetry", BindingFlags.Instance | BindingFlags.NonPublic);
@@ -142,9 +146,7 @@ internal static class HttpClientForwarder
     public static IReadOnlySet<string> CopyResponseHeaders(HttpResponseMessage source, HttpResponse destination)
     {
         destination.StatusCode = (int)source.StatusCode;
-        var connectionOptions = source.Headers.NonValidated.TryGetValues("Connection", out var connection)
-            ? HeaderRules.ParseConnectionOptions(connection)
-            : HeaderRules.NoConnectionOptions;
+        var connectionOptions = HeaderRules.ParseConnectionOptions(source);
         Copy(source.Headers);
         Copy(source.Content.Headers);
         return connectionOptions;
@@ -192,8 +194,10 @@ internal static class HttpClientForwarder
         if (!firstRead.IsCompleted)
             await exchange.Transfer.FlushAsync(output, deadlineToken);
         await firstRead;
-        while (await body.ReadAsync(output.GetMemory(BufferLength), deadlineToken) is var bytesRead and > 0)
+        var readLength = SmallReadLength;
+        while (await body.ReadAsync(output.GetMemory(readLength), deadlineToken) is var bytesRead and > 0)
         {
+            readLength = bytesRead < SmallReadLength ? SmallReadLength : LargeReadLength;
             remainingBytes -= bytesRead;
             if (remainingBytes < 0)
                 break;

@@ -79,6 +79,12 @@ internal class LoopSocket : AsyncStream
     /// <summary>Whether the socket serves all clients of a port, so that a failed step must not close it.</summary>
     public bool IsListener { get; init; }
 
+    /// <summary>
+    /// Whether the kernel holds a partial packet back for the data of the next write, for up to 200 ms. Change it only
+    /// while no write is pending.
+    /// </summary>
+    public bool IsCorked { get; set; }
+
     /// <summary>Whether the proxy has requested the close. The loop releases the file descriptor in its turn.</summary>
     public bool IsClosed => closeMode != CloseMode.None;
 
@@ -197,8 +203,8 @@ internal class LoopSocket : AsyncStream
         ThrowIf(isReleased);
         if (!isWritable)
             return WouldBlock;
-        const int Flags = SystemCalls.MSG_DONTWAIT | SystemCalls.MSG_NOSIGNAL;
-        return Check(SystemCalls.Send(Socket.SafeHandle, data, data.Length, Flags), ref isWritable);
+        var flags = SystemCalls.MSG_DONTWAIT | SystemCalls.MSG_NOSIGNAL | (IsCorked ? SystemCalls.MSG_MORE : 0);
+        return Check(SystemCalls.Send(Socket.SafeHandle, data, data.Length, flags), ref isWritable);
     }
 
     /// <summary>Makes the loop call a function in a step whenever input arrives, until it returns true.</summary>

@@ -55,6 +55,9 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
     /// <summary>The timer that measures the reads of the current request, or null.</summary>
     public TransferTimer? Timer { get; set; }
 
+    /// <inheritdoc cref="LoopSocket.IsCorked"/>
+    public bool IsCorked { get => socket.IsCorked; set => socket.IsCorked = value; }
+
     /// <summary>The headers of the current response.</summary>
     public List<ResponseHeader> ResponseHeaders { get; } = [];
 

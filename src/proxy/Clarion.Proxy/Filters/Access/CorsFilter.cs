@@ -36,7 +36,7 @@ internal sealed class CorsFilter(HttpCorsFilter filter, bool matchesOneLabel) : 
         // The filter's headers replace any CORS headers from the endpoint.
         context.Response.OnStarting(() =>
         {
-            foreach (var name in context.Response.Headers.Keys.Where(IsCorsHeader).ToList())
+            foreach (var (name, _) in context.Response.Headers.Where(header => IsCorsHeader(header.Key)).ToList())
                 context.Response.Headers.Remove(name);
             foreach (var (name, value) in headers)
                 context.Response.Headers[name] = value;

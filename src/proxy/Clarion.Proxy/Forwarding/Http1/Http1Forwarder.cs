@@ -81,7 +81,10 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
             }
 
             var length = RequestHeaderWriter.Write(connection, attempt);
+            // A body that has already arrived shares its first packet with the headers.
+            connection.IsCorked = attempt.Framing.Length > 0 && !attempt.Exchange.IsUploading;
             await connection.SendAsync(connection.Buffer.AsMemory(0, length));
+            connection.IsCorked = false;
             if (body is not null)
                 bodyUpload = SendBodyAsync(attempt, connection, body);
             ResponseStatusLine statusLine;

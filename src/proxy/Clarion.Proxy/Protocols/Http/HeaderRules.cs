@@ -54,6 +54,12 @@ internal static class HeaderRules
         .Where(name => !name.Equals("Host", StringComparison.OrdinalIgnoreCase))
         .ToHashSet(StringComparer.OrdinalIgnoreCase);
 
+    /// <summary>Parses the <c>Connection</c> header of a response, unless it lists no header.</summary>
+    public static IReadOnlySet<string> ParseConnectionOptions(HttpResponseMessage response) =>
+        response.Headers.NonValidated.TryGetValues("Connection", out var values) && values.ToString() != "keep-alive"
+            ? ParseConnectionOptions(values)
+            : NoConnectionOptions;
+
     /// <summary>Returns whether a header determines where a message ends.</summary>
     public static bool IsFramingHeader(string name) =>
         name.Equals("Content-Length", StringComparison.OrdinalIgnoreCase)

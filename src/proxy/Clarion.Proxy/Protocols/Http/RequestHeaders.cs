@@ -71,6 +71,14 @@ internal sealed class RequestHeaders(int capacity) : IHeaderDictionary
         Count++;
     }
 
+    public RequestHeaders Clone()
+    {
+        var copy = new RequestHeaders(Count);
+        foreach (var header in Entries)
+            copy.AddNew(header);
+        return copy;
+    }
+
     /// <summary>Gives a header the punctuation of the given name, if the request has that header.</summary>
     public void Respell(string text)
     {

@@ -6,7 +6,6 @@ using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Forwarding;
 using Clarion.Proxy.Telemetry;
-using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 
@@ -57,7 +56,7 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
     /// <returns>True if all of them allow the request. Otherwise the response has been set.</returns>
     public async Task<bool> AuthorizeAsync(Exchange exchange)
     {
-        var headers = exchange.Context.Request.Headers;
+        var headers = exchange.Headers;
         var trustedHeaders = exchange.BeginAuthentication().TrustedHeaders;
         AuthServer[] servers = [.. ownServers, .. exchange.Backend?.Reference.AuthServers ?? []];
         var isSkipped = Array.ConvertAll(servers, server => LoginSkips.Applies(exchange, server.Skip));
@@ -76,7 +75,7 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
         // The request keeps the headers that the servers return, so they stay charged until it ends.
         var meter = admission.CreateMeter(exchange, servers[0].Name);
         exchange.AddAuthMeter(meter);
-        var originalHeaders = headers.ToDictionary(CanonicalHeaderName.Comparer);
+        var originalHeaders = headers.Clone();
         for (var i = 0; i < servers.Length; i++)
         {
             if (!isSkipped[i] && !await QueryAsync(exchange, servers[i], Policies?[i] ?? exchange.Owner, meter))
@@ -85,9 +84,13 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
 
         // Trust the headers that a server set or replaced. A header that a server only appended to still starts with
         // the client's value, so it is not trusted.
-        trustedHeaders.UnionWith(headers.Keys.Where(name =>
-            !originalHeaders.TryGetValue(name, out var original)
-            || !headers[name].ToString().StartsWith(original.ToString(), StringComparison.Ordinal)));
+        foreach (var (name, values, _) in headers.Entries)
+        {
+            var original = originalHeaders[name];
+            if (original.Count == 0 || !values.ToString().StartsWith(original.ToString(), StringComparison.Ordinal))
+                trustedHeaders.Add(name.Text);
+        }
+
         return true;
     }
 

@@ -209,7 +209,7 @@ internal sealed class HttpAuth : IAuthProtocol
                 context.Request.Headers.Remove(name);
         }
 
-        var connectionOptions = HeaderRules.ParseConnectionOptions(response.Headers.Connection);
+        var connectionOptions = HeaderRules.ParseConnectionOptions(response);
         // Content headers are not copied, because they describe the body of the authorization response.
         foreach (var (name, values) in response.Headers.NonValidated)
         {
