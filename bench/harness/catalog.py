@@ -22,6 +22,8 @@ SCENARIOS = {
     "features": Scenario("proxies.features:run_features"),
     "access-log": Scenario("proxies.scenarios:run_access_log"),
     "sign-in": Scenario("proxies.scenarios:run_sign_in"),
+    "commands": Scenario("commands.scenarios:run_commands"),
+    "logs": Scenario("commands.scenarios:run_logs"),
     "routes": Scenario("proxies.scenarios:run_routes"),
     "gateway-changes": Scenario("gateways.scenarios:run_changes"),
     "gateway-rollout": Scenario("gateways.rollout:run"),

@@ -9,6 +9,7 @@ import socket
 import ssl
 import statistics
 import subprocess
+import time
 
 from harness.processes import read_cpu_seconds
 from testcluster.layout import STATE, TOOLS
@@ -73,6 +74,21 @@ def measure_requests(arguments, count, pid):
     before = read_cpu_seconds(pid)
     responses = _count_responses(run("h2load", f"--requests={count}", *arguments))
     return responses, read_cpu_seconds(pid) - before
+
+
+def measure_datagrams(port, seconds, pid):
+    """Returns the same as measure_load, for 16 UDP clients that each wait for a reply before they send again."""
+    with contextlib.ExitStack() as stack:
+        sockets = [stack.enter_context(socket.socket(type=socket.SOCK_DGRAM)) for _ in range(16)]
+        for client in sockets:
+            client.settimeout(5)
+            client.connect(("127.0.0.1", port))
+        count, before, deadline = 0, read_cpu_seconds(pid), time.monotonic() + seconds
+        while time.monotonic() < deadline:
+            for client in sockets:
+                client.send(bytes(BODY_BYTES["/small"]))
+            count += sum(len(client.recv(4096)) == BODY_BYTES["/small"] for client in sockets)
+        return count, read_cpu_seconds(pid) - before
 
 
 def _count_responses(output):

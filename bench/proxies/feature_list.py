@@ -17,6 +17,7 @@ _PASS = "proxy_pass http://web;"
 _DENIALS = "".join(f"location ~ ^/{name}/ {{ deny all; }}" for name in ["build", "config", "data", "lib", "tests"])
 _EXPRESSIONS = [f"/api/service-{index:02}/v[0-9]+/" for index in range(100)]
 _SUBSTITUTION = "sub_filter </body> <p>test</p></body>;"
+_HEADERS = "add_header X-Frame-Options DENY; add_header X-Robots-Tag none; add_header Referrer-Policy no-referrer;"
 _CORS = {"Allow-Origin": "*", "Allow-Credentials": "true", "Allow-Methods": "GET, PUT, POST, DELETE, PATCH, OPTIONS",
          "Allow-Headers": "DNT,Keep-Alive,User-Agent,X-Requested-With,Content-Type,Range,Authorization",
          "Max-Age": "1728000"}
@@ -36,7 +37,7 @@ class Feature:
     target: str = "/small"
     # Further options of h2load.
     options: list[str] = field(default_factory=list)
-    # The listener: http, h2 or tcp.
+    # The listener: http, h2, tcp or udp.
     listener: str = "http"
     # The size of a load that is not limited by time. h2load never ends a timed load in which it must reconnect.
     request_count: int | None = None
@@ -58,6 +59,12 @@ FEATURES = {
         {"limit-rps": "1000000", "enable-cors": "true"}, options=["--header=origin: https://a.example"],
         server=_create_location("limit_req zone=clients burst=5000000 nodelay;" + "".join(
             f'add_header Access-Control-{name} "{value}";' for name, value in _CORS.items()))),
+    "Allow list and connection limit": Feature(
+        {"allowlist-source-range": "10.0.0.0/8,127.0.0.0/8", "limit-connections": "1000"},
+        server=_create_location("allow 10.0.0.0/8; allow 127.0.0.0/8; deny all; limit_conn requests 1000;")),
+    "3 added response headers": Feature({"configuration-snippet": _HEADERS}, server=_create_location(_HEADERS)),
+    "Consistent hashing": Feature(
+        {"upstream-hash-by": "$request_uri"}, server=_create_location("", "proxy_pass http://hashed;")),
     "New sticky cookie": Feature(
         {"affinity": "cookie"}, server=_create_location('add_header Set-Cookie "route=$request_id; Path=/";')),
     "5 denied locations": Feature({"server-snippet": _DENIALS}, server=_DENIALS + _create_location("")),
@@ -84,8 +91,10 @@ FEATURES = {
     "New connection to an HTTPS backend": Feature(
         {"backend-protocol": "HTTPS"}, service="tls", server=_TLS_SERVER, target="/close", request_count=500),
     "1 MB through a TCP port": Feature(listener="tcp", target="/large"),
+    "Datagram and reply through a UDP port": Feature(listener="udp"),
 }
 
-UPSTREAMS = "".join(
-    f"upstream {name} {{ server {BACKEND_IP}:{port}; keepalive 128; keepalive_requests 1000000000; }}"
-    for name, port in {"web": BACKEND_PORT, **BACKEND_PORTS}.items())
+_KEEPALIVE = "keepalive 128; keepalive_requests 1000000000;"
+UPSTREAMS = f"upstream hashed {{ hash $request_uri consistent; server {BACKEND_IP}:{BACKEND_PORT}; {_KEEPALIVE} }}"
+UPSTREAMS += "".join(f"upstream {name} {{ server {BACKEND_IP}:{port}; {_KEEPALIVE} }}"
+                     for name, port in {"web": BACKEND_PORT, **BACKEND_PORTS}.items())

@@ -19,8 +19,10 @@ if TYPE_CHECKING:
 
 # Both proxies run at once, so that their loads can alternate quickly. Each has its listeners on consecutive ports.
 _FIRST_PORTS = {"Clarion": products.HTTP_PORT, "nginx": 21_000}
-_LISTENERS = ["http", "h2", "tcp"]
+_LISTENERS = ["http", "h2", "tcp", "udp"]
 _HOSTS = {name: f"site-{index}.example.com" for index, name in enumerate(FEATURES)}
+_UDP_BACKEND_PORT = 8053
+_CLASS_PORTS = {"ingress.clarion-lb.dev/ports": "2222=default/web:80,5353/UDP=default/udp:80"}
 _CERTIFICATE = f"ssl_certificate {products.CERTIFICATE}; ssl_certificate_key {products.KEY}; ssl_protocols TLSv1.3;"
 
 
@@ -33,8 +35,7 @@ def run_features(recorder: "Recorder") -> None:
         for name, feature in FEATURES.items():
             _create_site(api, _HOSTS[name], feature)
         commands = {"Clarion": products.configure_clarion(api), "nginx": _configure_nginx()}
-        api.patch("/apis/networking.k8s.io/v1/ingressclasses/bench",
-                  {"metadata": {"annotations": {"ingress.clarion-lb.dev/ports": "2222=default/web:80"}}})
+        api.patch("/apis/networking.k8s.io/v1/ingressclasses/bench", {"metadata": {"annotations": _CLASS_PORTS}})
 
         # Processes of one executable differ in speed, so each round has new ones.
         for _ in range(recorder.choose(5, quick=1)):
@@ -43,6 +44,8 @@ def run_features(recorder: "Recorder") -> None:
                               ["taskset", "--cpu-list", str(proxy_core), *products.add_piped_log(command)])
                 _wait_for_listeners(product)
                 _record_compression(recorder, product)
+                # The first seconds of a process are slower, and would count against the first row.
+                clients.run_load(_create_load(product, "Plain request"), LOAD_SECONDS)
             for name in FEATURES:
                 _compare(recorder, name)
             for product in commands:
@@ -56,7 +59,8 @@ def _compare(recorder: "Recorder", name: str) -> None:
     costs = dict.fromkeys(_FIRST_PORTS, 0.0)
     # The first load opens the connections to the backend, which can take longer than a warm-up.
     for product in costs:
-        clients.measure_requests(_create_load(product, name), 200, find_process(product))
+        if FEATURES[name].listener != "udp":
+            clients.measure_requests(_create_load(product, name), 200, find_process(product))
     for product in [*costs, *reversed(costs)]:
         costs[product] += _measure_microseconds(product, name) / 2
     recorder.add(name, "Clarion", costs["Clarion"] / costs["nginx"] * 100, "%")
@@ -65,16 +69,22 @@ def _compare(recorder: "Recorder", name: str) -> None:
 
 def _measure_microseconds(product: str, name: str) -> float:
     load, pid = _create_load(product, name), find_process(product)
-    if request_count := FEATURES[name].request_count:
+    if FEATURES[name].listener == "udp":
+        count, cpu_seconds = clients.measure_datagrams(_get_port(product, "udp"), LOAD_SECONDS, pid)
+    elif request_count := FEATURES[name].request_count:
         count, cpu_seconds = clients.measure_requests(load, request_count, pid)
     else:
         count, cpu_seconds = clients.measure_load(load, LOAD_SECONDS, pid)
     return float(cpu_seconds / count * 1e6)
 
 
+def _get_port(product: str, listener: str) -> int:
+    return int(_FIRST_PORTS[product] + _LISTENERS.index(listener))
+
+
 def _create_load(product: str, name: str) -> list[str]:
     feature = FEATURES[name]
-    port = _FIRST_PORTS[product] + _LISTENERS.index(feature.listener)
+    port = _get_port(product, feature.listener)
     scheme, options = "http", ["--h1", "--clients=64" if feature.listener == "http" else "--clients=16"]
     if feature.listener == "h2":
         scheme, options = "https", ["--npn-list=h2", "--clients=8", "--max-concurrent-streams=8"]
@@ -95,8 +105,7 @@ def _fetch(port: int, name: str, headers: dict[str, str]) -> bytes:
 
 
 def _wait_for_listeners(product: str) -> None:
-    tcp_port = _FIRST_PORTS[product] + _LISTENERS.index("tcp")
-    ports = [_FIRST_PORTS[product], tcp_port]
+    ports = [_get_port(product, listener) for listener in ["http", "tcp"]]
     wait_until(f"{product} serves", lambda: all(_fetch(port, "Plain request", {}) for port in ports), TIMEOUT_SECONDS)
 
 
@@ -122,9 +131,10 @@ def _start_backends(api: Api) -> None:
             {_CERTIFICATE}
             location / {{ {small} }}
             location = /close {{ keepalive_timeout 0; {small} }}
-        }}"""))
+        }}""", stream=f"server {{ listen {_UDP_BACKEND_PORT} udp; return {'x' * products.BODY_BYTES['/small']}; }}"))
     for name, port in BACKEND_PORTS.items():
         products.create_service(api, name, port)
+    products.create_service(api, "udp", _UDP_BACKEND_PORT, "UDP")
 
 
 def _create_site(api: Api, host: str, feature: Feature) -> None:
@@ -138,10 +148,7 @@ def _create_site(api: Api, host: str, feature: Feature) -> None:
         {"path": path, "pathType": "ImplementationSpecific", "backend": backend} for path in feature.paths]
     api.create(INGRESSES, ingress)
     if feature.policy is not None:
-        target = {"group": "networking.k8s.io", "kind": "Ingress", "name": host}
-        api.create("/apis/clarion-lb.dev/v1alpha1/namespaces/default/trafficpolicies", {
-            "apiVersion": "clarion-lb.dev/v1alpha1", "kind": "TrafficPolicy", "metadata": {"name": host},
-            "spec": {"targetRefs": [target], **feature.policy}})
+        products.create_policy(api, host, feature.policy)
 
 
 def _configure_nginx() -> list[str]:
@@ -149,12 +156,15 @@ def _configure_nginx() -> list[str]:
     servers = "".join(
         f"server {{ listen {port}; listen {port + 1} ssl http2; server_name {_HOSTS[name]}; {feature.server} }}\n"
         for name, feature in FEATURES.items())
-    stream = f"server {{ listen {port + 2}; proxy_pass {products.BACKEND_IP}:{products.BACKEND_PORT}; }}"
+    stream = f"""
+        server {{ listen {port + 2}; proxy_pass {products.BACKEND_IP}:{products.BACKEND_PORT}; }}
+        server {{ listen {port + 3} udp; proxy_pass {products.BACKEND_IP}:{_UDP_BACKEND_PORT}; proxy_timeout 5s; }}"""
     command: list[str] = products.write_nginx_configuration("nginx", f"""
         {UPSTREAMS}
         {_CERTIFICATE}
         {products.NGINX_PROXY_SETTINGS}
         proxy_ssl_protocols TLSv1.3;
         limit_req_zone $binary_remote_addr zone=clients:5m rate=1000000r/s;
+        limit_conn_zone $binary_remote_addr zone=requests:5m;
         {servers}""", stream=stream)
     return command

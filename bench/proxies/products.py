@@ -65,11 +65,18 @@ def start_backend(api):
         "stringData": {"tls.crt": CERTIFICATE.read_text(), "tls.key": KEY.read_text()}})
 
 
-def create_service(api, name, port):
-    api.create(SERVICES, {"metadata": {"name": name}, "spec": {"ports": [{"port": 80}]}})
+def create_policy(api, ingress, settings):
+    target = {"group": "networking.k8s.io", "kind": "Ingress", "name": ingress}
+    api.create("/apis/clarion-lb.dev/v1alpha1/namespaces/default/trafficpolicies", {
+        "apiVersion": "clarion-lb.dev/v1alpha1", "kind": "TrafficPolicy", "metadata": {"name": ingress},
+        "spec": {"targetRefs": [target], **settings}})
+
+
+def create_service(api, name, port, protocol="TCP"):
+    api.create(SERVICES, {"metadata": {"name": name}, "spec": {"ports": [{"port": 80, "protocol": protocol}]}})
     api.create(SLICES, {
         "metadata": {"name": name, "labels": {"kubernetes.io/service-name": name}},
-        "addressType": "IPv4", "ports": [{"port": port}],
+        "addressType": "IPv4", "ports": [{"port": port, "protocol": protocol}],
         "endpoints": [{"addresses": [BACKEND_IP], "conditions": {"ready": True, "serving": True}}]})
 
 

@@ -77,17 +77,19 @@ def run_routes(recorder):
 
 
 def run_sign_in(recorder):
-    """Compares requests that have a session with the same requests to an open site of the same proxy."""
+    """Compares requests that have a session or a JWT with the same requests to an open site of the same proxy."""
     *other_cores, proxy_core = sorted(os.sched_getaffinity(0))
     os.sched_setaffinity(0, other_cores)
     with open_cluster(recorder, "all") as api:
         sign_in.start_provider(api)
         _create_tls_site(api, products.SITE, {"nginx.ingress.kubernetes.io/ssl-redirect": "false"})
         _create_tls_site(api, sign_in.SITE, {"clarion-lb.dev/signin": f"group:{sign_in.GROUP}"})
+        _create_tls_site(api, sign_in.TOKEN_SITE, {})
+        token = sign_in.require_token(api)
         for _ in _alternate({"Clarion": products.configure_clarion(api)}, proxy_core, recorder.choose(8, quick=1)):
             wait_until("the site has a sign-in", sign_in.obtain_session, TIMEOUT_SECONDS)
             for load in clients.SMALL_TLS_LOADS:
-                _measure_session(recorder, load, sign_in.obtain_session())
+                _measure_session(recorder, load, sign_in.obtain_session(), token)
 
 
 @contextlib.contextmanager
@@ -181,19 +183,21 @@ def _measure_load(recorder, product, load):
     recorder.add(f"{load}: CPU time per request", product, cpu_seconds / count * 1e6, "µs")
 
 
-def _measure_session(recorder, load, cookie):
+def _measure_session(recorder, load, cookie, token):
     *options, url = clients.LOADS[load]
     session = [*options, f"--header=cookie: {cookie}", url.replace(products.SITE, sign_in.SITE)]
-    _compare_sites(recorder, load, {"Open": clients.LOADS[load], "With a session": session}, "the open site")
+    bearer = [*options, f"--header=authorization: Bearer {token}", url.replace(products.SITE, sign_in.TOKEN_SITE)]
+    arguments = {"Open": clients.LOADS[load], "With a session": session, "With a JWT": bearer}
+    _compare_sites(recorder, load, arguments, "the open site")
 
 
 def _compare_sites(recorder, load, arguments, first_site):
-    """Measures two loads in the order A, B, B, A, which cancels a steady change of the machine's speed."""
+    """Measures loads in an order such as A, B, B, A, which cancels a steady change of the machine's speed."""
     costs = dict.fromkeys(arguments, 0)
     for name in [*arguments, *reversed(arguments)]:
         count, cpu_seconds = clients.measure_load(arguments[name], LOAD_SECONDS, find_process("proxy"))
         costs[name] += cpu_seconds / count * 1e6 / 2
-    first_cost, _ = costs.values()
+    first_cost, *_ = costs.values()
     for name, cost in costs.items():
         recorder.add(f"{load}: CPU time per request", name, cost, "µs")
         recorder.add(f"{load}: relative to {first_site}", name, cost / first_cost * 100, "%")
@@ -211,10 +215,10 @@ def _measure_handshakes(recorder, product):
 
 
 def _measure_latency(recorder, product):
-    # The first load opens the upstream connections.
-    clients.measure_latency(LOAD_SECONDS)
+    # The first load opens the upstream connections, and makes the kernel provide the pages of a garbage-collected heap.
+    clients.run_load(clients.LOADS[clients.SMALL_LOAD], LOAD_SECONDS)
     rate = f"{clients.LATENCY_REQUESTS_PER_SECOND:,} requests per second"
-    for percentile, milliseconds in clients.measure_latency(recorder.choose(2, quick=1)).items():
+    for percentile, milliseconds in clients.measure_latency(recorder.choose(4, quick=1)).items():
         recorder.add(f"Latency at {rate}: {percentile}", product, milliseconds, "ms")
 
 

@@ -16,9 +16,10 @@ from largecluster.lan import inside
 from testcluster.layout import STATE, lan_ipv4
 from testcluster.system import run
 
-from .products import HTTPS_PORT
+from .products import HTTPS_PORT, create_policy
 
 SITE = "private.example.com"
+TOKEN_SITE = "api.example.com"
 GROUP = "admins"
 
 # The proxy never connects to its own addresses, so the provider runs on another host.
@@ -36,16 +37,12 @@ class _Provider(http.server.BaseHTTPRequestHandler):
     """Accepts the nonce as the code. One document is both the metadata and the key set."""
 
     def do_GET(self) -> None:
-        modulus = bytes.fromhex(run("openssl", "rsa", "-in", _KEY, "-noout", "-modulus").split("=")[1])
         endpoints = dict.fromkeys(["authorization_endpoint", "token_endpoint", "jwks_uri"], _ISSUER)
-        self._send({"issuer": _ISSUER, **endpoints, "keys": [{"kty": "RSA", "e": "AQAB", "n": _encode(modulus)}]})
+        self._send({"issuer": _ISSUER, **endpoints, **_create_key_set()})
 
     def do_POST(self) -> None:
         [nonce] = parse_qs(self.rfile.read(int(self.headers["Content-Length"])).decode())["code"]
-        claims = {**_USER, "iss": _ISSUER, "aud": _CLIENT_ID, "exp": int(time.time()) + 60, "nonce": nonce}
-        content = ".".join(_encode(json.dumps(part).encode()) for part in [{"alg": "RS256"}, claims])
-        signature = subprocess.check_output(["openssl", "dgst", "-sha256", "-sign", _KEY], input=content.encode())
-        self._send({"id_token": f"{content}.{_encode(signature)}"})
+        self._send({"id_token": _create_token(nonce=nonce)})
 
     def log_request(self, code: int | str = "-", size: int | str = "-") -> None:
         pass
@@ -73,11 +70,17 @@ def start_provider(api: Api) -> None:
                {"metadata": metadata, "stringData": {"client-id": _CLIENT_ID, "client-secret": "secret"}})
     api.create("/api/v1/namespaces/default/configmaps",
                {"metadata": metadata, "data": {"ca.crt": _CERTIFICATE.read_text()}})
-    api.create("/apis/clarion-lb.dev/v1alpha1/namespaces/default/trafficpolicies", {
-        "apiVersion": "clarion-lb.dev/v1alpha1", "kind": "TrafficPolicy", "metadata": metadata, "spec": {
-            "targetRefs": [{"group": "networking.k8s.io", "kind": "Ingress", "name": SITE}],
-            "identityProvider": {
-                "issuer": _ISSUER, "clientRef": metadata, "caCertificateRef": {**metadata, "key": "ca.crt"}}}})
+    provider = {"issuer": _ISSUER, "clientRef": metadata, "caCertificateRef": {**metadata, "key": "ca.crt"}}
+    create_policy(api, SITE, {"identityProvider": provider})
+
+
+def require_token(api: Api) -> str:
+    """Makes the Ingress of TOKEN_SITE require a JWT of the provider, and returns one."""
+    keys = {"metadata": {"name": "keys"}, "data": {"jwks": json.dumps(_create_key_set())}}
+    api.create("/api/v1/namespaces/default/configmaps", keys)
+    reference = {"name": "keys", "key": "jwks"}
+    create_policy(api, TOKEN_SITE, {"jwt": {"issuer": _ISSUER, "jwks": {"configMapRef": reference}}})
+    return _create_token()
 
 
 def obtain_session() -> str | None:
@@ -100,6 +103,18 @@ def _open(target: str, headers: dict[str, str]) -> http.client.HTTPResponse:
     connection.sock = context.wrap_socket(socket.create_connection(("127.0.0.1", HTTPS_PORT)), server_hostname=SITE)
     connection.request("GET", target, headers={"Host": SITE, "Accept": "text/html", "Connection": "close", **headers})
     return connection.getresponse()
+
+
+def _create_key_set() -> dict[str, object]:
+    modulus = bytes.fromhex(run("openssl", "rsa", "-in", _KEY, "-noout", "-modulus").split("=")[1])
+    return {"keys": [{"kty": "RSA", "e": "AQAB", "n": _encode(modulus)}]}
+
+
+def _create_token(**further_claims: str) -> str:
+    claims = {**_USER, "iss": _ISSUER, "aud": _CLIENT_ID, "exp": int(time.time()) + 3_600, **further_claims}
+    content = ".".join(_encode(json.dumps(part).encode()) for part in [{"alg": "RS256"}, claims])
+    signature = subprocess.check_output(["openssl", "dgst", "-sha256", "-sign", _KEY], input=content.encode())
+    return f"{content}.{_encode(signature)}"
 
 
 def _encode(content: bytes) -> str:

@@ -27,3 +27,4 @@ evictionHard:
 # The heartbeats must match the node monitor grace period. cli.py sets both.
 nodeStatusUpdateFrequency: $node_status_frequency
 nodeLeaseDurationSeconds: $node_lease_seconds
+containerLogMaxSize: 32Mi

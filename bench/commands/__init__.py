@@ -1,0 +1,1 @@
+"""Times the CLI and the dashboard on a cluster with real nodes."""
