@@ -36,7 +36,8 @@ internal sealed record BackendService(
         IEnumerable<string> blockedPorts = controlPlane.Blocks(key)
             ? (service.Spec.Ports ?? []).Select(port => port.Name ?? "").Append("")
             : controlPlane.FindBlockedPorts(slices);
-        var handWritten = service.Spec.Selector is { Count: > 0 } ? [] : service.Spec.Ports ?? [];
+        // A Service that an offline tool assumes has no slices, and every possible port.
+        var handWritten = service.Spec.Selector is { Count: > 0 } || !slices.Any() ? [] : service.Spec.Ports ?? [];
         var unmatched = handWritten.Where(port => EndpointPorts.FindMismatches(slices, port).Any()).ToList();
         blockedPorts = blockedPorts.Concat(unmatched.Where(IsFallbackBlocked).Select(port => port.Name ?? ""));
         return new BackendService(
