@@ -25,8 +25,9 @@ _SITES_PER_SERVICE = 10
 _LOGGED_SITE = "busy.example.com"
 _MANIFESTS = STATE / "manifests.json"
 _COMMANDS = [
-    "status", "services", "pools", "nodes", "warnings", f"explain {_SITE}", f"check {_SITE}", "check --no-connect",
-    "l2 owners", "bgp sessions", "gateway listeners", "logs", "validate FILE", "migrate", "diag",
+    "status", "services", "pools", "nodes", "warnings", f"explain {_SITE}", f"check {_SITE} --no-connect",
+    "check --no-connect", "l2 owners", "bgp sessions", "gateway listeners", "logs", "validate FILE", "migrate FILE",
+    "diag",
 ]
 _PAGES = {"first page": "", "list of sites": "sites", "page of a site": f"explain?subject={_SITE}"}
 _ENVIRONMENT = os.environ | {"KUBECONFIG": str(ADMIN_KUBECONFIG)}
@@ -38,7 +39,8 @@ def run_commands(recorder: "Recorder") -> None:
         sites: list[object] = []
         for count in recorder.choose([20, 2_000], quick=[2, 20]):
             sites += _add_sites(range(len(sites), count))
-            write_file(_MANIFESTS, json.dumps({"apiVersion": "v1", "kind": "List", "items": sites}))
+            manifests = json.dumps({"apiVersion": "v1", "kind": "List", "items": sites})
+            write_file(_MANIFESTS, manifests.replace('"clarion"', '"nginx"'))
             for _ in range(recorder.choose(3, quick=1)):
                 _measure_commands(recorder, f"{count:,} sites")
                 _measure_dashboard(recorder, f"{count:,} sites")
@@ -65,7 +67,8 @@ def _start_cluster() -> None:
     cluster.start(CLARION, cluster.NODES)
     run_kubectl("patch", "service/web", '--patch={"spec": {"type": "ClusterIP"}}')
     cluster.announce_on_lan(cluster.NODES)
-    cluster.install_chart("ingress.enabled=true")
+    run_kubectl("create", f"--filename={TOOLS / 'gateway-api/standard.yaml'}")
+    cluster.install_chart("ingress.enabled=true", "gateway.enabled=true")
     cluster.wait_for_pods()
 
 
@@ -120,7 +123,8 @@ def _fill_logs(count: int) -> list[str]:
 def _measure_commands(recorder: "Recorder", size: str) -> None:
     for command in _COMMANDS:
         arguments = command.replace("FILE", str(_MANIFESTS)).split()
-        seconds, _ = _time([os.environ["CLARION_EXECUTABLE"], *arguments])
+        # The file lacks the settings of ingress-nginx, so the report of migrate is inconclusive.
+        seconds, _ = _time([os.environ["CLARION_EXECUTABLE"], *arguments], 4 if arguments[0] == "migrate" else 0)
         recorder.add(f"`clarion {command.replace(_SITE, 'HOST')}`", size, seconds, "s")
     seconds, _ = _time([str(TOOLS / "kubectl"), "get", "ingresses,services,endpointslices", "--all-namespaces"])
     recorder.add("For comparison, `kubectl get ingresses,services,endpointslices`", size, seconds, "s")
@@ -142,7 +146,7 @@ def _measure_dashboard(recorder: "Recorder", size: str) -> None:
             dashboard.terminate()
 
 
-def _time(command: list[str]) -> tuple[float, float]:
+def _time(command: list[str], exit_code: int = 0) -> tuple[float, float]:
     """Returns the duration and the CPU time of a command, in seconds."""
     before = os.times()
     start = time.monotonic()
@@ -150,6 +154,6 @@ def _time(command: list[str]) -> tuple[float, float]:
                             text=True, check=False)
     seconds = time.monotonic() - start
     after = os.times()
-    if result.returncode != 0:
+    if result.returncode != exit_code:
         raise ClusterError(f"{' '.join(command)} failed with exit code {result.returncode}: {result.stderr}")
     return seconds, after.children_user + after.children_system - before.children_user - before.children_system

@@ -1,5 +1,4 @@
 using System.IO.Pipelines;
-using System.Runtime.CompilerServices;
 
 namespace Clarion.Proxy.Capacity;
 
@@ -69,7 +68,6 @@ internal sealed class ClientTransfer(TimeProvider time, long startTimestamp)
 
     /// <summary>Flushes response data, and measures how long the client takes to accept it.</summary>
     /// <exception cref="OperationCanceledException">The client has disconnected, or the token is canceled.</exception>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
     public async ValueTask FlushAsync(PipeWriter output, CancellationToken cancellationToken = default)
     {
         var bytes = output.CanGetUnflushedBytes ? output.UnflushedBytes : int.MaxValue;

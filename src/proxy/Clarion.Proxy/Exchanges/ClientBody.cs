@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.IO.Pipelines;
-using System.Runtime.CompilerServices;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Telemetry;
 using Clarion.Proxy.Transport;
@@ -123,7 +122,6 @@ internal sealed class ClientBody(Exchange exchange)
         }
     }
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<ReadOnlySequence<byte>> WaitForDataAsync(CancellationToken cancellationToken)
     {
         while (true)

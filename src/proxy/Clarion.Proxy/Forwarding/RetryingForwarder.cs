@@ -61,7 +61,7 @@ internal sealed class RetryingForwarder : IDisposable
 
     /// <summary>
     /// Makes attempts until one completes or no retry is possible. Every forwarded request allocates this method's
-    /// state machine, so waits that only some requests need belong in <see cref="PrepareAndRunAttemptsAsync"/>.
+    /// state, so waits that only some requests need belong in <see cref="PrepareAndRunAttemptsAsync"/>.
     /// </summary>
     private async Task RunAttemptsAsync(
         Attempt attempt, HttpRule rule, WeightedBackend backend, IEndpointSelector endpoints)

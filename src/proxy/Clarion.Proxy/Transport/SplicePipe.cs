@@ -6,8 +6,8 @@ namespace Clarion.Proxy.Transport;
 
 /// <summary>A pipe that moves data between two TCP sockets of one loop without copying it, with splice(2).</summary>
 /// <remarks>
-/// All connections of a loop share one pipe, which each step leaves empty. A stalled connection therefore holds neither
-/// further file descriptors nor data outside the memory budget.
+/// All connections of a loop share one pipe, which each step leaves empty. A stalled connection therefore needs no
+/// further file descriptors.
 /// </remarks>
 internal sealed class SplicePipe
 {
@@ -31,10 +31,14 @@ internal sealed class SplicePipe
     /// <summary>Returns the empty pipe of the calling loop, or null if no file descriptor is left.</summary>
     public static SplicePipe? TryGet()
     {
+        if (current is { length: 0 })
+            return current;
+        // A step that has failed can leave data behind, which must not reach another connection.
+        current?.reader.Dispose();
+        current?.writer.Dispose();
         try
         {
-            // A step that has failed can leave data behind, which must not reach another connection.
-            return current is { length: 0 } ? current : current = new SplicePipe();
+            return current = new SplicePipe();
         }
         catch (IOException)
         {

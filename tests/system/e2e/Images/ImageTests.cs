@@ -27,17 +27,20 @@ public sealed class ImageTests : IAsyncLifetime
         Assert.Equal("/usr/bin/clarion", (string?)Assert.Single(settings["Entrypoint"]!.AsArray()));
     }
 
-    [Fact]
+    [Theory]
     [Trait("level", "full")]
-    public async Task Speaker_command_runs_an_executable_with_much_less_type_data()
+    [InlineData("node", "speaker --node-name=n1")]
+    [InlineData("controller", "controller --lb-class=a")]
+    [InlineData("proxy", "gateway-proxy --access-log")]
+    public async Task Component_runs_an_executable_with_much_less_type_data(string name, string arguments)
     {
         var clarion = $"{await UnpackRootFileSystemAsync()}/usr/bin/clarion";
-        var sizes = await RunAsync($"size -A {clarion} {clarion}-node | awk '/^.hydrated/ {{ print $2 }}'");
+        var sizes = await RunAsync($"size -A {clarion} {clarion}-{name} | awk '/^.hydrated/ {{ print $2 }}'");
         var bytes = sizes.Split('\n').Select(double.Parse).ToList();
         Assert.InRange(bytes[1] / bytes[0], 0, 0.55);
 
-        var output = await RunAsync($"ln -sf /bin/echo {clarion}-node; {clarion} speaker --node-name=n1");
-        Assert.Equal("speaker --node-name=n1", output);
+        var output = await RunAsync($"ln -sf /bin/echo {clarion}-{name}; {clarion} {arguments}");
+        Assert.Equal(arguments, output);
     }
 
     [Fact]

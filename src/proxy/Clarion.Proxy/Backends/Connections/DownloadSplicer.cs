@@ -11,50 +11,51 @@ internal sealed class DownloadSplicer
 {
     private readonly UpstreamSocket endpoint;
     private readonly ClientSocket client;
-    private readonly SocketOperation<(int Length, int SentLength)> operation;
+    private readonly SocketOperation<int> operation;
     private Memory<byte> buffer;
 
     private DownloadSplicer(UpstreamSocket endpoint, ClientSocket client)
     {
         this.endpoint = endpoint;
         this.client = client;
-        operation = new SocketOperation<(int Length, int SentLength)>(endpoint, TryRead);
+        operation = new SocketOperation<int>(endpoint, TryRead);
     }
 
-    /// <summary>Returns null unless the data goes from an endpoint to a client, and the proxy has no TLS.</summary>
+    /// <summary>The part of the last read that has already been sent to the client, in bytes.</summary>
+    public int SentLength { get; private set; }
+
+    /// <summary>Returns null unless data goes from an endpoint to a client, and the proxy terminates no TLS.</summary>
+    /// <remarks>splice(2) has no flag that keeps it from waiting for a blocking socket.</remarks>
     public static DownloadSplicer? Create(Stream source, Stream destination) =>
-        source is UpstreamSocket endpoint && destination is ClientSocket { HasTls: false } client
-        && endpoint.Loop == client.Loop
+        destination is ClientSocket { HasTls: false, Socket.Blocking: false } client
+        && source is UpstreamSocket endpoint && endpoint.Loop == client.Loop
             ? new DownloadSplicer(endpoint, client)
             : null;
 
-    /// <summary>Waits for data, like a read. No write to the client may be pending.</summary>
+    /// <summary>Reads once when the endpoint may have data. No write to the client may be pending.</summary>
     /// <returns>
-    /// The length, which is 0 at the end of the data, and the part that has been sent. The buffer lacks that part.
+    /// The result of <see cref="LoopSocket.TryReceive(Span{byte})"/>. The first <see cref="SentLength"/> bytes are
+    /// missing from the buffer.
     /// </returns>
-    public ValueTask<(int Length, int SentLength)> ReadAsync(Memory<byte> room, CancellationToken cancellationToken)
+    public ValueTask<int> ReadAsync(Memory<byte> room, CancellationToken cancellationToken)
     {
         buffer = room;
+        endpoint.OnReadStarted();
         return operation.ReadAsync(cancellationToken);
     }
 
-    private bool TryRead(out (int Length, int SentLength) result)
+    private bool TryRead(out int length)
     {
-        result = default;
+        length = 0;
+        SentLength = 0;
         if (SplicePipe.TryGet() is { } pipe)
         {
-            result.Length = endpoint.Fill(pipe, buffer.Length);
-            result.SentLength = pipe.Drain(client, buffer.Span);
+            length = endpoint.Fill(pipe, buffer.Length);
+            SentLength = pipe.Drain(client, buffer.Span);
         }
 
-        if (result.Length < buffer.Length)
-        {
-            var length = endpoint.TryReceive(buffer.Span[result.Length..]);
-            if (length == LoopSocket.WouldBlock && result.Length == 0)
-                return false;
-            result.Length += Math.Max(length, 0);
-        }
-
+        if (length == 0)
+            length = endpoint.TryReceive(buffer.Span);
         buffer = default;
         return true;
     }

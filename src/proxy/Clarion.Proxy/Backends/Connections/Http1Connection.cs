@@ -1,5 +1,4 @@
 using System.Net.Security;
-using System.Runtime.CompilerServices;
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
@@ -277,7 +276,6 @@ internal sealed class Http1Connection(UpstreamSocket socket, SslStream? tls, Ups
             : ReceiveAfterReadAheadAsync(memory, cancellationToken);
     }
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<int> ReceiveAfterReadAheadAsync(Memory<byte> memory, CancellationToken cancellationToken)
     {
         await readAhead!;

@@ -64,23 +64,34 @@ internal static class StreamRelay
         try
         {
             var length = 0;
+            var isBulk = false;
             while (true)
             {
                 // Wait with a zero-byte read, so that an idle connection holds no buffer. Such a read can complete
                 // without data, so only a bulk transfer gets a large buffer.
                 if (length < LargeBufferLength)
                     _ = await source.ReadAsync(Memory<byte>.Empty, cancellationToken);
-                var isBulk = length >= SmallBufferLength;
                 var buffer = ArrayPool<byte>.Shared.Rent(isBulk ? LargeBufferLength : SmallBufferLength);
                 var backlog = 0;
                 connection?.Charge(buffer.Length);
                 try
                 {
-                    (length, var sentLength) = isBulk && splicer is not null
-                        ? await splicer.ReadAsync(buffer, cancellationToken)
-                        : (await source.ReadAsync(buffer, cancellationToken), 0);
+                    var sentLength = 0;
+                    if (isBulk && splicer is not null)
+                    {
+                        length = await splicer.ReadAsync(buffer, cancellationToken);
+                        sentLength = splicer.SentLength;
+                    }
+                    else
+                    {
+                        length = await source.ReadAsync(buffer, cancellationToken);
+                    }
+
                     if (length == 0)
                         return;
+                    if (length == LoopSocket.WouldBlock)
+                        continue;
+                    isBulk = length >= SmallBufferLength;
                     transfer.OnActivity();
                     backlog = buffer.Length;
                     connection?.AddBufferBytes(backlog);

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Runtime.CompilerServices;
 using Clarion.Api.Vocabulary;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
@@ -102,7 +101,6 @@ internal sealed class TransferTimer : IDisposable
 
     /// <summary>Measures a read from the endpoint that has just started.</summary>
     /// <exception cref="UpstreamException">A timeout has expired.</exception>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<int> MeasureReadAsync(ValueTask<int> read)
     {
         Resume();

@@ -107,24 +107,23 @@ internal sealed class UpstreamSocket(BackendEndpoint endpoint, Socket socket, Ev
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        bufferLock?.OnReadStarted();
+        OnReadStarted();
         return base.ReadAsync(buffer, cancellationToken);
     }
 
     public override int TryReceive(Span<byte> buffer) => CountReceived(base.TryReceive(buffer));
 
+    /// <summary>Records the start of a read. Call it where <see cref="ClientConnection.Current"/> is set.</summary>
+    public void OnReadStarted() => bufferLock?.OnReadStarted();
+
     /// <inheritdoc cref="SplicePipe.Fill"/>
-    public int Fill(SplicePipe pipe, int maxLength)
-    {
-        bufferLock?.OnReadStarted();
-        return CountReceived(pipe.Fill(this, maxLength));
-    }
+    public int Fill(SplicePipe pipe, int maxLength) => CountReceived(pipe.Fill(this, maxLength));
 
     /// <summary>Receives on any thread while no read is pending. The loop tolerates finding the socket empty.</summary>
     /// <inheritdoc cref="LoopSocket.TryReceive(Span{byte})"/>
     public int ReceiveNow(Span<byte> buffer)
     {
-        bufferLock?.OnReadStarted();
+        OnReadStarted();
         // The loop records that it has emptied the socket, which saves the system calls that would find no data.
         if (Loop.IsCurrent)
             return TryReceive(buffer);

@@ -1,5 +1,4 @@
 using System.Net.Security;
-using System.Runtime.CompilerServices;
 using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Exchanges;
@@ -61,7 +60,6 @@ internal sealed class Http1Forwarder(ConnectionReaper reaper)
     /// Makes one attempt on the given connection. This method awaits the socket directly, because each intermediate
     /// async method would allocate on every request.
     /// </summary>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<AttemptResult> ForwardAsync(Attempt attempt, Http1Connection connection)
     {
         var context = attempt.Context;

@@ -54,7 +54,7 @@ internal static class HeaderRules
         .Where(name => !name.Equals("Host", StringComparison.OrdinalIgnoreCase))
         .ToHashSet(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Parses the <c>Connection</c> header of a response, unless it lists no header.</summary>
+    /// <summary>Parses the <c>Connection</c> header of a response. <c>Keep-Alive</c> is hop-by-hop anyway.</summary>
     public static IReadOnlySet<string> ParseConnectionOptions(HttpResponseMessage response) =>
         response.Headers.NonValidated.TryGetValues("Connection", out var values) && values.ToString() != "keep-alive"
             ? ParseConnectionOptions(values)
