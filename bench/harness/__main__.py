@@ -73,7 +73,7 @@ def prepare(options):
     for variable, build in builders.items():
         os.environ[variable] = os.path.abspath(os.environ.get(variable) or build())
     # Without these files, the components would run in the larger executable and need twice the memory.
-    for name in ["clarion-controller", "clarion-node", "clarion-proxy"]:
+    for name in ["clarion-node", "clarion-proxy"]:
         if not (executable := Path(os.environ["CLARION_EXECUTABLE"]).with_name(name)).exists():
             sys.exit(f'Executable "{executable}" not found. Copy it from the output of build/publish.')
 

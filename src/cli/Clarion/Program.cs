@@ -25,7 +25,6 @@ internal static class Program
         var name = command switch
         {
             SpeakerCommand or VipCommand => "clarion-node",
-            ControllerCommand => "clarion-controller",
             GatewayProxyCommand => "clarion-proxy",
             _ => null,
         };

@@ -73,7 +73,6 @@ internal static class ReferenceRules
     /// <summary>The name of each executable that <c>clarion</c> starts for a component, by its project.</summary>
     public static readonly Dictionary<string, string> ComponentExecutables = new()
     {
-        ["Clarion.ControllerHost"] = "clarion-controller",
         ["Clarion.Node"] = "clarion-node",
         ["Clarion.ProxyHost"] = "clarion-proxy",
     };

@@ -17,7 +17,7 @@ public sealed class ComponentExecutableTests : IAsyncLifetime
         shopt -s nullglob
         cd '{Path.GetDirectoryName(SourceTree.Program)}'
         cp clarion clarion.*.json *.dll {folder}
-        for name in controller node proxy; do
+        for name in node proxy; do
             printf '#!/bin/sh\necho %s "$@"\n' $name >{folder}/clarion-$name
             chmod +x {folder}/clarion-$name
         done
@@ -26,7 +26,6 @@ public sealed class ComponentExecutableTests : IAsyncLifetime
     [Theory]
     [InlineData("node", "speaker --node-name n1")]
     [InlineData("node", "vip --address 192.0.2.5 --key-file status")]
-    [InlineData("controller", "controller --lb-class a")]
     [InlineData("proxy", "gateway-proxy --access-log")]
     public async Task Component_is_passed_on_to_its_executable(string executable, string line) => Assert.Equal(
         $"{executable} {line}", await new Command($"{folder}/clarion", line.Split(' ')).RunOrThrowAsync(Cancellation));
@@ -35,7 +34,6 @@ public sealed class ComponentExecutableTests : IAsyncLifetime
     [InlineData("vip --help")]
     [InlineData("--help speaker")]
     [InlineData("gateway-proxy --trace-percent 101")]
-    [InlineData("controller --help")]
     [InlineData("vip stauts")]
     [InlineData("vip manifest --address 192.0.2.5")]
     [InlineData("vip --address 192.0.2.5 status")]

@@ -30,7 +30,6 @@ public sealed class ImageTests : IAsyncLifetime
     [Theory]
     [Trait("level", "full")]
     [InlineData("node", "speaker --node-name=n1")]
-    [InlineData("controller", "controller --lb-class=a")]
     [InlineData("proxy", "gateway-proxy --access-log")]
     public async Task Component_runs_an_executable_with_much_less_type_data(string name, string arguments)
     {
