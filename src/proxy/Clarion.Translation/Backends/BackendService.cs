@@ -37,7 +37,7 @@ internal sealed record BackendService(
             ? (service.Spec.Ports ?? []).Select(port => port.Name ?? "").Append("")
             : controlPlane.FindBlockedPorts(slices);
         // A Service that an offline tool assumes has no slices, and every possible port.
-        var handWritten = service.Spec.Selector is { Count: > 0 } || !slices.Any() ? [] : service.Spec.Ports ?? [];
+        var handWritten = service.Spec.Selector is { Count: > 0 } || slices.Count == 0 ? [] : service.Spec.Ports ?? [];
         var unmatched = handWritten.Where(port => EndpointPorts.FindMismatches(slices, port).Any()).ToList();
         blockedPorts = blockedPorts.Concat(unmatched.Where(IsFallbackBlocked).Select(port => port.Name ?? ""));
         return new BackendService(
