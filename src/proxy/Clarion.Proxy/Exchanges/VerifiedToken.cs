@@ -9,6 +9,12 @@ internal sealed record VerifiedToken(
     /// <summary>The <c>sub</c> claim. It is empty if the token has none.</summary>
     public string Subject { get; init; } = "";
 
+    /// <summary>The <c>nbf</c> claim, in UTC.</summary>
+    public DateTime ValidFrom { get; init; }
+
+    /// <summary>The <c>exp</c> claim, in UTC.</summary>
+    public DateTime ValidTo { get; init; }
+
     /// <summary>The token itself, whose claims a later allow list can read.</summary>
     public string Text { get; init; } = "";
 

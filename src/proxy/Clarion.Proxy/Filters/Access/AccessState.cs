@@ -63,6 +63,9 @@ internal sealed class AccessState : IDisposable
 
     public Quota CachedCredentials { get; } = new(MaxCachedCredentials);
 
+    /// <summary>The recent tokens of all policies, at most about 12 MB. A token ends with its signature.</summary>
+    public RecentCredentials<RecentToken> RecentTokens { get; } = new(maxLength: 2_048, secret: ^24..);
+
     public Quota PendingPasswords { get; } = new(MaxPendingPasswords);
 
     /// <summary>

@@ -12,10 +12,16 @@ internal static class KeyedDigest
 {
     private static readonly byte[] Secret = RandomNumberGenerator.GetBytes(HMACSHA256.HashSizeInBytes);
 
+    /// <summary>OpenSSL needs longer to prepare an HMAC than to compute it for a short text.</summary>
+    [ThreadStatic]
+    private static IncrementalHash? hmac;
+
     public static UInt128 Compute(ReadOnlySpan<char> text)
     {
         Span<byte> digest = stackalloc byte[HMACSHA256.HashSizeInBytes];
-        HMACSHA256.HashData(Secret, MemoryMarshal.AsBytes(text), digest);
+        hmac ??= IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, Secret);
+        hmac.AppendData(MemoryMarshal.AsBytes(text));
+        hmac.GetHashAndReset(digest);
         return BinaryPrimitives.ReadUInt128BigEndian(digest);
     }
 }

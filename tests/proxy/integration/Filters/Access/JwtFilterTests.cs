@@ -86,13 +86,29 @@ public sealed class JwtFilterTests : AccessFilterTest
     {
         var bearer = TestIssuer.Rsa.Bearer("""{"exp":1767225660}""");
         await ServeAsync(Rule);
-        Assert.Equal(200, await GetStatusAsync(First, bearer));
+        await FillCachesAsync(bearer);
         await ServeAsync(Rule with { Audiences = ["admin"] });
         Assert.Equal(401, await GetStatusAsync(First, bearer));
         await ServeAsync(Rule with { Audiences = null });
         Assert.Equal(200, await GetStatusAsync(First, bearer));
         Time.Advance(TimeSpan.FromMinutes(3));
         AssertRejected(await SendAsync(First, bearer), "The token has expired");
+    }
+
+    [Theory]
+    [InlineData(10)]
+    [InlineData(4_000)]
+    public async Task Signature_of_a_cached_token_is_accepted_only_with_its_claims(int subjectLength)
+    {
+        await ServeAsync(Rule);
+        var valid = TestIssuer.Rsa.Bearer($$"""{"sub":"{{new string('a', subjectLength)}}"}""");
+        var other = TestIssuer.Rsa.Bearer($$"""{"sub":"{{new string('b', subjectLength)}}"}""");
+        var forged = other[..other.LastIndexOf('.')] + valid[valid.LastIndexOf('.')..];
+
+        await FillCachesAsync(valid);
+
+        AssertRejected(await SendAsync(First, forged), "The signature is invalid");
+        Assert.Equal(200, await GetStatusAsync(First, valid));
     }
 
     [Fact]
@@ -215,11 +231,36 @@ public sealed class JwtFilterTests : AccessFilterTest
         Assert.Null(verifier.TryVerifyFromCache(Rule, forged));
     }
 
+    [Fact]
+    public async Task Token_stays_verified_only_while_it_is_in_use()
+    {
+        using var state = new AccessState(new AccessOptions(), Proxy.DnsBackends, Time, NullLogger.Instance);
+        var verifier = state.GetTokenVerifier("a/policy", Rule);
+        var token = TestIssuer.Ecdsa.Sign();
+        await verifier.VerifyAsync(Rule, token, new LimitedClient(1, 1));
+
+        for (var i = 0; i < 4; i++)
+        {
+            Time.Advance(TimeSpan.FromMinutes(4));
+            Assert.NotNull(verifier.TryVerifyFromCache(Rule, token)?.Token);
+        }
+
+        Time.Advance(TimeSpan.FromMinutes(6));
+        Assert.Null(verifier.TryVerifyFromCache(Rule, token));
+    }
+
     private static void AssertRejected(Reply reply, string cause)
     {
         Assert.Equal(401, reply.Status);
         Assert.Equal(
             $"{Challenge}, error=\"invalid_token\", error_description=\"{cause}\"", reply["WWW-Authenticate"]);
+    }
+
+    /// <summary>The first request caches the signature, and the second one the claims.</summary>
+    private async Task FillCachesAsync(string bearer)
+    {
+        Assert.Equal(200, await GetStatusAsync(First, bearer));
+        Assert.Equal(200, await GetStatusAsync(First, bearer));
     }
 
     private Task ServeAsync(JwtRule rule) => ServeAsync(new ProxyPolicy { Jwt = rule });

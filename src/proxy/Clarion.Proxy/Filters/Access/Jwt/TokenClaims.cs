@@ -25,12 +25,13 @@ internal static class TokenClaims
             return "The token has an unsupported critical header";
         if (!token.TryGetPayloadValue<object>(JwtRegisteredClaimNames.Exp, out _))
             return "The token has no expiration time";
-        if (token.ValidTo <= now.UtcDateTime - ClockSkew)
-            return "The token has expired";
-        return token.ValidFrom > now.UtcDateTime + ClockSkew
-            ? "The token is not valid yet"
-            : FindRecipientError(token.Issuer, token.Audiences, rule);
+        return FindTimeError(token.ValidFrom, token.ValidTo, now)
+            ?? FindRecipientError(token.Issuer, token.Audiences, rule);
     }
+
+    /// <returns>The reason why a token that was accepted earlier is not acceptable now, or null.</returns>
+    public static string? FindError(VerifiedToken token, JwtRule rule, DateTimeOffset now) =>
+        FindTimeError(token.ValidFrom, token.ValidTo, now) ?? FindRecipientError(token.Issuer, token.Audiences, rule);
 
     /// <returns>The reason why the issuer or the audience does not match, or null.</returns>
     public static string? FindRecipientError(string issuer, IEnumerable<string> audiences, JwtRule rule)
@@ -97,6 +98,13 @@ internal static class TokenClaims
     /// <summary>Recognizes the errors that the token parser tolerates, such as an unpaired surrogate.</summary>
     public static bool IsEncodingError(Exception exception) =>
         exception is FormatException or JsonException or InvalidOperationException;
+
+    private static string? FindTimeError(DateTime validFrom, DateTime validTo, DateTimeOffset now)
+    {
+        if (validTo <= now.UtcDateTime - ClockSkew)
+            return "The token has expired";
+        return validFrom > now.UtcDateTime + ClockSkew ? "The token is not valid yet" : null;
+    }
 
     private static string[] ReadValues(string name, JsonElement[] sources)
     {

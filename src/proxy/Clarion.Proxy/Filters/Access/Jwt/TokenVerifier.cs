@@ -28,6 +28,9 @@ internal sealed class TokenVerifier(string policy, JwksSource source, AccessStat
     private readonly DigestCache signatures =
         new(CacheIdleTimeout, AccessState.GetNamespace(policy), state.CachedCredentials, state.Time);
 
+    /// <summary>Stands for this verifier in <see cref="AccessState.RecentTokens"/>, without keeping its keys.</summary>
+    private readonly object identity = new();
+
     public string Policy => policy;
 
     public JwksSource Source => source;
@@ -38,6 +41,8 @@ internal sealed class TokenVerifier(string policy, JwksSource source, AccessStat
     {
         if (text.Length > MaxTokenLength)
             return new TokenResult(Error: "The token is too long");
+        if (state.RecentTokens.Find(identity, text) is { } recent && IsStillValid(recent, rule))
+            return new TokenResult(recent.Token);
         // A signed token has three parts. An encrypted token has five.
         if (text.AsSpan().Count('.') != 2)
             return Malformed;
@@ -47,8 +52,12 @@ internal sealed class TokenVerifier(string policy, JwksSource source, AccessStat
             if (!signatures.TryRenew(digest ^ key.Digest))
                 continue;
             var token = new JsonWebToken(text);
-            var error = TokenClaims.FindError(token, rule, state.Time.GetUtcNow());
-            return error is null ? Accept(rule, token, key) : new TokenResult(Error: error);
+            if (TokenClaims.FindError(token, rule, state.Time.GetUtcNow()) is { } error)
+                return new TokenResult(Error: error);
+            // Only a repeated token is remembered, so that the ID token of a sign-in replaces none.
+            var verified = Describe(rule, token, key);
+            state.RecentTokens.Add(identity, text, new RecentToken(verified, digest));
+            return new TokenResult(verified);
         }
 
         return null;
@@ -106,19 +115,26 @@ internal sealed class TokenVerifier(string policy, JwksSource source, AccessStat
             }
 
             signatures.Add(KeyedDigest.Compute(text) ^ key.Digest);
-            return Accept(rule, token, key);
+            return new TokenResult(Describe(rule, token, key));
         }
 
         return new TokenResult(
             Error: candidates.Count > 0 ? "The signature is invalid" : "No key matches the key ID and the algorithm");
     }
 
-    private static TokenResult Accept(JwtRule rule, JsonWebToken token, SigningKey key) =>
-        new(new VerifiedToken(token.Issuer, [.. token.Audiences], key.Digest, rule.JwksUrl)
+    private static VerifiedToken Describe(JwtRule rule, JsonWebToken token, SigningKey key) =>
+        new VerifiedToken(token.Issuer, [.. token.Audiences], key.Digest, rule.JwksUrl)
         {
             Subject = token.Subject,
+            ValidFrom = token.ValidFrom,
+            ValidTo = token.ValidTo,
             Text = token.EncodedToken,
-        });
+        };
+
+    private bool IsStillValid(RecentToken recent, JwtRule rule) =>
+        source.Keys?.Any(key => key.Digest == recent.Token.KeyDigest) == true
+        && signatures.TryRenew(recent.Digest ^ recent.Token.KeyDigest)
+        && TokenClaims.FindError(recent.Token, rule, state.Time.GetUtcNow()) is null;
 
     /// <returns>The keys that can have signed a token, or null if the key set is unavailable.</returns>
     private List<SigningKey>? FindCandidates(JsonWebToken token) => source.Keys?
@@ -133,3 +149,7 @@ internal sealed class TokenVerifier(string policy, JwksSource source, AccessStat
 /// <param name="Error">The reason why the token is invalid, or null if it is valid or could not be checked.</param>
 /// <param name="Failure">The reason why there are no keys to check the token with, or null if there are keys.</param>
 internal readonly record struct TokenResult(VerifiedToken? Token = null, string? Error = null, Failure? Failure = null);
+
+/// <summary>An entry of <see cref="AccessState.RecentTokens"/>.</summary>
+/// <param name="Digest">The <see cref="KeyedDigest"/> of the token's text.</param>
+internal sealed record RecentToken(VerifiedToken Token, UInt128 Digest);
