@@ -34,22 +34,18 @@ internal sealed class LibraryStream(UpstreamSocket socket) : AsyncStream
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        var needsTurn = IsInTlsHandshake || immediateReads == MaxImmediateReads;
-        if (needsTurn || socket.IsClosed || socket.IsQuiet())
-        {
-            immediateReads = 0;
-            var read = socket.ReadAsync(buffer, cancellationToken);
-            return needsTurn ? ContinueInTurnAsync(read) : read;
-        }
-
+        if (IsInTlsHandshake || immediateReads == MaxImmediateReads)
+            return ContinueInTurnAsync(WaitAsync(buffer, cancellationToken));
+        if (socket.IsClosed)
+            return WaitAsync(buffer, cancellationToken);
         if (buffer.IsEmpty)
-            return ValueTask.FromResult(0);
+            return socket.IsQuiet() ? WaitAsync(buffer, cancellationToken) : ValueTask.FromResult(0);
         immediateReads++;
         try
         {
             var length = socket.ReceiveNow(buffer.Span);
             return length == LoopSocket.WouldBlock
-                ? socket.ReadAsync(buffer, cancellationToken)
+                ? WaitAsync(buffer, cancellationToken)
                 : ValueTask.FromResult(length);
         }
         catch (IOException exception)
@@ -88,5 +84,11 @@ internal sealed class LibraryStream(UpstreamSocket socket) : AsyncStream
         var length = await read;
         await FairScheduler.Shared.WaitForTurn(ClientConnection.Current);
         return length;
+    }
+
+    private ValueTask<int> WaitAsync(Memory<byte> buffer, CancellationToken cancellationToken)
+    {
+        immediateReads = 0;
+        return socket.ReadAsync(buffer, cancellationToken);
     }
 }
