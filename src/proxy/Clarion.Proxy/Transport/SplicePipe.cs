@@ -42,6 +42,7 @@ internal sealed class SplicePipe
         }
         catch (IOException)
         {
+            // pipe(2) fails only at a limit on files or on their memory. The caller copies the data instead.
             return null;
         }
     }

@@ -11,18 +11,15 @@ internal sealed class DownloadSplicer
 {
     private readonly UpstreamSocket endpoint;
     private readonly ClientSocket client;
-    private readonly SocketOperation<int> operation;
+    private readonly SocketOperation<Progress> operation;
     private Memory<byte> buffer;
 
     private DownloadSplicer(UpstreamSocket endpoint, ClientSocket client)
     {
         this.endpoint = endpoint;
         this.client = client;
-        operation = new SocketOperation<int>(endpoint, TryRead);
+        operation = new SocketOperation<Progress>(endpoint, TryRead);
     }
-
-    /// <summary>The part of the last read that has already been sent to the client, in bytes.</summary>
-    public int SentLength { get; private set; }
 
     /// <summary>Returns null unless data goes from an endpoint to a client, and the proxy terminates no TLS.</summary>
     /// <remarks>splice(2) has no flag that keeps it from waiting for a blocking socket.</remarks>
@@ -33,30 +30,32 @@ internal sealed class DownloadSplicer
             : null;
 
     /// <summary>Reads once when the endpoint may have data. No write to the client may be pending.</summary>
-    /// <returns>
-    /// The result of <see cref="LoopSocket.TryReceive(Span{byte})"/>. The first <see cref="SentLength"/> bytes are
-    /// missing from the buffer.
-    /// </returns>
-    public ValueTask<int> ReadAsync(Memory<byte> room, CancellationToken cancellationToken)
+    public ValueTask<Progress> ReadAsync(Memory<byte> room, CancellationToken cancellationToken)
     {
         buffer = room;
         endpoint.OnReadStarted();
         return operation.ReadAsync(cancellationToken);
     }
 
-    private bool TryRead(out int length)
+    private bool TryRead(out Progress progress)
     {
-        length = 0;
-        SentLength = 0;
+        var length = 0;
+        var sentLength = 0;
         if (SplicePipe.TryGet() is { } pipe)
         {
             length = endpoint.Fill(pipe, buffer.Length);
-            SentLength = pipe.Drain(client, buffer.Span);
+            sentLength = pipe.Drain(client, buffer.Span);
         }
 
         if (length == 0)
             length = endpoint.TryReceive(buffer.Span);
         buffer = default;
+        progress = new Progress(length, sentLength);
         return true;
     }
+
+    /// <summary>The result of one read.</summary>
+    /// <param name="Length">The result of <see cref="LoopSocket.TryReceive(Span{byte})"/>.</param>
+    /// <param name="SentLength">The bytes at the start that the client already has, and the buffer lacks.</param>
+    internal readonly record struct Progress(int Length, int SentLength);
 }

@@ -78,15 +78,9 @@ internal static class StreamRelay
                 {
                     var sentLength = 0;
                     if (isBulk && splicer is not null)
-                    {
-                        length = await splicer.ReadAsync(buffer, cancellationToken);
-                        sentLength = splicer.SentLength;
-                    }
+                        (length, sentLength) = await splicer.ReadAsync(buffer, cancellationToken);
                     else
-                    {
                         length = await source.ReadAsync(buffer, cancellationToken);
-                    }
-
                     if (length == 0)
                         return;
                     if (length == LoopSocket.WouldBlock)
