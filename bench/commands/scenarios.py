@@ -26,8 +26,9 @@ _LOGGED_SITE = "busy.example.com"
 _MANIFESTS = STATE / "manifests.json"
 _COMMANDS = [
     "status", "services", "pools", "nodes", "warnings", f"explain {_SITE}", f"check {_SITE} --no-connect",
-    "check --no-connect", "l2 owners", "bgp sessions", "gateway listeners", "logs", "validate FILE", "migrate FILE",
-    "diag",
+    "check --no-connect", "l2 owners", "bgp sessions", "bgp neighbors", "bgp routes", "gateway listeners",
+    f"gateway routes {_SITE}", "logs", "validate FILE", "migrate FILE", "migrate verify FILE --dry-run", "diag",
+    "drain NODE", "undrain NODE", "version", "completion bash",
 ]
 _PAGES = {"first page": "", "list of sites": "sites", "page of a site": f"explain?subject={_SITE}"}
 _ENVIRONMENT = os.environ | {"KUBECONFIG": str(ADMIN_KUBECONFIG)}
@@ -121,10 +122,13 @@ def _fill_logs(count: int) -> list[str]:
 
 
 def _measure_commands(recorder: "Recorder", size: str) -> None:
+    # The table names the node that announces the only IP before its failover node.
+    owners = run(os.environ["CLARION_EXECUTABLE"], "l2", "owners", f"--kubeconfig={ADMIN_KUBECONFIG}")
+    node = next(word for word in owners.split() if word in cluster.NODES)
     for command in _COMMANDS:
-        arguments = command.replace("FILE", str(_MANIFESTS)).split()
+        arguments = command.replace("FILE", str(_MANIFESTS)).replace("NODE", node).split()
         # The file lacks the settings of ingress-nginx, so the report of migrate is inconclusive.
-        seconds, _ = _time([os.environ["CLARION_EXECUTABLE"], *arguments], 4 if arguments[0] == "migrate" else 0)
+        seconds, _ = _time([os.environ["CLARION_EXECUTABLE"], *arguments], 4 if command == "migrate FILE" else 0)
         recorder.add(f"`clarion {command.replace(_SITE, 'HOST')}`", size, seconds, "s")
     seconds, _ = _time([str(TOOLS / "kubectl"), "get", "ingresses,services,endpointslices", "--all-namespaces"])
     recorder.add("For comparison, `kubectl get ingresses,services,endpointslices`", size, seconds, "s")

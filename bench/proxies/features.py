@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from largecluster.api import INGRESSES, Api
 from testcluster.layout import STATE
-from testcluster.system import find_process, kill_process, start_process, wait_until, write_file
+from testcluster.system import ClusterError, find_process, kill_process, start_process, wait_until, write_file
 
 from . import clients, products
 from .feature_list import BACKEND_PORTS, FEATURES, UPLOAD_FILE, UPSTREAMS, USERS, USERS_FILE, Feature
@@ -43,11 +43,11 @@ def run_features(recorder: "Recorder") -> None:
                 start_process(product, products.HOST,
                               ["taskset", "--cpu-list", str(proxy_core), *products.add_piped_log(command)])
                 _wait_for_listeners(product)
-                _record_compression(recorder, product)
                 # The first seconds of a process are slower, and would count against the first row.
                 clients.run_load(_create_load(product, "Plain request"), LOAD_SECONDS)
             for name in FEATURES:
                 _compare(recorder, name)
+            _compare_compression(recorder)
             for product in commands:
                 pid = find_process(product)
                 kill_process(product)
@@ -109,10 +109,13 @@ def _wait_for_listeners(product: str) -> None:
     wait_until(f"{product} serves", lambda: all(_fetch(port, "Plain request", {}) for port in ports), TIMEOUT_SECONDS)
 
 
-def _record_compression(recorder: "Recorder", product: str) -> None:
-    """Logs the size of the compressed page, because the CPU time is comparable only at a similar size."""
-    body = _fetch(_FIRST_PORTS[product], "gzip of 30 KB", {"Accept-Encoding": "gzip"})
-    recorder.log(f"{product} compresses {len(gzip.decompress(body)):,} bytes to {len(body):,}")
+def _compare_compression(recorder: "Recorder") -> None:
+    """Records the size of the compressed page, because the CPU time is comparable only at a similar size."""
+    name = "gzip of 30 KB"
+    ours, theirs = (_fetch(port, name, {"Accept-Encoding": "gzip"}) for port in _FIRST_PORTS.values())
+    if gzip.decompress(ours) != gzip.decompress(theirs):
+        raise ClusterError("The proxies return different pages, so the result is invalid. Check their logs.")
+    recorder.add(f"{name}: size of the result, not CPU time", "Clarion", len(ours) / len(theirs) * 100, "%")
 
 
 def _start_backends(api: Api) -> None:

@@ -25,9 +25,13 @@ IDLE_SECONDS = 10
 WEBSOCKET_COUNT = 800
 # With more memory, the proxy would first reach a limit of 20,000 open files.
 CAPACITY_MEBIBYTES = 384
-UNLOGGED_SITE = "app.example.com"
+NGINX_LOG_OPTIONS = ["--access-log-format=ingress-nginx", "--access-log-queries"]
+SECOND_SITE = "app.example.com"
 PLAIN_SITE = {"nginx.ingress.kubernetes.io/ssl-redirect": "false",
               "nginx.ingress.kubernetes.io/proxy-request-buffering": "off"}
+MIGRATED_SITE = {f"nginx.ingress.kubernetes.io/{name}": value for name, value in {
+    "ssl-redirect": "false", "proxy-body-size": "1m", "proxy-connect-timeout": "5", "proxy-read-timeout": "60",
+    "proxy-send-timeout": "60"}.items()}
 
 
 def run_proxy(recorder):
@@ -47,13 +51,13 @@ def run_proxy(recorder):
 def run_access_log(recorder):
     """Compares the requests to two sites of one proxy, of which only one writes the default log."""
     with _open_plain_site(recorder) as (clarion, proxy_core):
-        _create_tls_site(Api(), UNLOGGED_SITE, PLAIN_SITE | {"nginx.ingress.kubernetes.io/enable-access-log": "false"})
+        _create_tls_site(Api(), SECOND_SITE, PLAIN_SITE | {"nginx.ingress.kubernetes.io/enable-access-log": "false"})
         command = products.add_piped_log(clarion)
         for _ in _alternate({"Clarion": command}, proxy_core, recorder.choose(16, quick=1)):
-            _wait_until_served(UNLOGGED_SITE)
+            _wait_until_served(SECOND_SITE)
             for load in (clients.SMALL_LOAD, clients.SMALL_TLS_LOADS[-1]):
                 *options, url = clients.LOADS[load]
-                unlogged = [*options, url.replace(products.SITE, UNLOGGED_SITE)]
+                unlogged = [*options, url.replace(products.SITE, SECOND_SITE)]
                 _compare_sites(recorder, load, {"Without a log": unlogged, "With the log": clients.LOADS[load]},
                                "the site without a log")
 
@@ -156,6 +160,21 @@ def _compare_products(recorder, commands, core):
         for product in _alternate(commands, core, recorder.choose(count, quick=1)):
             measure(recorder, product)
     _measure_capacity(recorder, commands["Clarion"], core)
+    # This measurement adds a second site, so it is the last.
+    _measure_migrated_site(recorder, commands, core, rounds)
+
+
+def _measure_migrated_site(recorder, commands, core, rounds):
+    """Gives Clarion the limits and the log that "clarion migrate" selects. Traefik serves its plain site."""
+    _create_tls_site(Api(), SECOND_SITE, MIGRATED_SITE)
+    logging = products.add_piped_log([*commands["Clarion"], *NGINX_LOG_OPTIONS])
+    *options, url = clients.LOADS[clients.SMALL_LOAD]
+    sites = {"Clarion": SECOND_SITE, "Traefik": products.SITE}
+    for product in _alternate({"Clarion": logging, "Traefik": commands["Traefik"]}, core, rounds):
+        _wait_until_served(sites[product])
+        load = [*options, url.replace(products.SITE, sites[product])]
+        count, cpu_seconds = clients.measure_load(load, LOAD_SECONDS, find_process("proxy"))
+        recorder.add(f"{clients.SMALL_LOAD}, migrated site: CPU time", product, cpu_seconds / count * 1e6, "µs")
 
 
 def _compare_builds(recorder, commands, core):
