@@ -51,6 +51,7 @@ public sealed class JwksDownloadTests : AccessFilterTest
         Assert.Equal(200, await GetStatusAsync(First, rsaBearer));
         await ServeUrlAsync();
         jwks = TestIssuer.CreateJwks(TestIssuer.Ecdsa);
+        Assert.Equal(200, await GetStatusAsync(First, rsaBearer));
         Assert.Equal(401, await GetStatusAsync(First, TestIssuer.Ecdsa.Bearer()));
         Assert.Equal(1, Connections);
 
