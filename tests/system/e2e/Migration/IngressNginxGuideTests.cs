@@ -13,13 +13,16 @@ public sealed class IngressNginxGuideTests(ClusterFixture fixture) : InstalledCl
     private const string OldService = "-n ingress-nginx service/ingress-nginx-controller";
     private const string GetIdentity = $"kubectl get {OldService} -o 'jsonpath={{.metadata.uid}} {{..ingress..ip}}'";
     private const string CountForeignEndpoints = "clarion warnings | grep -c 'also sends traffic' || true";
+    private const string PodLog = "kubectl logs -n web tunnel";
 
     private static readonly string Files = Path.Combine(SourceTree.Root, "tests/system/e2e/Migration");
 
     private readonly string folder = Directory.CreateTempSubdirectory("clarion-migration-").FullName;
 
     /// <summary>The commands that print the output of each client.</summary>
-    private string[] ClientLogs => ["kubectl logs -n web tunnel", $"cat {folder}/lan.log"];
+    private string[] ClientLogs => [PodLog, LanLog];
+
+    private string LanLog => $"cat {folder}/lan.log";
 
     [Theory]
     [InlineData("Cluster")]
@@ -61,7 +64,7 @@ public sealed class IngressNginxGuideTests(ClusterFixture fixture) : InstalledCl
         await WaitForServer(isNginx: false);
         await RunShell("clarion warnings && clarion explain ingress/web/shop && clarion migrate");
         Assert.Equal(OldAddress, await RunShell("kubectl get ingress -n web shop -o jsonpath={.status..ip}"));
-        await AssertNoRequestFailed();
+        await AssertNoRequestFailed(ClientLogs);
 
         await RunInFolder("kubectl delete --cascade=foreground -f migration/resources.yaml");
         Assert.Equal(identity, await RunShell(GetIdentity));
@@ -91,7 +94,8 @@ public sealed class IngressNginxGuideTests(ClusterFixture fixture) : InstalledCl
         await WaitForServer(isNginx: false);
         await WaitForOutput(node, GetStatus, seconds: 60);
         await RunShell("clarion warnings");
-        await AssertNoRequestFailed();
+        // While only the other node's kube-proxy has the external IP, the reply to a pod can bypass that node.
+        await AssertNoRequestFailed($"{PodLog} | sed '0,/000/{{/000/d}}'", LanLog);
     }
 
     protected override async Task InstallAsync()
@@ -125,9 +129,9 @@ public sealed class IngressNginxGuideTests(ClusterFixture fixture) : InstalledCl
         await WaitForServer(isNginx: true);
     }
 
-    private async Task AssertNoRequestFailed()
+    private async Task AssertNoRequestFailed(params string[] logs)
     {
-        foreach (var log in ClientLogs)
+        foreach (var log in logs)
             Assert.Empty(await RunShell($"{log} | head -n -1 | sed '/^200 DENY 200 401 200 /d'"));
     }
 
