@@ -22,6 +22,7 @@ from .publishing import ROOT
 
 ARTIFACTS = ROOT / "artifacts/bench"
 SCENARIO_TIMEOUT = "30m"
+MIN_IDLE_PERCENT = 90
 
 
 def parse_options():
@@ -111,15 +112,19 @@ def measure_idle_percent():
     return round(100 * ticks[3] / sum(ticks))
 
 
-def measure(name, commit, is_quick):
+def measure(name, commit, options):
     """Runs a scenario in private namespaces, and returns its entry of results.json, or None if it failed."""
     folder = ARTIFACTS / name
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir()
     conditions = {"commit": commit, "date": datetime.date.today().isoformat(), "machine": describe_machine(),
                   "idlePercent": measure_idle_percent()}
+    if options.publish and conditions["idlePercent"] < MIN_IDLE_PERCENT:
+        print(f'The machine is {conditions["idlePercent"]}% idle, and a published result of "{name}" needs '
+              f"{MIN_IDLE_PERCENT}%. Stop other programs, or omit --publish.", file=sys.stderr)
+        return None
     command = ["tests/rigs/cluster/isolated", "timeout", "--foreground", "--verbose", SCENARIO_TIMEOUT,
-               sys.executable, "-Bm", "harness.recorder", name, folder, "quick" if is_quick else "full"]
+               sys.executable, "-Bm", "harness.recorder", name, folder, "quick" if options.quick else "full"]
     environment = os.environ | (select_openssl() if name == "proxy" else {})
     if subprocess.call(command, cwd=ROOT, env=environment, stdin=subprocess.DEVNULL) != 0:
         return None
@@ -132,7 +137,7 @@ def main():
     prepare(options)
     failed = []
     for name in options.names or SCENARIOS:
-        result = measure(name, commit, options.quick)
+        result = measure(name, commit, options)
         if result is None:
             failed.append(name)
             continue
