@@ -85,7 +85,7 @@ public sealed class HealthServer(
     /// <returns>Null if the component is ready, otherwise the reason why it is not.</returns>
     public static async Task<string?> ProbePodAsync(string pod, CancellationToken cancellationToken)
     {
-        using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        using var socket = UnixSocket.Create();
         try
         {
             await socket.ConnectAsync(GetSocketEndPoint(pod), cancellationToken);
@@ -103,7 +103,7 @@ public sealed class HealthServer(
     }
 
     /// <summary>Returns a socket address in the Linux abstract namespace, which needs no writable directory.</summary>
-    private static UnixDomainSocketEndPoint GetSocketEndPoint(string pod) => new($"\0clarion/{pod}");
+    private static UnixDomainSocketEndPoint GetSocketEndPoint(string pod) => UnixSocket.CreateAddress($"clarion/{pod}");
 
     private Task HandleAsync(HttpContext context)
     {

@@ -1,6 +1,8 @@
+using System.Net.Sockets;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -20,6 +22,10 @@ public static class KestrelHost
         var builder = WebApplication.CreateEmptyBuilder(
             new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
         builder.Services.AddSingleton<IHostLifetime>(new CallerControlledLifetime());
+        builder.Services.Configure<SocketTransportOptions>(options => options.CreateBoundListenSocket = address =>
+            address is UnixDomainSocketEndPoint unixAddress
+                ? UnixSocket.Bind(unixAddress)
+                : SocketTransportOptions.CreateDefaultBoundListenSocket(address));
         builder.WebHost.UseKestrelCore().ConfigureKestrel(options =>
         {
             options.AddServerHeader = false;

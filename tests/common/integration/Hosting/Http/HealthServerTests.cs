@@ -1,8 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Clarion.Hosting;
 using Clarion.Hosting.Http;
 using Clarion.Testing.Network;
+using Clarion.Testing.Waiting;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Clarion.Tests.Integration.Hosting.Http;
@@ -39,6 +41,26 @@ public sealed class HealthServerTests
             await stop.CancelAsync();
             await serverTask;
         }
+    }
+
+    [Fact]
+    public async Task Unix_socket_keeps_working_after_a_client_with_a_long_address()
+    {
+        var port = FreePorts.Take(1)[0];
+        var pod = $"pod-{port}";
+        using var stop = new CancellationTokenSource();
+        var serverTask = new HealthServer(() => null, () => null, NullLogger.Instance)
+            .RunAsync(IPAddress.Loopback, port, pod, stop.Token);
+        await Eventually.WaitUntilAsync(
+            "the probe succeeds", CloseTimeout, async token => await HealthServer.ProbePodAsync(pod, token) is null,
+            Cancellation);
+        using var address = new LongUnixAddress();
+
+        using var client = await address.ConnectAsync(UnixSocket.CreateAddress($"clarion/{pod}"), Cancellation);
+
+        Assert.Null(await HealthServer.ProbePodAsync(pod, Cancellation).WaitAsync(CloseTimeout, Cancellation));
+        await stop.CancelAsync();
+        await serverTask;
     }
 
     private static async Task AssertProbeSucceedsAsync(TcpClient connection)
