@@ -31,8 +31,6 @@ spec:
   peerASN: 64501
   peerAddress: 192.168.1.1
   bfdProfile: example-bgp
-  # The router keeps the routes while a speaker restarts. With BFD, that is off by default.
-  enableGracefulRestart: true
 ---
 apiVersion: metallb.io/v1beta1
 kind: IPAddressPool

@@ -56,11 +56,9 @@ def advertise_to_router():
     _create_peer()
 
 
-def enable_bfd_and_graceful_restart():
-    # The graceful restart setting of a BGPPeer is immutable.
-    _run_in_namespace("delete", "bgppeer", "bench")
+def enable_bfd():
     _configure("BFDProfile", {})
-    _create_peer(enableGracefulRestart=True, bfdProfile="bench")
+    _run_in_namespace("patch", "bgppeer", "bench", "--type=merge", '--patch={"spec": {"bfdProfile": "bench"}}')
 
 
 def enable_stable_flows(*values):
@@ -166,8 +164,8 @@ def _create_web_service(nodes):
         "metadata": {"name": "web"}, "spec": {"type": "LoadBalancer", "selector": labels, "ports": [{"port": 80}]}})
 
 
-def _create_peer(**fields):
-    _configure("BGPPeer", {"myASN": 64512, "peerASN": 64500, "peerAddress": lan_ipv4("router"), **fields}, "v1beta2")
+def _create_peer():
+    _configure("BGPPeer", {"myASN": 64512, "peerASN": 64500, "peerAddress": lan_ipv4("router")}, "v1beta2")
 
 
 def _configure(kind, spec, version="v1beta1"):

@@ -98,7 +98,7 @@ def run_bgp(recorder):
             cluster.advertise_to_router()
             measure(product.name, BGP)
             if product is CLARION:
-                cluster.enable_bfd_and_graceful_restart()
+                cluster.enable_bfd()
                 measure("Clarion, BFD", BGP_WITH_BFD)
                 cluster.enable_stable_flows()
                 measure("Clarion, BFD and stable flows", BGP_WITH_BFD)

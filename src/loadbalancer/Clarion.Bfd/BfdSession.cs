@@ -41,6 +41,30 @@ public sealed class BfdSession
         nextSend = settings.IsPassive ? null : now;
     }
 
+    /// <summary>Continues a session that another process has suspended. The first packet is due at once.</summary>
+    /// <param name="settings">The timers to use. If they differ from the snapshot's, the change is negotiated.</param>
+    /// <param name="seed">The seed for the transmit jitter.</param>
+    public BfdSession(BfdSnapshot snapshot, BfdSettings settings, ulong seed, Instant now)
+        : this(settings, snapshot.Local.MyDiscriminator, seed, now)
+    {
+        var local = snapshot.Local;
+        State = local.State;
+        Diagnostic = local.Diagnostic;
+        isPolling = local.IsPoll;
+        if (snapshot.Remote is not { } remote)
+            return;
+        lastReceived = remote;
+        if (State == BfdState.Up && CreatePacket() != local)
+        {
+            previousIntervals = (local.DesiredMinTx, local.RequiredMinRx);
+            isPolling = true;
+        }
+
+        detectionDeadline = now + DetectionTime;
+        nextSend = now;
+        ScheduleNextSend(now);
+    }
+
     public BfdState State { get; private set; } = BfdState.Down;
 
     /// <summary>The reason for the last state change.</summary>
@@ -88,6 +112,16 @@ public sealed class BfdSession
         if (detectionDeadline is { } deadline)
             detectionDeadline = deadline + (DetectionTime - previousDetectionTime);
         ScheduleNextSend(now);
+    }
+
+    /// <summary>
+    /// Stops the detection timer, because another process will receive the peer's packets. The session keeps
+    /// transmitting, so the peer detects no gap until that process has taken over.
+    /// </summary>
+    public BfdSnapshot Suspend()
+    {
+        detectionDeadline = null;
+        return new BfdSnapshot(CreatePacket(), lastReceived.MyDiscriminator == 0 ? null : lastReceived);
     }
 
     /// <summary>Processes a control packet received for this session (RFC 5880, section 6.8.6).</summary>

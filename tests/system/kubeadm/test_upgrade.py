@@ -1,4 +1,4 @@
-"""Upgrades from the first release, rolls back and mixes the builds, while clients send requests to every kind of IP."""
+"""Upgrades from a previous build, rolls back and mixes the builds, while clients send requests to every kind of IP."""
 import contextlib
 import filecmp
 import json

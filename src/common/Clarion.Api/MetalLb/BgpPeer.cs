@@ -81,9 +81,8 @@ public sealed record BgpPeerSpec : BgpSessionSpec
     public SecretReference? PasswordSecret { get; init; }
 
     /// <summary>
-    /// BGP graceful restart (RFC 4724) asks the peer to keep the routes while the session restarts: for 120s if true,
-    /// and not at all if false. If unset, the time is 15s, or graceful restart is off if bfdProfile is set. This field
-    /// is immutable.
+    /// BGP graceful restart (RFC 4724) asks the peer to keep the routes for 120s after the session has closed, for
+    /// example because a speaker crashed. Rollouts do not need it. This field is immutable.
     /// </summary>
     [Rule(1, CelPatterns.Immutable, CelPatterns.ImmutableMessage)]
     public bool? EnableGracefulRestart { get; init; }

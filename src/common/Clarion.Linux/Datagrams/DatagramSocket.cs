@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Clarion.Linux.Interop;
 using Microsoft.Win32.SafeHandles;
 
@@ -9,6 +10,17 @@ public sealed unsafe class DatagramSocket : KernelSocket
     private DatagramSocket(SafeFileHandle handle)
         : base(handle)
     {
+    }
+
+    /// <summary>The descriptor, for passing the socket to another process.</summary>
+    public SafeHandle SafeHandle => Handle;
+
+    /// <summary>Takes ownership of a socket that another process has passed. The handle becomes invalid.</summary>
+    public static DatagramSocket Adopt(SafeHandle handle)
+    {
+        var socket = new DatagramSocket(new SafeFileHandle(handle.DangerousGetHandle(), ownsHandle: true));
+        handle.SetHandleAsInvalid();
+        return socket;
     }
 
     /// <summary>Opens a socket on all interfaces.</summary>

@@ -59,6 +59,13 @@ internal sealed record OpenMessage(Asn Asn, int HoldTimeSeconds, uint RouterId, 
         return MessageHeader.EndMessage(ref writer);
     }
 
+    /// <summary>Returns the encoded message without its header, as <see cref="Read"/> expects it.</summary>
+    public ValueArray<byte> GetBody()
+    {
+        var buffer = new byte[MessageHeader.MaxLength];
+        return [.. buffer.AsSpan(MessageHeader.Size..Write(buffer))];
+    }
+
     private static Notification? ReadParameters(ref WireReader reader, out Capabilities capabilities)
     {
         capabilities = new Capabilities();

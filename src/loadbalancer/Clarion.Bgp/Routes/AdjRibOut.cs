@@ -13,7 +13,7 @@ internal sealed class AdjRibOut(ImmutableArray<IpFamily> families, bool hasFourO
 {
     private readonly UpdateWriter writer = new(hasFourOctetAsn);
 
-    /// <summary>The advertised routes that must be sent again because of a refresh.</summary>
+    /// <summary>The advertised routes that must be sent again because of a refresh or a handover.</summary>
     private readonly HashSet<Prefix> stale = [];
 
     private readonly Queue<Batch> batches = new();
@@ -29,6 +29,15 @@ internal sealed class AdjRibOut(ImmutableArray<IpFamily> families, bool hasFourO
     /// <summary>The routes that the peer has. It is the same instance until an UPDATE changes them.</summary>
     public SnapshotDictionary<Prefix, RouteAttributes> Sent { get; private set; } =
         SnapshotDictionary<Prefix, RouteAttributes>.Empty;
+
+    /// <summary>The prefixes that the peer has, including the inherited ones that have not been sent again.</summary>
+    public IEnumerable<Prefix> Prefixes => Sent.Keys.Union(stale);
+
+    /// <summary>
+    /// Records the prefixes that another process has advertised in this session. <see cref="SetDesired"/> then
+    /// advertises each of them again, or withdraws it.
+    /// </summary>
+    public void Inherit(IEnumerable<Prefix> prefixes) => stale.UnionWith(prefixes);
 
     /// <summary>
     /// Replaces the set of routes that the peer should have. Routes of other families are skipped, as are routes with
@@ -51,7 +60,7 @@ internal sealed class AdjRibOut(ImmutableArray<IpFamily> families, bool hasFourO
             var canSend = next.TryGetValue(prefix, out var route) && UpdateWriter.FitsInMessage(route);
             if (canSend && (stale.Contains(prefix) || !Equals(route, lastSent)))
                 changed.Add(prefix);
-            else if (!canSend && lastSent is not null)
+            else if (!canSend && (stale.Contains(prefix) || lastSent is not null))
                 withdrawn.Add(prefix);
         }
 

@@ -32,6 +32,7 @@ internal sealed class BgpConnection(
     private static readonly TimeSpan MinKeepaliveInterval = TimeSpan.FromSeconds(1);
 
     private readonly byte[] buffer = new byte[MessageHeader.MaxLength];
+    private ValueArray<byte> peerOpenBody;
     private Instant? holdDeadline;
     private Instant? keepaliveDeadline;
     private Instant? sendHoldDeadline;
@@ -67,6 +68,20 @@ internal sealed class BgpConnection(
     {
         holdDeadline = now + InitialHoldTime;
         Send(localOpen.Write(buffer), outbox);
+    }
+
+    /// <summary>Returns the state of the established session.</summary>
+    public SessionSnapshot CreateSnapshot(Instant now) => new(
+        localOpen.GetBody(), peerOpenBody, [.. AdvertisedRoutes!.Prefixes], now - EstablishedAt!.Value,
+        ReceivedRouteCount);
+
+    /// <summary>Enters Established from a snapshot, instead of <see cref="SendOpen"/>, and sends a KEEPALIVE.</summary>
+    public void Resume(SessionSnapshot snapshot, Instant now, Outbox<PeerOutput> outbox)
+    {
+        HandleOpen(snapshot.PeerOpen.AsSpan(), now, outbox);
+        ReceivedRouteCount = snapshot.ReceivedRouteCount;
+        EnterEstablished(now - snapshot.Uptime, outbox);
+        AdvertisedRoutes!.Inherit(snapshot.Prefixes);
     }
 
     /// <summary>Processes all complete messages in the received data.</summary>
@@ -180,10 +195,7 @@ internal sealed class BgpConnection(
                 break;
             case (PeerState.OpenConfirm, MessageType.Keepalive):
                 RestartHoldTimer(now);
-                State = PeerState.Established;
-                EstablishedAt = now;
-                AdvertisedRoutes = new AdjRibOut(Parameters!.Families, Parameters.HasFourOctetAsn);
-                outbox.Add(new PeerOutput.Established(id, Parameters));
+                EnterEstablished(now, outbox);
                 break;
             case (PeerState.Established, MessageType.Keepalive):
                 RestartHoldTimer(now);
@@ -210,32 +222,25 @@ internal sealed class BgpConnection(
 
     private void HandleOpen(ReadOnlySpan<byte> body, Instant now, Outbox<PeerOutput> outbox)
     {
-        var error = OpenMessage.Read(body, out var peerOpen);
-        if (error is null && !settings.PeerAs.Accepts(peerOpen.Asn, settings.LocalAsn))
+        if (SessionParameters.CheckPeerOpen(settings, localOpen, body, out var peerOpen) is { } rejection)
         {
-            var detail = $"the peer is in unexpected AS {peerOpen.Asn}";
-            CloseWithNotification(
-                SessionCloseReason.FromSentNotification(new Notification(NotificationCode.BadPeerAs), detail), outbox);
-            return;
-        }
-
-        // The BGP Identifier must be unique within an AS (RFC 6286, section 2.2).
-        if (error is null && peerOpen.RouterId == localOpen.RouterId && peerOpen.Asn == settings.LocalAsn)
-            error = new Notification(NotificationCode.BadBgpIdentifier);
-        // Reject hold time 0 unless it is configured locally: it disables keepalives, so a dead peer would go
-        // undetected.
-        if (error is null && peerOpen.HoldTimeSeconds == 0 && localOpen.HoldTimeSeconds != 0)
-            error = new Notification(NotificationCode.UnacceptableHoldTime);
-        if (error is not null)
-        {
-            CloseWithNotification(SessionCloseReason.FromSentNotification(error), outbox);
+            CloseWithNotification(rejection, outbox);
             return;
         }
 
         State = PeerState.OpenConfirm;
+        peerOpenBody = [.. body];
         Parameters = SessionParameters.Negotiate(settings, localOpen, peerOpen);
         SendKeepalive(now, outbox);
         RestartHoldTimer(now);
+    }
+
+    private void EnterEstablished(Instant since, Outbox<PeerOutput> outbox)
+    {
+        State = PeerState.Established;
+        EstablishedAt = since;
+        AdvertisedRoutes = new AdjRibOut(Parameters!.Families, Parameters.HasFourOctetAsn);
+        outbox.Add(new PeerOutput.Established(id, Parameters));
     }
 
     private void HandleUpdate(ReadOnlySpan<byte> body, Instant now, Outbox<PeerOutput> outbox)

@@ -1,3 +1,5 @@
+using Clarion.Bgp.Messages;
+
 namespace Clarion.Bgp.Session;
 
 /// <summary>The configuration of the BGP session with one peer.</summary>
@@ -52,6 +54,22 @@ public sealed record PeerSettings(Asn LocalAsn, uint RouterId)
     /// <summary>Returns the interval between KEEPALIVE messages for a negotiated hold time.</summary>
     internal TimeSpan GetKeepaliveTime(TimeSpan holdTime) =>
         KeepaliveTime is { } configured && configured < holdTime / 3 ? configured : holdTime / 3;
+
+    /// <param name="isRestarting">Whether the peer may still have routes from the previous run of this speaker.</param>
+    internal OpenMessage CreateOpenMessage(bool isRestarting) =>
+        new(LocalAsn, (int)HoldTime.TotalSeconds, RouterId, new Capabilities
+        {
+            SupportsMultiprotocol = true,
+            Families = Families,
+            FourOctetAsn = LocalAsn,
+            SupportsRouteRefresh = true,
+            SupportsEnhancedRouteRefresh = true,
+            SupportsExtendedMessages = true,
+            SupportsExtendedNextHop = Families.Contains(IpFamily.IPv4),
+            GracefulRestart = GracefulRestartTime is { } restartTime
+                ? new GracefulRestart(isRestarting, (int)restartTime.TotalSeconds) { Families = Families }
+                : null,
+        });
 }
 
 /// <summary>A constraint on the AS number of a peer.</summary>

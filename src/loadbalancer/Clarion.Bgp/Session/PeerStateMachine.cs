@@ -85,6 +85,9 @@ public sealed class PeerStateMachine
     /// <summary>The identifier of the established connection, or null if no session is established.</summary>
     public int? ConnectionId => EstablishedConnection?.Id;
 
+    /// <summary>When the session was established, or null if no session is established.</summary>
+    public Instant? EstablishedAt => EstablishedConnection?.EstablishedAt;
+
     public MessageCounts Counts { get; } = new();
 
     /// <summary>The number of routes currently advertised to the peer.</summary>
@@ -191,6 +194,32 @@ public sealed class PeerStateMachine
         return consumed;
     }
 
+    /// <summary>
+    /// Removes the established connection without closing it, so that another process can continue the session. All of
+    /// its messages must have been sent completely.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">No session is established.</exception>
+    public SessionSnapshot Detach(Instant now)
+    {
+        var connection = EstablishedConnection ?? throw new InvalidOperationException("No session is established.");
+        connections.Remove(connection);
+        UpdateState(now);
+        return connection.CreateSnapshot(now);
+    }
+
+    /// <summary>Continues a session that another process has detached. Call it before any other method.</summary>
+    /// <param name="snapshot">A session that <see cref="SessionSnapshot.Matches"/> the settings.</param>
+    public void Resume(int connectionId, SessionSnapshot snapshot, Instant now, Outbox<PeerOutput> outbox)
+    {
+        var localOpen = snapshot.FindLocalOpen(Settings)
+            ?? throw new ArgumentException("The session does not match the settings.", nameof(snapshot));
+        var connection = new BgpConnection(connectionId, isIncoming: false, Settings, localOpen, Counts, prng);
+        connections.Add(connection);
+        connection.Resume(snapshot, now, outbox);
+        OnEstablished(connection, outbox);
+        UpdateState(now);
+    }
+
     /// <summary>Writes the next pending UPDATE or ROUTE-REFRESH message for <see cref="ConnectionId"/>.</summary>
     /// <param name="buffer">The destination, at least 65,535 bytes long.</param>
     /// <returns>The length of the message, or 0 if the peer is up to date.</returns>
@@ -258,23 +287,9 @@ public sealed class PeerStateMachine
 
     private OpenMessage CreateOpenMessage()
     {
-        var capabilities = omitsCapabilities ? Capabilities.None : CreateCapabilities();
-        return new OpenMessage(Settings.LocalAsn, (int)Settings.HoldTime.TotalSeconds, Settings.RouterId, capabilities);
+        var open = Settings.CreateOpenMessage(isRestarting);
+        return omitsCapabilities ? open with { Capabilities = Capabilities.None } : open;
     }
-
-    private Capabilities CreateCapabilities() => new()
-    {
-        SupportsMultiprotocol = true,
-        Families = Settings.Families,
-        FourOctetAsn = Settings.LocalAsn,
-        SupportsRouteRefresh = true,
-        SupportsEnhancedRouteRefresh = true,
-        SupportsExtendedMessages = true,
-        SupportsExtendedNextHop = Settings.Families.Contains(IpFamily.IPv4),
-        GracefulRestart = Settings.GracefulRestartTime is { } restartTime
-            ? new GracefulRestart(isRestarting, (int)restartTime.TotalSeconds) { Families = Settings.Families }
-            : null,
-    };
 
     /// <summary>
     /// Resolves a connection collision (RFC 4271, section 6.8). The speaker with the higher BGP Identifier keeps its

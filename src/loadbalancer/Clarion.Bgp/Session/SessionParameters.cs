@@ -36,6 +36,27 @@ public sealed record SessionParameters(Asn PeerAsn, uint PeerRouterId, bool IsIn
 
     internal int MaxMessageLength { get; init; } = MessageHeader.MaxLength;
 
+    /// <summary>Parses the body of the peer's OPEN message, and returns why it is rejected, or null.</summary>
+    internal static SessionCloseReason? CheckPeerOpen(
+        PeerSettings settings, OpenMessage localOpen, ReadOnlySpan<byte> body, out OpenMessage peerOpen)
+    {
+        var error = OpenMessage.Read(body, out peerOpen);
+        if (error is null && !settings.PeerAs.Accepts(peerOpen.Asn, settings.LocalAsn))
+        {
+            var detail = $"the peer is in unexpected AS {peerOpen.Asn}";
+            return SessionCloseReason.FromSentNotification(new Notification(NotificationCode.BadPeerAs), detail);
+        }
+
+        // The BGP Identifier must be unique within an AS (RFC 6286, section 2.2).
+        if (error is null && peerOpen.RouterId == localOpen.RouterId && peerOpen.Asn == settings.LocalAsn)
+            error = new Notification(NotificationCode.BadBgpIdentifier);
+        // Reject hold time 0 unless it is configured locally: it disables keepalives, so a dead peer would go
+        // undetected.
+        if (error is null && peerOpen.HoldTimeSeconds == 0 && localOpen.HoldTimeSeconds != 0)
+            error = new Notification(NotificationCode.UnacceptableHoldTime);
+        return error is null ? null : SessionCloseReason.FromSentNotification(error);
+    }
+
     /// <summary>Negotiates the parameters from the local settings and both OPEN messages.</summary>
     internal static SessionParameters Negotiate(PeerSettings settings, OpenMessage localOpen, OpenMessage peerOpen)
     {

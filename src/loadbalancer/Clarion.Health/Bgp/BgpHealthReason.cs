@@ -53,7 +53,7 @@ public static class BgpHealthReasons
             "BFD is configured but not up, so the router detects a failed node only after the hold time.",
             "Enable BFD for the nodes on the router, and see https://clarion-lb.dev/guides/bgp-peers/#bfd."),
         BgpHealthReason.GracefulRestartNotNegotiated => (
-            "The router did not negotiate graceful restart, so it drops the routes when a speaker restarts.",
+            "The router did not negotiate graceful restart, so it drops the routes when a speaker crashes.",
             "Enable graceful restart on the router."),
         BgpHealthReason.SettingIgnored => (
             "A BGP setting is valid but has no effect.",

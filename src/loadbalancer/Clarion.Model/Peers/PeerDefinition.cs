@@ -10,14 +10,8 @@ public sealed record PeerDefinition(string Name, Asn LocalAsn)
 {
     public const int DefaultPort = 179;
 
-    /// <summary>
-    /// The shortest restart time that covers the replacement of a speaker. Some routers add the restart time to the
-    /// hold time when a node loses power.
-    /// </summary>
-    private static readonly TimeSpan DefaultRestartTime = TimeSpan.FromSeconds(15);
-
     /// <summary>The restart time for <c>enableGracefulRestart: true</c>, as in MetalLB.</summary>
-    private static readonly TimeSpan RequestedRestartTime = TimeSpan.FromSeconds(120);
+    private static readonly TimeSpan RestartTime = TimeSpan.FromSeconds(120);
 
     /// <summary>Gets the peer's AS number, or null to accept any number that <see cref="IsInternal"/> allows.</summary>
     public Asn? PeerAsn { get; init; }
@@ -88,19 +82,14 @@ public sealed record PeerDefinition(string Name, Asn LocalAsn)
     /// <summary>Gets the name of the BFDProfile that <see cref="Bfd"/> is resolved from.</summary>
     public string? BfdProfile { get; init; }
 
-    /// <summary>Gets <c>spec.enableGracefulRestart</c>, or null if the field is absent.</summary>
-    public bool? EnableGracefulRestart { get; init; }
+    /// <summary>Gets <c>spec.enableGracefulRestart</c>.</summary>
+    public bool EnableGracefulRestart { get; init; }
 
     /// <summary>
     /// Gets how long the peer is asked to keep the routes while a speaker restarts (RFC 4724), or null if graceful
-    /// restart is off. With BFD it is opt-in, because some routers would keep the routes of a dead node.
+    /// restart is off.
     /// </summary>
-    public TimeSpan? GracefulRestartTime => EnableGracefulRestart switch
-    {
-        true => RequestedRestartTime,
-        null when BfdProfile is null => DefaultRestartTime,
-        _ => null,
-    };
+    public TimeSpan? GracefulRestartTime => EnableGracefulRestart ? RestartTime : null;
 
     /// <summary>Gets whether the peer may be more than one hop away (<c>spec.ebgpMultiHop</c>).</summary>
     public bool IsMultihop { get; init; }
@@ -157,25 +146,24 @@ public sealed record PeerDefinition(string Name, Asn LocalAsn)
     public PeerConnectionKey ConnectionKey => new(Address, Port, Device, SourceAddress, SourceInterface);
 
     /// <summary>
-    /// Returns whether this peer and <c>other</c> can use the same session. The caller compares the hold time and
-    /// graceful restart, which depend on defaults and on what the session has negotiated.
+    /// Returns whether this peer and <c>other</c> can use the same session. The caller compares the hold time, which
+    /// has a default.
     /// </summary>
-    public bool CanReuseSession(PeerDefinition other) => SessionIdentity == other.SessionIdentity;
+    public bool CanReuseSession(PeerDefinition other) =>
+        WithLiveSettings(other) with { HoldTime = other.HoldTime } == other;
 
-    /// <summary>Gets a copy with only the settings whose change always resets the session.</summary>
-    private PeerDefinition SessionIdentity => this with
+    /// <summary>Returns a copy with those settings of <c>other</c> that can change in an established session.</summary>
+    public PeerDefinition WithLiveSettings(PeerDefinition other) => this with
     {
-        Name = "",
-        NodeSelectors = [],
-        HoldTime = null,
-        KeepaliveTime = null,
-        ConnectTime = null,
-        Bfd = null,
-        BfdProfile = null,
-        EnableGracefulRestart = null,
-        Password = null,
-        PasswordSecret = null,
-        NextHop = null,
+        Name = other.Name,
+        NodeSelectors = other.NodeSelectors,
+        KeepaliveTime = other.KeepaliveTime,
+        ConnectTime = other.ConnectTime,
+        Bfd = other.Bfd,
+        BfdProfile = other.BfdProfile,
+        Password = other.Password,
+        PasswordSecret = other.PasswordSecret,
+        NextHop = other.NextHop,
     };
 
     public bool SelectsNode(LabelSet labels) => Selector.MatchesAnyOrEmpty(NodeSelectors, labels);

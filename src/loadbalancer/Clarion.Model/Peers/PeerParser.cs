@@ -71,7 +71,7 @@ internal static class PeerParser
             Password = NullIfEmpty(spec.Password) is { } password ? new(password) : null,
             PasswordSecret = NullIfEmpty(spec.PasswordSecret?.Name),
             BfdProfile = NullIfEmpty(spec.BfdProfile),
-            EnableGracefulRestart = spec.EnableGracefulRestart,
+            EnableGracefulRestart = spec.EnableGracefulRestart == true,
             IsMultihop = spec.EbgpMultiHop ?? false,
             HasTtlSecurity = hasTtlSecurity,
             Vrf = NullIfEmpty(spec.Vrf),

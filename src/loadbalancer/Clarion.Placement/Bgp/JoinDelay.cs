@@ -50,6 +50,14 @@ public sealed class JoinDelay(NodeName node)
         return expired;
     }
 
+    /// <summary>Makes all running delays due.</summary>
+    public void Skip(Instant now)
+    {
+        foreach (var service in joining.Keys.ToList())
+            joining[service] = joining[service] with { Until = now };
+        nextEnd = now;
+    }
+
     /// <summary>Starts or ends the delay of a Service, and returns whether it must not be advertised yet.</summary>
     /// <param name="hasRoutes">Whether the node could advertise the Service.</param>
     /// <param name="previous">The snapshot of the previous plan, or null for the first plan.</param>

@@ -72,6 +72,12 @@ public sealed class RoutePlanner(NodeName node, TimeSpan deletedPeerGracePeriod,
         return table.Current;
     }
 
+    /// <summary>
+    /// Lets the next plan include the routes that are being delayed. Call it if another speaker already advertises this
+    /// node's routes, because its successor would withdraw them.
+    /// </summary>
+    public void SkipJoinDelay(Instant now) => joinDelay.Skip(now);
+
     private void PlanService(ClusterState cluster, ServiceName service, Instant now)
     {
         var slices = cluster.Endpoints.GetValueOrDefault(service)?.Values;

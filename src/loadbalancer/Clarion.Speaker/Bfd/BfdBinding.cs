@@ -65,6 +65,29 @@ internal sealed class BfdBinding(BfdThread thread)
         handle = thread.StartSession(CreateTarget(peer, parameters, addresses, isMultihop), Statistics, onStateChanged);
     }
 
+    /// <summary>
+    /// Continues the previous speaker's session. If the peer has no BFDProfile any more, the next
+    /// <see cref="Update"/> shuts the session down in an orderly way.
+    /// </summary>
+    public void Resume(
+        BfdTransfer inherited, PeerDefinition peer, SessionAddresses addresses, Action onStateChanged, Instant now)
+    {
+        var parameters = peer.Bfd ?? new BfdParameters();
+        current = (parameters, addresses);
+        lastUpOrStart = now;
+        handle = thread.StartSession(
+            CreateTarget(peer, parameters, addresses, inherited.IsMultihop), Statistics, onStateChanged, inherited);
+    }
+
+    /// <summary>Returns the running session, if there is one. The caller must dispose it.</summary>
+    public BfdSessionHandle? Detach()
+    {
+        var detached = handle;
+        handle = null;
+        current = null;
+        return detached;
+    }
+
     /// <summary>Returns the BFD settings that are not in effect on an established BGP session.</summary>
     public IEnumerable<SessionProblem> GetProblems(PeerDefinition peer, Instant now)
     {
@@ -93,12 +116,7 @@ internal sealed class BfdBinding(BfdThread thread)
         }
     }
 
-    public void Stop()
-    {
-        handle?.Dispose();
-        handle = null;
-        current = null;
-    }
+    public void Stop() => Detach()?.Dispose();
 
     private static BfdTarget CreateTarget(
         PeerDefinition peer, BfdParameters parameters, SessionAddresses addresses, bool isMultihop)

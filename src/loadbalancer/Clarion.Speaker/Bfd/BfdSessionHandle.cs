@@ -35,18 +35,26 @@ internal sealed record BfdTarget(
 /// state and disposes the handle to stop it.
 /// </summary>
 internal sealed class BfdSessionHandle(
-    BfdThread thread, BfdTarget initialTarget, uint discriminator, BfdStatistics statistics, Action onStateChanged)
+    BfdThread thread, BfdTarget initialTarget, BfdTransfer? inherited, BfdStatistics statistics, Action onStateChanged)
         : IDisposable
 {
     private BfdTarget target = initialTarget;
-    private int state = (int)BfdState.Down;
+    private int state = (int)(inherited?.Snapshot.Local.State ?? BfdState.Down);
     private bool hasFailed;
     private string? socketFailure;
 
     /// <summary>The addresses and the most recently requested settings. Any thread may read them.</summary>
     public BfdTarget Target => Volatile.Read(ref target);
 
-    public uint Discriminator => discriminator;
+    /// <summary>The local discriminator. A random one does not collide with those of the previous speaker.</summary>
+    public uint Discriminator { get; } =
+        inherited?.Snapshot.Local.MyDiscriminator ?? (uint)Random.Shared.NextInt64(1, uint.MaxValue);
+
+    /// <summary>The previous speaker's session, until the BFD thread has continued it.</summary>
+    public BfdTransfer? Inherited { get; set; } = inherited;
+
+    /// <summary>Whether the next speaker runs the session. Disposal then sends no AdminDown.</summary>
+    public bool IsHandedOver { get; set; }
 
     public BfdStatistics Statistics => statistics;
 

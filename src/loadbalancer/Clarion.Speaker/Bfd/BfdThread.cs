@@ -25,14 +25,18 @@ internal sealed class BfdThread(TimeProvider time, ILogger logger)
     private readonly ConcurrentQueue<BfdSessionHandle> pendingStarts = new();
     private readonly ConcurrentQueue<BfdSessionHandle> pendingUpdates = new();
     private readonly ConcurrentQueue<BfdSessionHandle> pendingStops = new();
+    private readonly ConcurrentQueue<Action<SocketPoller>> pendingCalls = new();
     private readonly List<BfdSessionHandle> handles = [];
     private readonly Dictionary<(IpAddress Local, ushort Port, string? Device), DatagramSocket> receivers = [];
     private readonly Outbox<BfdPacket> outbox = new();
     private readonly byte[] buffer = new byte[BfdPacket.Size * 4];
     private readonly SocketLoop loop = new("BFD", time);
     private Instant nextOpenAttemptAt;
-    private uint lastDiscriminator;
-    private int lastSourcePort = MinSourcePort;
+    private bool isSuspended;
+
+    /// <summary>A random start avoids the ports of the sessions that the previous speaker has handed over.</summary>
+    private int lastSourcePort = Random.Shared.Next(MinSourcePort, ushort.MaxValue);
+
     private LinuxFailure lastFailure;
 
     public Instant? LastIteration => loop.LastIteration;
@@ -41,10 +45,11 @@ internal sealed class BfdThread(TimeProvider time, ILogger logger)
     /// <param name="target">The addresses and settings of the session.</param>
     /// <param name="statistics">The statistics to update.</param>
     /// <param name="onStateChanged">Called on the BFD thread when the session state changes. It must not block.</param>
-    public BfdSessionHandle StartSession(BfdTarget target, BfdStatistics statistics, Action onStateChanged)
+    /// <param name="inherited">The previous speaker's session to continue. The thread then owns its sockets.</param>
+    public BfdSessionHandle StartSession(
+        BfdTarget target, BfdStatistics statistics, Action onStateChanged, BfdTransfer? inherited = null)
     {
-        var handle = new BfdSessionHandle(
-            this, target, Interlocked.Increment(ref lastDiscriminator), statistics, onStateChanged);
+        var handle = new BfdSessionHandle(this, target, inherited, statistics, onStateChanged);
         pendingStarts.Enqueue(handle);
         loop.Signal();
         return handle;
@@ -63,9 +68,37 @@ internal sealed class BfdThread(TimeProvider time, ILogger logger)
         loop.Signal();
     }
 
+    /// <summary>Completes when the sessions that were started earlier are running.</summary>
+    public Task WaitForStartsAsync() => CallAsync(_ => true);
+
+    /// <summary>
+    /// Stops receiving for good, because the next speaker will read the same sockets. All sessions keep transmitting
+    /// until they are stopped, and the thread keeps owning their sockets.
+    /// </summary>
+    /// <returns>The state of each session that has its sockets.</returns>
+    public Task<Dictionary<BfdSessionHandle, BfdTransfer>> SuspendAsync() => CallAsync(poller =>
+    {
+        isSuspended = true;
+        WatchReceivers(poller);
+        return handles.Where(handle => handle.Socket is not null).ToDictionary(
+            handle => handle,
+            handle => new BfdTransfer(
+                handle.Session!.Suspend(), handle.Target.IsMultihop, handle.Socket!,
+                receivers[handle.Target.ReceiveEndpoint]));
+    });
+
     public Task RunAsync(CancellationToken cancellationToken) => loop.RunAsync(Run, cancellationToken);
 
     private bool HasActiveSessions => handles.Exists(handle => handle.ShutdownDeadline is null);
+
+    /// <summary>Runs a function on the BFD thread, after the changes that were requested earlier.</summary>
+    private Task<T> CallAsync<T>(Func<SocketPoller, T> function)
+    {
+        var completion = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
+        pendingCalls.Enqueue(poller => completion.SetResult(function(poller)));
+        loop.Signal();
+        return completion.Task;
+    }
 
     private void Run(SocketPoller poller, CancellationToken cancellationToken)
     {
@@ -99,6 +132,12 @@ internal sealed class BfdThread(TimeProvider time, ILogger logger)
     {
         var now = loop.BeginIteration();
         ApplyChanges(poller, now);
+        while (pendingCalls.TryDequeue(out var call))
+        {
+            ApplyChanges(poller, now);
+            call(poller);
+        }
+
         // Process received packets before timers, so that a delay of this thread does not cause a false timeout.
         foreach (var receiver in receivers)
             Receive(receiver.Value, receiver.Key, now);
@@ -122,8 +161,8 @@ internal sealed class BfdThread(TimeProvider time, ILogger logger)
         var hasNewSessions = false;
         while (pendingStarts.TryDequeue(out var handle))
         {
-            handle.Session = new BfdSession(handle.Target.Settings, handle.Discriminator, (ulong)now.Nanoseconds, now);
             handles.Add(handle);
+            Start(handle, now);
             hasNewSessions = true;
         }
 
@@ -137,6 +176,12 @@ internal sealed class BfdThread(TimeProvider time, ILogger logger)
 
         while (pendingStops.TryDequeue(out var handle))
         {
+            if (handle.IsHandedOver)
+            {
+                handle.ShutdownDeadline = now;
+                continue;
+            }
+
             // Send AdminDown for one detection time, so that the peer does not treat the shutdown as a path failure.
             handle.Session?.SetEnabled(false, now);
             handle.ShutdownDeadline = now
@@ -156,6 +201,26 @@ internal sealed class BfdThread(TimeProvider time, ILogger logger)
         if (hasNewSessions || (nextOpenAttemptAt <= now && handles.Exists(handle => handle.Socket is null)))
             OpenSockets(poller, now);
     }
+
+    private void Start(BfdSessionHandle handle, Instant now)
+    {
+        var target = handle.Target;
+        var seed = (ulong)now.Nanoseconds;
+        if (handle.Inherited is not { } inherited)
+        {
+            handle.Session = new BfdSession(target.Settings, handle.Discriminator, seed, now);
+            return;
+        }
+
+        handle.Inherited = null;
+        handle.Session = new BfdSession(inherited.Snapshot, target.Settings, seed, now);
+        handle.Socket = inherited.Sender;
+        if (!receivers.TryAdd(target.ReceiveEndpoint, inherited.Receiver))
+            inherited.Receiver.Dispose();
+        receivers[target.ReceiveEndpoint].SetTtlSecurity(target.Local.Family, GetMaxHops(target));
+    }
+
+    private void WatchReceivers(SocketPoller poller) => poller.Watch(isSuspended ? [] : [.. receivers.Values]);
 
     /// <summary>
     /// Returns whether a new session has replaced a stopped one. The peer cannot distinguish the two, so the old
@@ -178,7 +243,7 @@ internal sealed class BfdThread(TimeProvider time, ILogger logger)
                 receiver.Dispose();
         }
 
-        poller.Watch([.. receivers.Values]);
+        WatchReceivers(poller);
     }
 
     /// <summary>
@@ -221,7 +286,7 @@ internal sealed class BfdThread(TimeProvider time, ILogger logger)
             }
         }
 
-        poller.Watch([.. receivers.Values]);
+        WatchReceivers(poller);
     }
 
     /// <summary>
@@ -235,7 +300,7 @@ internal sealed class BfdThread(TimeProvider time, ILogger logger)
     private void Receive(
         DatagramSocket receiver, (IpAddress Local, ushort Port, string? Device) localEndpoint, Instant now)
     {
-        while (receiver.TryReceive(buffer, out var length, out var sender, out _))
+        while (!isSuspended && receiver.TryReceive(buffer, out var length, out var sender, out _))
         {
             if (BfdPacket.Read(buffer.AsSpan(0, length), out var packet) != BfdPacketError.None)
                 continue;

@@ -9,6 +9,8 @@ using Clarion.Model.Services;
 using Clarion.Placement.Bgp;
 using Clarion.Placement.Cluster;
 using Clarion.Speaker.Bfd;
+using Clarion.Speaker.Bgp.Handover;
+using Clarion.Speaker.Gossip;
 using Clarion.Speaker.Lifecycle;
 using Clarion.Speaker.Observers;
 using Clarion.Speaker.Reporting;
@@ -23,8 +25,8 @@ namespace Clarion.Speaker.Bgp;
 internal sealed class BgpProtocol : IAnnouncementProtocol
 {
     /// <summary>
-    /// The polling interval for the node lock. The old speaker holds the lock and exits within seconds after the new
-    /// speaker starts.
+    /// The polling interval for the node lock. An old speaker that cannot hand its sessions over holds the lock until
+    /// it exits, which is within seconds after the new speaker starts.
     /// </summary>
     private static readonly TimeSpan LockPollInterval = TimeSpan.FromMilliseconds(100);
 
@@ -34,7 +36,6 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
     private readonly BfdThread bfd;
     private readonly PeerSessionManager sessions;
     private readonly TimeProvider time;
-    private readonly ILogger logger;
     private readonly LoopSignal signal;
     private readonly BgpStatusReporter statusReporter;
     private readonly SessionEventReporter sessionReporter;
@@ -42,8 +43,8 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
     private readonly RoutingLoopDetector? loopDetector;
     private readonly SnapshotTracker snapshot;
     private readonly TakeoverTurn takeoverTurn;
+    private readonly SessionOwnership ownership;
     private NodePlan? plan;
-    private IDisposable? nodeLock;
     private volatile bool mayTakeOver;
     private bool isStopping;
     private bool havePasswordsChanged;
@@ -60,7 +61,6 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
         this.informers = informers;
         this.options = options;
         this.time = time;
-        this.logger = logger;
         planner = new RoutePlanner(options.Node, options.OrphanGrace, RoutePlanner.DefaultDrainDelay);
         takeoverTurn = new TakeoverTurn(options.Node);
         bfd = new BfdThread(time, logger);
@@ -71,6 +71,10 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
             loopDetector = new RoutingLoopDetector();
         snapshot = new SnapshotTracker([informers.Services, informers.EndpointSlices, .. informers.Configuration.All]);
         signal = new LoopSignal(time);
+        var scope = new HandoverScope(
+            options.Namespace, options.Node,
+            () => new GossipKeys(informers.UserGossipSecret, informers.ManagedGossipSecret).Read());
+        ownership = new SessionOwnership(scope, bfd, signal.Set, time, logger);
         informers.PeerPasswords.Changed += OnPasswordsChanged;
         statusReporter = new BgpStatusReporter(
             informers, events,
@@ -160,18 +164,29 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
     }
 
     /// <summary>Returns whether this speaker may start its sessions, or must wait for its predecessor.</summary>
-    private bool TryTakeOver(Instant now)
+    private async Task<bool> TryTakeOverAsync(Instant now)
     {
-        nodeLock ??= NodeLock.TryAcquire(options.Namespace);
         // If the lock was free, any other speaker on this node is MetalLB's.
-        if (nodeLock is not null)
+        if (await ownership.TryAcquireAsync())
             return mayTakeOver || takeoverTurn.Update(GetOtherPods(), now);
 
         if (!sessions.IsSuccessor)
-            Log.WaitingForOtherSpeaker(logger);
+            planner.SkipJoinDelay(now);
         sessions.IsSuccessor = true;
         mayTakeOver = true;
         return false;
+    }
+
+    /// <summary>Hands the sessions to a waiting successor if the speaker is stopping, or else closes them.</summary>
+    private async Task EndSessionsAsync()
+    {
+        // Remove the unreachable routes first. Once the next speaker has the lock, it may install its own.
+        if (ownership.IsOwner)
+            unservedPortFilter?.Apply([], Instant.Now(time));
+        if (Volatile.Read(ref isStopping))
+            await ownership.HandOverAsync(sessions.DetachAsync);
+        await sessions.StopAsync();
+        await ownership.ReleaseAsync();
     }
 
     private async Task RunAsync(CancellationToken cancellationToken)
@@ -182,11 +197,11 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
             var hasChanged = false;
             while (true)
             {
-                // When the node leaves, close the sessions immediately so that routers fail over at once. Do not wait
+                // When the node leaves, end the sessions immediately so that routers fail over at once. Do not wait
                 // for the layer 2 handover, which may take longer.
                 if (Volatile.Read(ref isStopping) && sessions.StopReason == StopReason.Leaving)
                 {
-                    await sessions.StopAsync();
+                    await EndSessionsAsync();
                     await Task.Delay(Timeout.InfiniteTimeSpan, time, cancellationToken);
                 }
 
@@ -202,19 +217,19 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
                 }
 
                 hasChanged |= plannedState is not null && snapshot.Update(now);
-                if (hasChanged && routes.Peers.Any() && !TryTakeOver(now))
+                await ownership.InheritAsync(
+                    inheritance => sessions.UpdateAsync(routes, plannedState!, snapshot.IsFromSnapshot, inheritance));
+                if (hasChanged && routes.Peers.Any() && !await TryTakeOverAsync(now))
                 {
                     await signal.WaitAsync(now + LockPollInterval, cancellationToken);
                     continue;
                 }
 
                 mayTakeOver |= plannedState is not null;
+                if (plannedState is not null && (hasChanged || sessions.HasPostponedRestarts))
+                    await sessions.UpdateAsync(routes, plannedState, snapshot.IsFromSnapshot);
                 if (hasChanged)
-                {
-                    await sessions.UpdateAsync(routes, snapshot.IsFromSnapshot);
                     statusReporter.SetRoutes(routes);
-                }
-
                 if (plannedState is not null && (hasChanged || unservedPortFilter?.NextResync <= now))
                     unservedPortFilter?.Apply(routes.All.Select(route => route.Prefix), now);
                 hasChanged = false;
@@ -226,13 +241,7 @@ internal sealed class BgpProtocol : IAnnouncementProtocol
         }
         finally
         {
-            await sessions.StopAsync();
-            // Remove the unreachable routes before releasing the lock. Once the lock is free, the next speaker may
-            // install its own routes.
-            if (nodeLock is not null)
-                unservedPortFilter?.Apply([], Instant.Now(time));
-            nodeLock?.Dispose();
-            nodeLock = null;
+            await EndSessionsAsync();
         }
     }
 }

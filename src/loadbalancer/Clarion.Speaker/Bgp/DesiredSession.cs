@@ -41,16 +41,9 @@ internal sealed record DesiredSession(
     };
 
     /// <summary>
-    /// Returns whether a session with the previous configuration can continue without a reset. The hold time and
-    /// graceful restart are negotiated in the OPEN message, so a change needs a new session.
+    /// Returns whether a session with the previous configuration can continue without a reset. The hold time is
+    /// negotiated in the OPEN message, so a change needs a new session.
     /// </summary>
-    /// <param name="negotiated">The parameters of that session, or null if it is not established.</param>
-    public bool CanReuseSession(DesiredSession previous, SessionParameters? negotiated)
-    {
-        // A default that changes with spec.bfdProfile waits for the next session.
-        var changesGracefulRestart = Peer.EnableGracefulRestart != previous.Peer.EnableGracefulRestart
-            && Peer.GracefulRestartTime != negotiated?.GracefulRestartTime;
-        return !changesGracefulRestart && Settings.HoldTime == previous.Settings.HoldTime
-            && RouterId == previous.RouterId && Peer.CanReuseSession(previous.Peer);
-    }
+    public bool CanReuseSession(DesiredSession previous) => Settings.HoldTime == previous.Settings.HoldTime
+        && RouterId == previous.RouterId && Peer.CanReuseSession(previous.Peer);
 }

@@ -15,9 +15,9 @@ internal static partial class Log
     [LoggerMessage(1372, LogLevel.Warning, "No BGP session with {Peer} ({Address}): {Reason}")]
     public static partial void NoSession(ILogger logger, string peer, string address, string reason);
 
-    [LoggerMessage(1373, LogLevel.Information,
-        "Waiting for another speaker on this node to exit before opening BGP sessions")]
-    public static partial void WaitingForOtherSpeaker(ILogger logger);
+    [LoggerMessage(1379, LogLevel.Information,
+        "The changed BGP session with {Peer} restarts in {Seconds} s, after the sessions of other nodes")]
+    public static partial void RestartPostponed(ILogger logger, string peer, double seconds);
 
     [LoggerMessage(1374, LogLevel.Warning,
         "BGP peer {Peer} ({Address}) has advertised {Count} routes, which Clarion ignores. Filter them on the router "

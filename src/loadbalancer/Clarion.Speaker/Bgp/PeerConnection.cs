@@ -20,6 +20,9 @@ internal sealed class PeerConnection(int id, Socket socket, TcpTarget target, Ac
 {
     public const string ClosedByPeer = "the peer closed the connection";
 
+    /// <summary>The receive buffer has room for the longest message and the start of the next one.</summary>
+    public const int ReceiveBufferLength = 2 * ushort.MaxValue;
+
     /// <summary>
     /// Limits the receives per iteration, so that a peer that sends continuously cannot starve the loop.
     /// </summary>
@@ -37,9 +40,8 @@ internal sealed class PeerConnection(int id, Socket socket, TcpTarget target, Ac
     /// </summary>
     private static readonly TimeSpan KeyChangeTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>The receive buffer, which has room for the longest message and the start of the next one.</summary>
-    private readonly byte[] receiveBuffer = new byte[2 * ushort.MaxValue];
-
+    private readonly byte[] receiveBuffer = new byte[ReceiveBufferLength];
+    private readonly CancellationTokenSource receiveCancellation = new();
     private int receivedLength;
     private ArrayBufferWriter<byte> pendingBytes = new();
     private ArrayBufferWriter<byte> inFlightBytes = new();
@@ -58,6 +60,9 @@ internal sealed class PeerConnection(int id, Socket socket, TcpTarget target, Ac
 
     /// <summary>Whether the last send has not succeeded yet, typically because the peer is not reading.</summary>
     public bool IsBlocked => sendTask is { IsCompletedSuccessfully: false };
+
+    /// <summary>Whether the kernel has accepted all queued messages.</summary>
+    public bool IsFlushed => !IsBlocked && pendingBytes.WrittenCount == 0;
 
     /// <summary>
     /// Whether the socket has data that has not been processed yet, for example after the process was suspended.
@@ -148,10 +153,32 @@ internal sealed class PeerConnection(int id, Socket socket, TcpTarget target, Ac
             sendTask.GetAwaiter().UnsafeOnCompleted(notify);
     }
 
+    /// <summary>Sets the bytes that the previous speaker has read from the socket without processing them.</summary>
+    public void Resume(ReadOnlySpan<byte> unreadBytes)
+    {
+        unreadBytes.CopyTo(receiveBuffer);
+        receiveTask = unreadBytes.IsEmpty ? null : Task.FromResult(unreadBytes.Length);
+    }
+
+    /// <summary>
+    /// Stops reading and gives up the socket, instead of <see cref="Dispose"/>. The connection must be flushed.
+    /// </summary>
+    public async Task<(Socket Socket, ValueArray<byte> UnreadBytes)> DetachAsync()
+    {
+        await receiveCancellation.CancelAsync();
+        // If the receive has failed, the next speaker finds the connection closed.
+        await (receiveTask ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (receiveTask is { IsCompletedSuccessfully: true })
+            receivedLength += receiveTask.Result;
+        receiveCancellation.Dispose();
+        return (socket, [.. receiveBuffer.AsSpan(0, receivedLength)]);
+    }
+
     public void Dispose()
     {
         IsClosed = true;
         socket.Dispose();
+        receiveCancellation.Dispose();
     }
 
     /// <summary>
@@ -161,7 +188,8 @@ internal sealed class PeerConnection(int id, Socket socket, TcpTarget target, Ac
     {
         if (receiveTask is null)
         {
-            receiveTask = socket.ReceiveAsync(receiveBuffer.AsMemory(receivedLength)).AsTask();
+            receiveTask = socket.ReceiveAsync(receiveBuffer.AsMemory(receivedLength), receiveCancellation.Token)
+                .AsTask();
             if (!receiveTask.IsCompleted)
                 receiveTask.GetAwaiter().UnsafeOnCompleted(notify);
         }
@@ -185,7 +213,7 @@ internal sealed class PeerConnection(int id, Socket socket, TcpTarget target, Ac
     /// </summary>
     private void FinishClosing(Instant now)
     {
-        if (!IsBlocked && pendingBytes.WrittenCount == 0)
+        if (IsFlushed)
         {
             socket.Shutdown(SocketShutdown.Send);
             receivedLength = 0;

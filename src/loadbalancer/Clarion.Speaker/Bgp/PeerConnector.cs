@@ -4,6 +4,7 @@ using Clarion.Bgp.Routes;
 using Clarion.Bgp.Session;
 using Clarion.Linux.Streams;
 using Clarion.Model.Peers;
+using Clarion.Speaker.Bgp.Handover;
 
 namespace Clarion.Speaker.Bgp;
 
@@ -60,6 +61,19 @@ internal sealed class PeerConnector(
         CancelAttempt();
         needsAttempt = true;
         StartPendingAttempt();
+    }
+
+    /// <summary>Creates the connection for a session that the previous speaker has handed over.</summary>
+    public PeerConnection Resume(InheritedSession inherited, DesiredSession desired)
+    {
+        var state = inherited.State;
+        var remote = desired.CreateTcpTarget(state.PeerAddress) with { Md5Key = state.Password?.Value };
+        // The previous speaker may have shortened the timeout while it waited for a changed password to work.
+        BgpSocketOptions.SetUserTimeout(inherited.Socket, remote.UserTimeout);
+        lastConnectionId++;
+        var connection = new PeerConnection(lastConnectionId, inherited.Socket, remote, notify);
+        connection.Resume(state.UnreadBytes.AsSpan());
+        return connection;
     }
 
     public void OnEstablished(PeerConnection connection)

@@ -7,6 +7,7 @@ using Clarion.Linux.Streams;
 using Clarion.Model.Peers;
 using Clarion.Placement.Bgp;
 using Clarion.Speaker.Bfd;
+using Clarion.Speaker.Bgp.Handover;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Speaker.Bgp;
@@ -23,6 +24,9 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
 
     /// <summary>How often rp_filter is checked while it causes no problem. Sysctls and routes can change.</summary>
     private static readonly TimeSpan ReturnPathCheckInterval = TimeSpan.FromSeconds(10);
+
+    /// <summary>How long a handover waits for a peer that is not reading. Its session then restarts.</summary>
+    private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(1);
 
     private readonly LoopSignal signal = new(time);
     private readonly Outbox<PeerOutput> outbox = new();
@@ -46,6 +50,9 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
     /// <summary>Reads the node's current addresses. The default knows no InternalIP.</summary>
     public Func<LocalAddresses> ReadAddresses { get; init; } = () => LocalAddressReader.Read(null);
 
+    /// <summary>The previous speaker's session to continue, or null. The first run of the loop takes it.</summary>
+    public InheritedSession? Inherited { private get; set; }
+
     /// <summary>The current session status. Any thread may read it.</summary>
     public PeerStatus Status => Volatile.Read(ref status);
 
@@ -59,13 +66,12 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
         signal.Set();
     }
 
-    /// <summary>Runs the session until cancellation is requested, and then closes it.</summary>
+    /// <summary>Runs the session until cancellation is requested, and then ends it.</summary>
     /// <param name="isRestarting">Whether the peer may still have routes from the previous run of this speaker.</param>
-    /// <param name="getShutdownNotification">
-    /// Returns the NOTIFICATION to send on shutdown, or null to send none so that the peer retains the routes.
-    /// </param>
-    public async Task RunAsync(
-        bool isRestarting, Func<Notification?> getShutdownNotification, CancellationToken cancellationToken)
+    /// <param name="getEnd">Returns how to end the session. It is called after the cancellation.</param>
+    /// <returns>The session if it was detached, and otherwise null.</returns>
+    public async Task<DetachedSession?> RunAsync(
+        bool isRestarting, Func<SessionEnd> getEnd, CancellationToken cancellationToken)
     {
         var machine = new PeerStateMachine(
             Desired.Settings, isRestarting, (ulong)(time.GetTimestamp() ^ Desired.Peer.Address.GetHashCode()),
@@ -74,6 +80,7 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
         mayPeerRetainRoutes = isRestarting;
         try
         {
+            Resume(machine);
             while (!cancellationToken.IsCancellationRequested)
             {
                 Iterate(machine);
@@ -81,7 +88,9 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
-            var notification = getShutdownNotification() ?? CreateNotificationIfNoRoutes(machine);
+            var end = getEnd();
+            var detached = end.IsHandover ? await DetachAsync(machine) : null;
+            var notification = end.Notification ?? CreateNotificationIfNoRoutes(machine);
             machine.Handle(new PeerInput.Stop(notification), Instant.Now(time), outbox);
             while (connections.Count > 0)
             {
@@ -89,6 +98,8 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
                 if (connections.Count > 0)
                     await signal.WaitAsync(GetNextDeadline(machine), CancellationToken.None);
             }
+
+            return detached;
         }
         finally
         {
@@ -103,6 +114,48 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
     }
 
     public void Dispose() => signal.Dispose();
+
+    private void Resume(PeerStateMachine machine)
+    {
+        if (Inherited is not { } inherited)
+            return;
+        Inherited = null;
+        var now = Instant.Now(time);
+        var connection = connector!.Resume(inherited, Desired);
+        connections.Add(connection);
+        machine.Resume(connection.Id, inherited.State.Bgp, now, outbox);
+        ExecuteOutputs(machine, now);
+        addresses!.Resume(inherited.State.NextHops);
+        if (inherited.Bfd is { } transfer)
+            bfdBinding.Resume(transfer, Desired.Peer, addresses, signal.Set, now);
+        appliedPassword = inherited.State.Password;
+    }
+
+    /// <summary>Removes the established session from the loop, or returns null if it cannot be handed over.</summary>
+    private async Task<DetachedSession?> DetachAsync(PeerStateMachine machine)
+    {
+        var deadline = Instant.Now(time) + FlushTimeout;
+        Iterate(machine);
+        while (FindEstablishedConnection(machine) is { IsFlushed: false } && Instant.Now(time) < deadline)
+        {
+            await signal.WaitAsync(deadline, CancellationToken.None);
+            Iterate(machine);
+        }
+
+        if (FindEstablishedConnection(machine) is not { IsFlushed: true } connection)
+            return null;
+        connections.Remove(connection);
+        var (socket, unreadBytes) = await connection.DetachAsync();
+        var peer = Desired.Peer;
+        var state = new SessionState(
+            peer.ConnectionKey, SessionState.GetOptions(peer), addresses!.Peer, machine.Detach(Instant.Now(time)))
+        {
+            Password = appliedPassword,
+            NextHops = [.. addresses.NextHops.Select(nextHop => (nextHop.Key, nextHop.Value))],
+            UnreadBytes = unreadBytes,
+        };
+        return new DetachedSession(state, socket, bfdBinding.Detach());
+    }
 
     /// <summary>
     /// Returns a NOTIFICATION that prevents a graceful restart if the peer has no routes to retain. FRR 8.4 crashes if
@@ -244,7 +297,7 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
             machine.Handle(new PeerInput.SetRoutes(routes, next.AreComplete), now, outbox);
         }
 
-        var connection = FindConnection(machine.ConnectionId!.Value)!;
+        var connection = FindEstablishedConnection(machine)!;
         while (!connection.IsBlocked && !connection.IsClosed)
         {
             var length = 0;
@@ -266,9 +319,10 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
         var previous = status;
         var isUp = machine.State == PeerState.Established;
         var conflict = isUp ? null : connector!.OtherDaemons.ConnectProblem;
+        var uptime = now - (machine.EstablishedAt ?? now);
         var next = PeerStatus.Create(Desired.Peer, machine.State) with
         {
-            Since = machine.State == previous.State ? previous.Since : time.GetUtcNow(),
+            Since = machine.State == previous.State ? previous.Since : time.GetUtcNow() - uptime,
             Local = (machine.Settings.LocalAsn, machine.Settings.RouterId),
             Parameters = machine.Parameters,
             Messages = machine.Counts,
@@ -298,7 +352,7 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
         ];
         if (returnPathWarning is not null)
             problems.Add(returnPathWarning);
-        if (Desired.Peer.EnableGracefulRestart == true && session.GracefulRestartTime is null)
+        if (Desired.Peer.EnableGracefulRestart && session.GracefulRestartTime is null)
         {
             problems.Add(new SessionProblem(BgpProblemKind.GracefulRestartNotNegotiated,
                 "enableGracefulRestart has no effect, because the peer did not negotiate graceful restart",
@@ -307,6 +361,9 @@ internal sealed class PeerLoop(DesiredSession initialDesired, BfdThread bfd, Tim
 
         return problems;
     }
+
+    private PeerConnection? FindEstablishedConnection(PeerStateMachine machine) =>
+        machine.ConnectionId is { } id ? FindConnection(id) : null;
 
     private PeerConnection? FindConnection(int id) => connections.Find(connection => connection.Id == id);
 }

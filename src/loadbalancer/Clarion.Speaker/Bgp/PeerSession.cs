@@ -1,5 +1,6 @@
 using Clarion.Bgp.Messages;
 using Clarion.Hosting.Loops;
+using Clarion.Speaker.Bgp.Handover;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Speaker.Bgp;
@@ -9,7 +10,8 @@ internal sealed class PeerSession : IAsyncDisposable
 {
     private readonly CancellationTokenSource cancellation = new();
     private readonly Task runTask;
-    private Notification? shutdownNotification;
+    private SessionEnd end = new(Notification: null, IsHandover: false);
+    private DetachedSession? detached;
 
     /// <summary>
     /// The delay before a session replaces a previous one. Without the delay, the new connection could arrive before
@@ -27,7 +29,7 @@ internal sealed class PeerSession : IAsyncDisposable
             async cancellationToken =>
             {
                 await Task.Delay(delay, time, cancellationToken);
-                await loop.RunAsync(isRestarting, () => Volatile.Read(ref shutdownNotification), cancellationToken);
+                detached = await loop.RunAsync(isRestarting, () => Volatile.Read(ref end), cancellationToken);
             },
             time, logger, cancellation.Token);
     }
@@ -40,8 +42,17 @@ internal sealed class PeerSession : IAsyncDisposable
     /// </param>
     public Task StopAsync(Notification? notification)
     {
-        Volatile.Write(ref shutdownNotification, notification);
+        Volatile.Write(ref end, new SessionEnd(notification, IsHandover: false));
         return DisposeAsync().AsTask();
+    }
+
+    /// <summary>Stops the loop, and returns the session for the next speaker.</summary>
+    /// <returns>Null if the session was not established or the peer is not reading. It is then closed.</returns>
+    public async Task<DetachedSession?> DetachAsync()
+    {
+        Volatile.Write(ref end, new SessionEnd(Notification: null, IsHandover: true));
+        await DisposeAsync();
+        return detached;
     }
 
     public async ValueTask DisposeAsync()
@@ -52,3 +63,8 @@ internal sealed class PeerSession : IAsyncDisposable
         Loop.Dispose();
     }
 }
+
+/// <summary>How a <see cref="PeerLoop"/> ends its session.</summary>
+/// <param name="Notification">The NOTIFICATION to send, or null so that a graceful restart keeps the routes.</param>
+/// <param name="IsHandover">Whether an established connection stays open for the next speaker.</param>
+internal sealed record SessionEnd(Notification? Notification, bool IsHandover);

@@ -11,7 +11,9 @@ using Clarion.Model.Hosts;
 using Clarion.Model.Peers;
 using Clarion.Model.Validation;
 using Clarion.Placement.Bgp;
+using Clarion.Placement.Cluster;
 using Clarion.Speaker.Bfd;
+using Clarion.Speaker.Bgp.Handover;
 using Clarion.Speaker.Lifecycle;
 using Clarion.Speaker.Observers;
 using Microsoft.Extensions.Logging;
@@ -26,6 +28,7 @@ internal sealed class PeerSessionManager(
     ClusterInformers informers, BfdThread bfd, SpeakerOptions options, TimeProvider time, ILogger logger)
 {
     private readonly HashSet<PeerConnectionKey> startedPeers = [];
+    private readonly RestartSchedule restarts = new(logger);
     private readonly ConcurrentDictionary<string, PeerListener> listeners = new(StringComparer.Ordinal);
     private ImmutableDictionary<PeerConnectionKey, PeerSession> sessions =
         ImmutableDictionary<PeerConnectionKey, PeerSession>.Empty;
@@ -54,24 +57,32 @@ internal sealed class PeerSessionManager(
     /// </summary>
     public StopReason StopReason { get; set; } = StopReason.Leaving;
 
+    /// <summary>Whether <see cref="UpdateAsync"/> must be called regularly, even if nothing has changed.</summary>
+    public bool HasPostponedRestarts => restarts.HasPostponedRestarts;
+
     /// <summary>Whether this speaker is taking over the sessions from a previous speaker on this node.</summary>
     public bool IsSuccessor { get; set; }
 
     /// <summary>Starts and stops sessions to match the planned peers, and gives each session its routes.</summary>
+    /// <param name="cluster">The state that the routes were planned from.</param>
     /// <param name="isFromSnapshot">See <see cref="DesiredSession.IsFromSnapshot"/>.</param>
-    public async Task UpdateAsync(NodeRoutes routes, bool isFromSnapshot)
+    /// <param name="inheritance">The sessions that the previous speaker has just handed over, or null.</param>
+    public async Task UpdateAsync(
+        NodeRoutes routes, ClusterState cluster, bool isFromSnapshot, Inheritance? inheritance = null)
     {
         ReportUnresolvedPeers(routes);
-        var desired = routes.Peers.Select(ResolvePassword).OfType<PeerDefinition>().ToDictionary(
+        var peers = routes.Peers.Select(peer => ResolvePassword(peer, inheritance)).OfType<PeerDefinition>();
+        var desired = peers.ToDictionary(
             peer => peer.ConnectionKey,
             peer => new DesiredSession(peer, (uint?)peer.RouterId?.Value ?? RouterId, routes.GetRoutes(peer.Name))
             {
                 IsFromSnapshot = isFromSnapshot,
             });
         ReportMissingPasswords(routes.Peers, desired);
+        restarts.Postpone(
+            desired, sessions, peer => RestartTurn.GetDelay(cluster, options.Node, peer), Instant.Now(time));
         var obsoleteSessions = sessions.Where(session => !desired.TryGetValue(session.Key, out var desiredSession)
-            || !desiredSession.CanReuseSession(session.Value.Loop.Desired, session.Value.Loop.Status.Parameters))
-            .ToList();
+            || !desiredSession.CanReuseSession(session.Value.Loop.Desired)).ToList();
         // Send no NOTIFICATION to a peer that is still configured, so that it can retain the routes while its session
         // is replaced.
         await Task.WhenAll(obsoleteSessions.Select(session => session.Value.StopAsync(
@@ -85,8 +96,10 @@ internal sealed class PeerSessionManager(
                 continue;
             }
 
+            var inherited = inheritance?.Take(desiredSession);
             var loop = new PeerLoop(desiredSession, bfd, time, logger)
             {
+                Inherited = inherited,
                 Listener = GetOrCreateListener(desiredSession.Peer.Vrf),
                 ReadAddresses = () => LocalAddressReader.Read(FindNode()),
             };
@@ -94,7 +107,7 @@ internal sealed class PeerSessionManager(
             // from a previous speaker.
             var isRestarting = startedPeers.Add(key);
             var isReplacement = IsSuccessor || obsoleteSessions.Exists(entry => entry.Key == key);
-            var delay = isReplacement ? PeerSession.ReplacementDelay : TimeSpan.Zero;
+            var delay = isReplacement && inherited is null ? PeerSession.ReplacementDelay : TimeSpan.Zero;
             nextSessions[key] = new PeerSession(loop, isRestarting, delay, time, logger);
         }
 
@@ -110,6 +123,19 @@ internal sealed class PeerSessionManager(
             : Notification.CreateWithMessage(
                 NotificationCode.AdministrativeShutdown, $"Clarion's speaker on {options.Node} was stopped");
         await Task.WhenAll(sessions.Values.Select(session => session.StopAsync(notification)));
+        await ClearAsync();
+    }
+
+    /// <summary>Stops all sessions and listeners, and returns the established sessions for the next speaker.</summary>
+    public async Task<IReadOnlyList<DetachedSession>> DetachAsync()
+    {
+        var detached = await Task.WhenAll(sessions.Values.Select(session => session.DetachAsync()));
+        await ClearAsync();
+        return [.. detached.OfType<DetachedSession>()];
+    }
+
+    private async Task ClearAsync()
+    {
         await Task.WhenAll(listeners.Values.Select(listener => listener.DisposeAsync().AsTask()));
         listeners.Clear();
         Volatile.Write(ref sessions, sessions.Clear());
@@ -134,11 +160,13 @@ internal sealed class PeerSessionManager(
     /// Returns the peer with the TCP MD5 password from its Secret, or null if no password is available. While the
     /// Secret is missing or invalid, an existing session keeps its last password.
     /// </summary>
-    private PeerDefinition? ResolvePassword(PeerDefinition peer)
+    private PeerDefinition? ResolvePassword(PeerDefinition peer, Inheritance? inheritance)
     {
         if (peer.PasswordSecret is not { } name)
             return peer;
-        var password = ReadPassword(name) ?? sessions.GetValueOrDefault(peer.ConnectionKey)?.Loop.Desired.Peer.Password;
+        var password = ReadPassword(name)
+            ?? sessions.GetValueOrDefault(peer.ConnectionKey)?.Loop.Desired.Peer.Password
+            ?? inheritance?.FindPassword(peer.ConnectionKey);
         return password is null ? null : peer with { Password = password };
     }
 
@@ -153,7 +181,7 @@ internal sealed class PeerSessionManager(
 
     /// <summary>
     /// Reports the Secrets that yield no password. That includes those of sessions that keep their last password,
-    /// because the next speaker cannot establish these sessions.
+    /// because they would not survive a crash of the speaker.
     /// </summary>
     private void ReportMissingPasswords(
         IEnumerable<PeerDefinition> peers, Dictionary<PeerConnectionKey, DesiredSession> desired)

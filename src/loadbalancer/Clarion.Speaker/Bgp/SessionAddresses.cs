@@ -39,6 +39,10 @@ internal sealed class SessionAddresses(
     /// <summary>The problems that affect the routes of the last call to <see cref="BuildRoutes"/>.</summary>
     public ImmutableArray<SessionProblem> Problems { get; private set; } = [];
 
+    /// <summary>Prefers the next hops that the previous speaker has used. Call it before <see cref="Poll"/>.</summary>
+    public void Resume(IEnumerable<(IpFamily Family, IpAddress Address)> nextHops) =>
+        NextHops = nextHops.ToImmutableDictionary(nextHop => nextHop.Family, nextHop => nextHop.Address);
+
     /// <summary>Selects the next hops if a poll is due or the override has changed.</summary>
     /// <returns>True if <see cref="BuildRoutes"/> must be called again.</returns>
     public bool Poll(PeerDefinition peer, Instant now)
@@ -139,6 +143,9 @@ internal sealed class SessionAddresses(
         SessionProblem Create(BgpProblemKind kind, string detail, string fix) =>
             new(kind, detail, fix) { Family = family };
 
+        // A family that was just added to the BGPPeer is not offered before the session's restart.
+        if (!peer.CarriesFamily(family))
+            return null;
         if (!parameters.Families.Contains(family))
         {
             return Create(BgpProblemKind.FamilyNotNegotiated,

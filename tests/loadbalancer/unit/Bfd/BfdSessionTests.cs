@@ -117,6 +117,52 @@ public sealed class BfdSessionTests
         Assert.Equal((BfdState.Up, BfdState.Up), (left.State, right.State));
     }
 
+    [Theory]
+    [InlineData(300, 300, false)]
+    [InlineData(300, 300, true)]
+    [InlineData(50, 1_000, false)]
+    [InlineData(1_000, 50, false)]
+    public void Peer_notices_no_change_when_another_process_continues_the_session(
+        int oldMilliseconds, int newMilliseconds, bool isPassive)
+    {
+        BfdSettings CreateSettings(int milliseconds) => new()
+        {
+            TransmitInterval = TimeSpan.FromMilliseconds(milliseconds),
+            ReceiveInterval = TimeSpan.FromMilliseconds(milliseconds),
+            IsPassive = isPassive,
+        };
+
+        left = new BfdSession(CreateSettings(oldMilliseconds), 1, 1, now);
+        right = new BfdSession(FastSettings, 2, 2, now);
+        Run(5);
+        sentPackets.Clear();
+
+        left = new BfdSession(left.Suspend(), CreateSettings(newMilliseconds), 3, now);
+        Run(10);
+
+        Assert.All(sentPackets, entry => Assert.Equal(BfdState.Up, entry.Packet.State));
+        Assert.Equal(TimeSpan.FromMilliseconds(3 * newMilliseconds), right.DetectionTime);
+        Assert.Equal(oldMilliseconds != newMilliseconds, sentPackets.Exists(entry => entry.Packet.IsPoll));
+        lossRate = 1;
+        Run(5);
+        Assert.Equal(BfdDiagnostic.DetectionTimeExpired, left.Diagnostic);
+    }
+
+    [Fact]
+    public void Suspended_session_keeps_transmitting_without_receiving()
+    {
+        Run(5);
+        left.Suspend();
+        sentPackets.Clear();
+        lossRate = 1;
+
+        Run(5);
+
+        var packets = sentPackets.Where(entry => entry.IsLeft).ToList();
+        Assert.InRange(packets.Count, 16, 23);
+        Assert.All(packets, entry => Assert.Equal(BfdState.Up, entry.Packet.State));
+    }
+
     [Fact]
     public void Session_stays_up_with_one_percent_packet_loss()
     {

@@ -32,6 +32,50 @@ public sealed class PeerStateMachineTests
     };
 
     [Fact]
+    public void Resumed_session_keeps_its_uptime_and_withdraws_only_the_obsolete_routes()
+    {
+        var (kept, attributes) = Routes.Single();
+        var obsolete = Prefix.Create(IpAddress.ParseOrThrow("192.0.2.2"), 32);
+        var link = new SimulatedBgpLink(NodeSettings, RouterSettings);
+        link.Run(100);
+        var both = new Dictionary<Prefix, RouteAttributes>(Routes) { [obsolete] = attributes };
+        link.SendInput(link.Left, new PeerInput.SetRoutes(both));
+        var before = (link.Left.Parameters!.HoldTime, link.Left.EstablishedAt, link.Right.EstablishedAt);
+
+        // The second speaker is replaced before it has sent any route.
+        link.HandOverLeft();
+        link.HandOverLeft();
+        Assert.Equal(2, link.Right.ReceivedRoutes!.Routes.Count);
+        link.SendInput(link.Left, new PeerInput.SetRoutes(Routes));
+        link.Run(1_000);
+
+        Assert.Equal([kept], link.Right.ReceivedRoutes.Routes.Keys);
+        Assert.Equal(before, (link.Left.Parameters!.HoldTime, link.Left.EstablishedAt, link.Right.EstablishedAt));
+        Assert.Equal(1, link.AttemptCount);
+    }
+
+    [Fact]
+    public void Detached_session_matches_only_the_settings_that_it_was_opened_with()
+    {
+        var link = new SimulatedBgpLink(NodeSettings, RouterSettings);
+        link.Run(1);
+
+        var snapshot = link.Left.Detach(link.Now);
+
+        Assert.True(snapshot.Matches(NodeSettings with { KeepaliveTime = TimeSpan.FromSeconds(1) }));
+        PeerSettings[] changed =
+        [
+            NodeSettings with { LocalAsn = new Asn(65_002) },
+            NodeSettings with { PeerAs = PeerAs.FromAsn(new Asn(65_002)) },
+            NodeSettings with { RouterId = 7 },
+            NodeSettings with { HoldTime = TimeSpan.FromSeconds(12) },
+            NodeSettings with { Families = [IpFamily.IPv4] },
+            NodeSettings with { GracefulRestartTime = TimeSpan.FromSeconds(120) },
+        ];
+        Assert.DoesNotContain(changed, snapshot.Matches);
+    }
+
+    [Fact]
     public void Session_is_established_and_stays_up()
     {
         var link = new SimulatedBgpLink(NodeSettings, RouterSettings);

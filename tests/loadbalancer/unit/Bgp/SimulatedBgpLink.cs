@@ -59,6 +59,16 @@ internal sealed class SimulatedBgpLink
         DeliverAll(side);
     }
 
+    /// <summary>Replaces the left side with a new state machine that continues its session.</summary>
+    public void HandOverLeft()
+    {
+        var connection = Left.ConnectionId!.Value;
+        var snapshot = Left.Detach(Now);
+        Left = new PeerStateMachine(Left.Settings, true, 3, Now);
+        Left.Resume(connection, snapshot, Now, outbox);
+        DeliverAll(Left);
+    }
+
     /// <summary>Delivers raw bytes to one side, as a misbehaving peer would.</summary>
     public void Inject(PeerStateMachine side, ReadOnlySpan<byte> bytes)
     {

@@ -85,13 +85,12 @@ public sealed class BgpPeerSettingTests
     }
 
     [Theory]
-    [InlineData(null, null, 15)]
-    [InlineData(null, "", 15)]
+    [InlineData(null, null, null)]
     [InlineData(null, "standard", null)]
     [InlineData(true, null, 120)]
     [InlineData(true, "standard", 120)]
     [InlineData(false, null, null)]
-    public void Graceful_restart_is_the_default_only_without_BFD(bool? isEnabled, string? profile, int? seconds)
+    public void Graceful_restart_is_off_unless_the_peer_enables_it(bool? isEnabled, string? profile, int? seconds)
     {
         var peer = Update(CreatePeer(BasePeer with { EnableGracefulRestart = isEnabled, BfdProfile = profile }));
         Assert.Equal(seconds, (int?)peer.Peers[0].GracefulRestartTime?.TotalSeconds);

@@ -51,7 +51,7 @@ public sealed class LegacyConfigurationTests
         var peer = Assert.Single(configuration.Peers);
         Assert.Equal(("10.0.0.1", "64500", "64501", "secret"), (
             peer.Address.ToString(), peer.LocalAsn.ToString(), peer.PeerAsn.ToString(), peer.Password!.Value));
-        Assert.Equal(TimeSpan.FromSeconds(15), peer.GracefulRestartTime);
+        Assert.Null(peer.GracefulRestartTime);
         Assert.Equal("gpu in (true),rack in (1)", Assert.Single(peer.NodeSelectors).ToString());
         Assert.Equal(["My_pool 100 65535:65282", "plain 0 "], configuration.BgpRules.Select(
             rule => $"{rule.Pools.Single()} {rule.LocalPref} {rule.Communities}"));

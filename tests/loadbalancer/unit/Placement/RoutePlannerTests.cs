@@ -126,6 +126,33 @@ public sealed class RoutePlannerTests
     }
 
     [Fact]
+    public void Speaker_that_replaces_another_soon_after_a_boot_skips_the_delay()
+    {
+        Handle(Endpoints("web", "a", "b"));
+        var successor = new RoutePlanner(new NodeName("b"), TimeSpan.Zero, RoutePlanner.DefaultDrainDelay);
+        Assert.Empty(successor.PlanRoutes(tracker.ClusterState, At(60)).Services);
+
+        successor.SkipJoinDelay(At(60));
+
+        Assert.Equal(At(60), successor.NextDeadline);
+        Assert.NotEmpty(successor.PlanRoutes(tracker.ClusterState, At(60)).Services);
+    }
+
+    [Fact]
+    public void Nodes_of_a_peer_restart_their_sessions_in_consecutive_turns()
+    {
+        Handle(Observed(Node("b", "rack", "1")), Observed(Node("c", "rack", "1")));
+        var peer = BgpConfiguration.Peers[0];
+        var rackPeer = peer with { NodeSelectors = [MatchLabel("rack", "1")] };
+
+        Assert.Equal((0, 1, 2), (GetTurn("a", peer), GetTurn("b", peer), GetTurn("c", peer)));
+        Assert.Equal((0, 1), (GetTurn("b", rackPeer), GetTurn("c", rackPeer)));
+
+        double GetTurn(string node, PeerDefinition edited) =>
+            RestartTurn.GetDelay(tracker.ClusterState, new NodeName(node), edited) / RestartTurn.Length;
+    }
+
+    [Fact]
     public void Drained_node_advertises_graceful_shutdown_before_it_withdraws()
     {
         Handle(Endpoints("web", "a", "b"));

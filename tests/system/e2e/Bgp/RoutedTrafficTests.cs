@@ -12,43 +12,52 @@ namespace Clarion.Tests.E2E.Bgp;
 public sealed class RoutedTrafficTests(ClusterFixture fixture) : RoutedTest(fixture)
 {
     private const int StreamingConnectionCount = 200;
+    private const string GracefulRestart = "enableGracefulRestart: true, ";
 
     private string AllNodes => $"{Node1} {Node2} {Node3}";
 
     [Fact]
-    public async Task Replacing_all_speakers_does_not_disrupt_traffic()
+    public async Task Replacing_all_speakers_keeps_the_sessions_and_all_traffic_with_BFD()
     {
         await AdvertiseService("Cluster", AllNodes);
+        var connections = await GetBgpConnections();
+
         await AssertNoDisruptionDuring(async () =>
         {
             await ReplaceSpeakers();
             await WaitForNextHopsAndBfd(AllNodes);
         });
+
+        Assert.Equal(connections, await GetBgpConnections());
     }
 
     [Trait("level", "full")]
     [Fact]
-    public async Task Replacing_all_speakers_and_changing_the_hold_time_do_not_disrupt_traffic_with_a_default_peer()
+    public async Task Default_peer_keeps_its_sessions_in_a_rollout_and_restarts_them_one_at_a_time_after_an_edit()
     {
         await ExposeWebServer("Cluster");
         await ApplyPeer("");
         await WaitForNextHops(ServiceAddress, AllNodes);
         foreach (var node in Cluster.Nodes)
             await WaitForResponse(node, ServiceAddress);
+        var connections = await GetBgpConnections();
 
-        await AssertNoDisruptionDuring(async () =>
+        await AssertNoDisruptionDuring(ReplaceSpeakers);
+        Assert.Equal(connections, await GetBgpConnections());
+
+        var minimumCount = await GetMinimumNextHopCountDuring(async () =>
         {
-            await ReplaceSpeakers();
             await ApplyPeer("holdTime: 9s");
-            await WaitForOutput("3", "clarion bgp neighbors -o yaml | grep -c 'holdTimeSeconds: 9$'", 30);
+            await WaitForOutput("3", "clarion bgp neighbors -o yaml | grep -c 'holdTimeSeconds: 9$'", 60);
         });
+        Assert.InRange(minimumCount, 2, 3);
     }
 
     [Fact]
     [NeedsLabCluster]
-    public async Task Speaker_crash_during_an_API_server_outage_does_not_disrupt_traffic()
+    public async Task Speaker_crash_during_an_API_server_outage_does_not_disrupt_traffic_with_graceful_restart()
     {
-        await AdvertiseService("Cluster", AllNodes);
+        await AdvertiseService("Cluster", AllNodes, GracefulRestart);
         var speaker = await Clarion.GetSpeakerAsync(Cluster.Nodes[2], Cancellation);
         await WaitForCurrentSnapshots([speaker]);
         await AssertNoDisruptionDuring(async () =>
@@ -67,15 +76,16 @@ public sealed class RoutedTrafficTests(ClusterFixture fixture) : RoutedTest(fixt
     }
 
     [Fact]
-    public async Task BGPPeer_change_that_restarts_all_sessions_does_not_disrupt_traffic()
+    public async Task BGPPeer_change_that_restarts_all_sessions_does_not_disrupt_traffic_with_graceful_restart()
     {
-        await AdvertiseService("Cluster", AllNodes);
+        await AdvertiseService("Cluster", AllNodes, GracefulRestart);
         await AssertNoDisruptionDuring(async () =>
         {
             await RunShell(
                 "kubectl patch bgppeer router -n metallb-system --type merge "
                 + "-p '{\"spec\": {\"dualStackAddressFamily\": false}}'");
             await WaitForNextHops("2001:db8:10::", "");
+            await WaitForOutput("0", "clarion bgp neighbors -o yaml | grep -c -e '- IPv6' || true", 60);
             await WaitForNextHopsAndBfd(AllNodes);
         });
     }
@@ -164,10 +174,10 @@ public sealed class RoutedTrafficTests(ClusterFixture fixture) : RoutedTest(fixt
         await WaitForNextHops(ServiceAddress, Node2);
     }
 
-    private async Task AdvertiseService(string trafficPolicy, string nodes)
+    private async Task AdvertiseService(string trafficPolicy, string nodes, string peerFields = "")
     {
         await ExposeWebServer(trafficPolicy);
-        await ApplyPeer("enableGracefulRestart: true, bfdProfile: standard");
+        await ApplyPeer($"{peerFields}bfdProfile: standard");
         await WaitForNextHopsAndBfd(nodes);
         // Connections are refused until kube-proxy has programmed the endpoint. With the policy Local, kube-proxy 1.31
         // drops the requests of a node that is no next hop (https://github.com/kubernetes/kubernetes/issues/131765).
@@ -211,19 +221,31 @@ public sealed class RoutedTrafficTests(ClusterFixture fixture) : RoutedTest(fixt
     private async Task AssertNoDisruptionDuring(Func<Task> action)
     {
         var initialNextHopCount = (await GetNextHops(ServiceAddress)).Count;
-        using var stopSource = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
-        var minimumCount = TrackMinimumNextHopCount(stopSource.Token);
-        var (results, brokenCount) = await MeasureTrafficDuring(action);
-        await stopSource.CancelAsync();
-        Assert.Equal((0, 0, 0), (results.Refused, results.Broken, brokenCount));
-        Assert.Equal(initialNextHopCount, await minimumCount);
+        var minimumCount = await GetMinimumNextHopCountDuring(async () =>
+        {
+            var (results, brokenCount) = await MeasureTrafficDuring(action);
+            Assert.Equal((0, 0, 0), (results.Refused, results.Broken, brokenCount));
+        });
+        Assert.Equal(initialNextHopCount, minimumCount);
     }
 
-    private async Task<int> TrackMinimumNextHopCount(CancellationToken stopToken)
+    private async Task<int> GetMinimumNextHopCountDuring(Func<Task> action)
     {
+        var running = action();
         var minimumCount = int.MaxValue;
-        while (!stopToken.IsCancellationRequested)
+        while (!running.IsCompleted)
             minimumCount = Math.Min(minimumCount, (await GetNextHops(ServiceAddress)).Count);
+        await running;
         return minimumCount;
+    }
+
+    /// <summary>Returns the nodes' ends of the router's BGP connections.</summary>
+    private async Task<string> GetBgpConnections()
+    {
+        var output = await RunShell(
+            $"ip netns exec {LabFolder.Prefix}router ss -Htn state established sport = :179"
+            + " | awk '{print $4}' | sort");
+        Assert.Equal(3, output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Length);
+        return output;
     }
 }

@@ -25,6 +25,11 @@ internal sealed class RoutedNode : IAsyncDisposable
     /// <summary>A test-only option: the session runs over IPv6.</summary>
     public const string OverIpv6 = "over IPv6";
 
+    /// <summary>A test-only option: the speaker has a gossip key, which <see cref="RollOutAsync"/> needs.</summary>
+    public const string HandsOver = "hands over";
+
+    private const string KeyCommand = "key gossip";
+
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(20);
 
     private readonly LabLan lan;
@@ -94,6 +99,8 @@ internal sealed class RoutedNode : IAsyncDisposable
         }
 
         var node = new RoutedNode(lan, router, routerAddress, configuration, (nodeAsn, routerAsn));
+        if (options.Contains(HandsOver))
+            await node.Speaker.WriteLineAsync(KeyCommand);
         if (options.Contains(RouterInitiates))
         {
             // Start the listener first, because some routers wait minutes before they retry a connection.
@@ -237,6 +244,20 @@ internal sealed class RoutedNode : IAsyncDisposable
                 $"expected {(arePresent ? "all" : "none")} of {string.Join(", ", fragments)} in:\n{routes}"));
     }
 
+    public async Task<bool> HasRouteAsync(string route) =>
+        (await Router.ShowRoutesAsync(TestContext.Current.CancellationToken)).Contains(route, StringComparison.Ordinal);
+
+    /// <summary>Reads the router's table continuously while an action runs, and once afterward.</summary>
+    public async Task AssertRouteStaysAsync(string route, Func<Task> action)
+    {
+        var running = action();
+        var hasStayed = true;
+        while (!running.IsCompleted)
+            hasStayed &= await HasRouteAsync(route);
+        await running;
+        Assert.True(hasStayed && await HasRouteAsync(route), "the router dropped the route");
+    }
+
     /// <summary>Kills the speaker and starts a new one with the given BGPPeer fields.</summary>
     /// <param name="commands">The commands to send before the BGPPeer.</param>
     public async Task ReplaceSpeakerAsync(string spec, params string[] commands)
@@ -246,6 +267,21 @@ internal sealed class RoutedNode : IAsyncDisposable
         foreach (var command in commands)
             await Speaker.WriteLineAsync(command);
         await ConfigurePeerAsync(spec);
+    }
+
+    /// <summary>Starts a new speaker, and then stops the current one, as in a rollout.</summary>
+    /// <param name="commands">The commands to send to the new speaker before the BGPPeer.</param>
+    public async Task RollOutAsync(string spec, params string[] commands)
+    {
+        await using var previous = Speaker;
+        Speaker = lan.Client.StartHost("bgp");
+        foreach (var command in commands.Prepend(KeyCommand))
+            await Speaker.WriteLineAsync(command);
+        await ConfigurePeerAsync(spec);
+        await Speaker.WaitForLineAsync("log Waiting for another speaker");
+        await previous.WriteLineAsync("restart");
+        await previous.WaitForLineAsync("log Handed 1 BGP session");
+        await previous.StopAsync();
     }
 
     public async ValueTask DisposeAsync()

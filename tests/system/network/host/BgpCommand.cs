@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text;
 using System.Text.Json;
 using Clarion.Api;
 using Clarion.Api.Core;
@@ -11,6 +12,7 @@ using Clarion.Placement.Bgp;
 using Clarion.Primitives;
 using Clarion.Speaker.Bfd;
 using Clarion.Speaker.Bgp;
+using Clarion.Speaker.Bgp.Handover;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.LabHost;
@@ -26,6 +28,7 @@ namespace Clarion.LabHost;
 /// listen PORT                Accepts incoming connections. Send it before "peer".
 /// internal IP ...            Sets the Node's InternalIPs. Send it before "peer".
 /// snapshot true|false        Marks routes as coming from a saved snapshot. Send it before "routes".
+/// key KEY                    Enables the handover. "peer" then waits for the previous speaker. Send it before "peer".
 /// peer SPEC                  Starts or restarts the session from a BGPPeer spec in JSON.
 /// follow SPEC                Applies an edit of the BGPPeer, and restarts the session only if the edit needs that.
 /// communities COMMUNITY ...  Adds communities. Send it before "routes".
@@ -33,7 +36,7 @@ namespace Clarion.LabHost;
 /// weight WEIGHT              Sets the ECMP weight. Send it before "routes".
 /// routes PREFIX ...          Replaces the advertised routes. It may precede "peer".
 /// many COUNT                 Advertises COUNT generated routes.
-/// restart                    Exits without a NOTIFICATION, as in a graceful restart.
+/// restart                    Exits after a handover, or else without a NOTIFICATION.
 /// status                     status STATE ROUTES BFD PROBLEM
 /// asked                      asked COUNT (the number of ROUTE-REFRESH messages received)
 /// view                       view JSON
@@ -48,6 +51,7 @@ internal static class BgpCommand
     private static DesiredSession? desired;
     private static PeerSession? session;
     private static PeerListener? listener;
+    private static SessionOwnership? ownership;
     private static Node? node;
     private static bool isFromSnapshot;
     private static readonly RoutingLoopDetector loopDetector = new();
@@ -69,9 +73,14 @@ internal static class BgpCommand
                 tokens[0] = "peer";
             if (tokens[0] == "peer" && session is not null)
                 await session.StopAsync(null);
-            HandleCommand(tokens[0], tokens.Length > 1 ? tokens[1] : "", bfd, logger);
+            if (tokens[0] == "peer")
+                await StartSessionAsync(ParsePeer(tokens[1]), bfd, logger);
+            else
+                HandleCommand(tokens[0], tokens.Length > 1 ? tokens[1] : "", bfd, logger);
         }
 
+        if (isRestarting && ownership is not null)
+            await ownership.HandOverAsync(DetachAsync);
         if (session is not null)
             await session.StopAsync(isRestarting ? null : new Notification(NotificationCode.AdministrativeShutdown));
         await stopSource.CancelAsync();
@@ -100,8 +109,9 @@ internal static class BgpCommand
                 desired = desired! with { Peer = ParsePeer(arguments) };
                 session!.Loop.SetDesired(desired);
                 break;
-            case "peer":
-                StartSession(ParsePeer(arguments), bfd, logger);
+            case "key":
+                var scope = new HandoverScope("lab", new NodeName("node"), () => [Encoding.UTF8.GetBytes(arguments)]);
+                ownership = new SessionOwnership(scope, bfd, () => { }, TimeProvider.System, logger);
                 break;
             case "communities":
                 foreach (var token in tokens)
@@ -148,16 +158,41 @@ internal static class BgpCommand
     }
 
     private static bool CanReuseSession(PeerDefinition peer) =>
-        (desired! with { Peer = peer }).CanReuseSession(desired, session!.Loop.Status.Parameters);
+        (desired! with { Peer = peer }).CanReuseSession(desired);
 
-    private static void StartSession(PeerDefinition peer, BfdThread bfd, ILogger logger)
+    private static async Task<IReadOnlyList<DetachedSession>> DetachAsync()
+    {
+        var detached = await session!.DetachAsync();
+        session = null;
+        return detached is null ? [] : [detached];
+    }
+
+    private static async Task StartSessionAsync(PeerDefinition peer, BfdThread bfd, ILogger logger)
     {
         desired = new DesiredSession(peer, (uint?)peer.RouterId?.Value ?? 0x0a090002, routes)
         {
             IsFromSnapshot = isFromSnapshot,
         };
-        var loop = new PeerLoop(desired, bfd, TimeProvider.System, logger)
+        while (ownership is not null && !await ownership.TryAcquireAsync())
         {
+            await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System);
+            await ownership.InheritAsync(inheritance =>
+            {
+                StartLoop(inheritance.Take(desired), bfd, logger);
+                return Task.CompletedTask;
+            });
+            if (ownership.IsOwner)
+                return;
+        }
+
+        StartLoop(inherited: null, bfd, logger);
+    }
+
+    private static void StartLoop(InheritedSession? inherited, BfdThread bfd, ILogger logger)
+    {
+        var loop = new PeerLoop(desired!, bfd, TimeProvider.System, logger)
+        {
+            Inherited = inherited,
             Listener = listener,
             ReadAddresses = () => LocalAddressReader.Read(node),
         };

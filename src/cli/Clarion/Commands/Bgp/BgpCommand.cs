@@ -83,31 +83,8 @@ internal static class BgpCommand
         return CommandOutcome.FromDocument(
             new Document(
                 table, WarningsCommand.CreateTable(problems) with { Title = "Warnings" },
-                CreateGracefulRestartHint(cluster, sessions.Select(entry => entry.Session)),
                 cluster.CreateNotCheckedSection(queryErrors)),
             problems.Count > 0 || sessions.Exists(entry => !entry.Session.IsUp));
-    }
-
-    /// <summary>
-    /// Creates a hint that recommends graceful restart for established sessions that lack it only because it is opt-in
-    /// with BFD.
-    /// </summary>
-    public static TextSection CreateGracefulRestartHint(ClusterView cluster, IEnumerable<BgpSessionView> sessions)
-    {
-        var optInPeers = cluster.Configuration.Peers
-            .Where(peer => peer is { EnableGracefulRestart: null, GracefulRestartTime: null });
-        var peerNames = sessions.Where(session => session is { IsUp: true, RestartTimeSeconds: null })
-            .Select(session => session.Peer)
-            .Intersect(optInPeers.Select(peer => peer.Name))
-            .ToList();
-        return new TextSection("gracefulRestart", peerNames.Count == 0 ? [] :
-        [
-            "To keep connections when speakers are upgraded, set enableGracefulRestart: true in BGPPeer "
-                + $"{string.Join(", ", peerNames)}.",
-        ])
-        {
-            IsHumanReadableOnly = true,
-        };
     }
 
     /// <summary>Returns the message that explains why there are no BGP sessions.</summary>

@@ -36,7 +36,6 @@ internal static class ServiceReport
                 BgpSections.CreateNodesTable(cluster, service, sessions),
                 BgpSections.CreateRoutesTable(cluster, service),
                 BgpSections.CreateMultipathHint(service),
-                BgpCommand.CreateGracefulRestartHint(cluster, sessions.SelectMany(view => view.Sessions)),
                 BgpSections.CreateAdvertisementsTable(cluster, service),
                 SpeakerTable.CreateAnnouncementsTable(speakers),
                 SpeakerTable.CreateDecisionsTable(speakers, cluster.Snapshot.Timestamp),

@@ -59,24 +59,6 @@ public sealed class BgpDiagnosisTests
     }
 
     [Theory]
-    [InlineData("bfdProfile: standard,", "state: Established", true)]
-    [InlineData("bfdProfile: standard,", "state: Established, restartTimeSeconds: 15", false)]
-    [InlineData("bfdProfile: standard,", "state: Idle", false)]
-    [InlineData("bfdProfile: standard, enableGracefulRestart: false,", "state: Established", false)]
-    [InlineData("", "state: Established", false)]
-    public async Task Bgp_sessions_command_recommends_graceful_restart_only_where_it_is_opt_in(
-        string fields, string session, bool isRecommended)
-    {
-        await using var api = await RecordedApiServer.StartAsync("healthy");
-        api.Add(Peer.Replace("myASN", $"{fields} myASN", StringComparison.Ordinal));
-        api.Add($"{{kind: BgpView, node: n1, sessions: [{{peer: tor, {session}}}]}}");
-        var run = await RecordedCli.RunAsync(api, "bgp sessions");
-        Assert.Equal(
-            isRecommended,
-            run.Output.Contains("set enableGracefulRestart: true in BGPPeer tor.", StringComparison.Ordinal));
-    }
-
-    [Theory]
     [InlineData("BfdNotUp", true)]
     [InlineData("SettingWithoutEffect", false)]
     public async Task Bgp_sessions_command_fails_if_an_established_session_is_degraded(string kind, bool isProblem)

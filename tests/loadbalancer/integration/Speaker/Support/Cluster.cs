@@ -143,6 +143,11 @@ internal sealed class Cluster : IAsyncDisposable
     public Task DeleteAsync(string plural, string name) => SendAsync(
         HttpMethod.Delete, $"/apis/metallb.io/v1beta1/namespaces/{Namespace}/{plural}/{name}", null);
 
+    /// <summary>Creates the Secret with the gossip key.</summary>
+    public Task CreateGossipKeyAsync(string key) => SendAsync(
+        HttpMethod.Post, $"/api/v1/namespaces/{Namespace}/secrets",
+        $$$"""{"metadata": {"name": "memberlist"}, "stringData": {"secretkey": "{{{key}}}"}}""");
+
     public Task CreateConfigMapAsync(string name, string key, string text) => SendAsync(
         HttpMethod.Post, $"/api/v1/namespaces/{Namespace}/configmaps",
         new JsonObject

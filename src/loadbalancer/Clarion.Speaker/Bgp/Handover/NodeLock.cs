@@ -1,6 +1,7 @@
 using System.Net.Sockets;
+using Clarion.Hosting;
 
-namespace Clarion.Speaker.Bgp;
+namespace Clarion.Speaker.Bgp.Handover;
 
 /// <summary>
 /// Ensures that only one speaker per node has BGP sessions, because a router treats a second session as a restart and
@@ -13,17 +14,18 @@ internal static class NodeLock
     /// <param name="speakerNamespace">
     /// The speaker's Kubernetes namespace. Other installations have other peers and use separate locks.
     /// </param>
-    public static IDisposable? TryAcquire(string speakerNamespace)
+    public static Socket? TryAcquire(string speakerNamespace) =>
+        TryBind(new UnixDomainSocketEndPoint($"\0clarion-bgp-{speakerNamespace}"));
+
+    /// <summary>Binds a socket to an abstract name, or returns null if another socket has that name.</summary>
+    public static Socket? TryBind(UnixDomainSocketEndPoint name)
     {
-        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
-            socket.Bind(new UnixDomainSocketEndPoint($"\0clarion-bgp-{speakerNamespace}"));
-            return socket;
+            return UnixSocket.Bind(name);
         }
         catch (SocketException exception) when (exception.SocketErrorCode == SocketError.AddressAlreadyInUse)
         {
-            socket.Dispose();
             return null;
         }
     }
