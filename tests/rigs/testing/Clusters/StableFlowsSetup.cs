@@ -19,9 +19,7 @@ public sealed class StableFlowsSetup(LabCluster cluster, FrrRouter router, Cance
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(90);
 
     private static readonly string Manifests = string.Join("\n---\n",
-        // A busy machine can stall a speaker for the default detection time of 0.9 s. The router would then rehash the
-        // connections while the test opens them.
-        CreateMetalLbManifest("v1beta1", "BFDProfile", "detectMultiplier: 15"),
+        CreateMetalLbManifest("v1beta1", "BFDProfile", ""),
         CreateMetalLbManifest("v1beta1", "IPAddressPool", "addresses: [192.168.20.0/24], autoAssign: false"),
         CreateMetalLbManifest("v1beta1", "BGPAdvertisement", "ipAddressPools: [flows]"),
         CreateMetalLbManifest(
