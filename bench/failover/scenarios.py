@@ -76,13 +76,13 @@ def run_node_failure(recorder):
         with recorder.cluster_scope(product.name):
             cluster.start(product, web_nodes=NODES)
             cluster.announce_on_lan(NODES)
-            # Kubernetes' timers determine this result, and a round takes over a minute.
-            _measure_power_losses(recorder, product.name, LAYER2, rounds=1)
+            # Kubernetes' timers determine MetalLB's result, and a round takes over a minute.
+            _measure_power_losses(recorder, product.name, LAYER2, rounds=3 if product is CLARION else 1)
             if product is CLARION:
-                cluster.install_chart("controller.removeDeadEndpoints=true")
-                _measure_power_losses(recorder, "Clarion, dead endpoint removal", LAYER2, rounds=3)
-                cluster.install_chart("controller.removeDeadEndpoints=true", FAST)
-                _measure_power_losses(recorder, f"{FAST_CLARION.name}, dead endpoint removal", LAYER2, rounds=3)
+                cluster.install_chart(FAST)
+                _measure_power_losses(recorder, FAST_CLARION.name, LAYER2, rounds=3)
+                cluster.install_chart("speaker.avoidDeadNodes=false", "controller.removeDeadEndpoints=true")
+                _measure_power_losses(recorder, "Clarion, only dead endpoint removal", LAYER2, rounds=3)
 
 
 def run_bgp(recorder):

@@ -1852,6 +1852,21 @@ spec:
                       description: "Established, Connecting (no attempt has failed yet) or Down. The states of RFC 4271 are not reported, because they change with every connection attempt."
                 description: "One entry for each BGPPeer that selects the node, sorted by name."
             description: "The node's BGP sessions and the routes that were sent."
+          deadNodeAvoidance:
+            type: object
+            properties:
+              avoidedNodes:
+                type: array
+                items:
+                  type: string
+                description: "The dead nodes whose pods the node's rules avoid at present, sorted. At most 100 are listed."
+              detail:
+                type: string
+                description: "The error, interface or data plane that the state refers to, if any."
+              state:
+                type: string
+                description: "Available, Disabled, NoPermission, KernelUnsupported, Ipvs or NoKubeProxy."
+            description: "Whether the node can send new connections past the pods of a dead node. It is absent until the speaker has checked the node."
           host:
             type: object
             properties:

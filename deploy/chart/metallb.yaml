@@ -48,7 +48,7 @@ known:
      updateStrategy, logLevel, extraArgs, extraContainers, resources, securityContext, priorityClassName,
      runtimeClassName, nodeSelector, affinity, tolerations, labels, podAnnotations, bgpDebounceTimeout, enabled,
      command, frr, frrMetrics, image, initContainers, livenessProbe, readinessProbe, reloader, secretName,
-     serviceAccount, startupProbe, wanConfig, failoverTime]
+     serviceAccount, startupProbe, wanConfig, failoverTime, avoidDeadNodes]
   speaker.memberlist: [mlBindPort, enabled, mlBindAddrOverride, mlSecretKeyPath]
   speaker.excludeInterfaces: [enabled]
   speaker.updateStrategy: *strategy

@@ -102,6 +102,9 @@ speaker:
   # Time within which a failed node's IPs move, from `500ms` to `10s`. The default tolerates a pause of 2 s, as during
   # the snapshot of a virtual machine. Use `500ms` on physical machines.
   failoverTime: 3s
+  # While a node is dead, send new connections to the other pods of each Service. Gives the speakers the `NET_ADMIN`
+  # capability, which they use for temporary nftables rules.
+  avoidDeadNodes: true
   # Also run speakers on control plane nodes.
   tolerateMaster: true
   # Gossip between the speakers.
@@ -145,9 +148,10 @@ speaker:
   # Additional containers for the speaker pods.
   extraContainers: []
   # Resource requests and limits of the speaker container. Do not set a CPU limit, because a throttled speaker replies
-  # to ARP requests too late. A CPU request protects the speaker on a busy node, and an update needs room for it twice.
+  # to ARP requests too late. The CPU request protects the speaker on a busy node. An update needs room for it twice.
   resources:
     requests:
+      cpu: 100m
       memory: 48Mi
   # Pod security context of the speaker pods. The speaker container always runs as UID 0.
   securityContext: {}

@@ -1921,6 +1921,21 @@ spec:
                       description: "Established, Connecting (no attempt has failed yet) or Down. The states of RFC 4271 are not reported, because they change with every connection attempt."
                 description: "One entry for each BGPPeer that selects the node, sorted by name."
             description: "The node's BGP sessions and the routes that were sent."
+          deadNodeAvoidance:
+            type: object
+            properties:
+              avoidedNodes:
+                type: array
+                items:
+                  type: string
+                description: "The dead nodes whose pods the node's rules avoid at present, sorted. At most 100 are listed."
+              detail:
+                type: string
+                description: "The error, interface or data plane that the state refers to, if any."
+              state:
+                type: string
+                description: "Available, Disabled, NoPermission, KernelUnsupported, Ipvs or NoKubeProxy."
+            description: "Whether the node can send new connections past the pods of a dead node. It is absent until the speaker has checked the node."
           host:
             type: object
             properties:
@@ -3861,6 +3876,7 @@ spec:
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
             requests:
+              cpu: 100m
               memory: 48Mi
           args:
             - speaker
@@ -3915,7 +3931,8 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 30
             failureThreshold: 6
-          # Packet sockets need NET_RAW. Without file capabilities, an added capability is effective only for UID 0.
+          # Packet sockets need NET_RAW, and nftables rules need NET_ADMIN. Without file capabilities, an added
+          # capability is effective only for UID 0.
           securityContext:
             runAsUser: 0
             runAsGroup: 0
@@ -3923,7 +3940,7 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
-              add: [NET_RAW]
+              add: [NET_RAW, NET_ADMIN]
           volumeMounts:
             - name: snapshot
               mountPath: /run/clarion

@@ -8,4 +8,3 @@ patches:
   - target: {kind: DaemonSet, name: speaker}
     patch: |
       - {op: add, path: /spec/template/spec/containers/0/args/-, value: --stable-flows}
-      - {op: add, path: /spec/template/spec/containers/0/securityContext/capabilities/add/-, value: NET_ADMIN}

@@ -142,6 +142,8 @@ data:
     announcedInterfacesToExclude: ["^docker.*", "^cbr.*", "^dummy.*", "^virbr.*", "^lxcbr.*", "^veth.*", "^lo$", "^cali.*", "^tunl.*", "^flannel.*", "^kube-ipvs.*", "^cni.*", "^nodelocaldns.*", "^lxc.*"]
 {{- end }}
 {{- if include "clarion.isEnabled" .Values.speaker }}
+{{- /* The value is missing after an upgrade with --reuse-values. */}}
+{{- $avoidsDeadNodes := ne (toString .Values.speaker.avoidDeadNodes) "false" }}
 ---
 apiVersion: apps/v1
 kind: DaemonSet
@@ -198,6 +200,9 @@ spec:
             - --ml-bindport={{ .Values.speaker.memberlist.mlBindPort }}
             {{- with .Values.speaker.failoverTime }}
             - --failover-time={{ . }}
+            {{- end }}
+            {{- if not $avoidsDeadNodes }}
+            - --avoid-dead-nodes=false
             {{- end }}
             {{- if .Values.speaker.ignoreExcludeLB }}
             - --ignore-exclude-lb
@@ -257,7 +262,8 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 30
             failureThreshold: 6
-          # Packet sockets need NET_RAW. Without file capabilities, an added capability is effective only for UID 0.
+          # Packet sockets need NET_RAW, and nftables rules need NET_ADMIN. Without file capabilities, an added
+          # capability is effective only for UID 0.
           securityContext:
             runAsUser: 0
             runAsGroup: 0
@@ -265,7 +271,7 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
-              add: [NET_RAW{{ if or .Values.speaker.stableFlows.enabled (has "--drop-unserved" .Values.speaker.extraArgs) (has "--stable-flows" .Values.speaker.extraArgs) }}, NET_ADMIN{{ end }}]
+              add: [NET_RAW{{ if or $avoidsDeadNodes .Values.speaker.stableFlows.enabled (has "--drop-unserved" .Values.speaker.extraArgs) (has "--stable-flows" .Values.speaker.extraArgs) }}, NET_ADMIN{{ end }}]
           volumeMounts:
             - name: snapshot
               mountPath: /run/clarion

@@ -24,6 +24,7 @@ internal sealed record FieldLayout(FieldSource Source, int Position, int Length,
     public static FieldLayout Get(Field field, IpFamily family) => (field, family) switch
     {
         (Field.InputInterface, _) => new FieldLayout(FieldSource.Meta, 4, 4, DataType: 20),
+        (Field.Mark, _) => new FieldLayout(FieldSource.Meta, 3, 4),
         (Field.PacketType, _) => new FieldLayout(FieldSource.Meta, 19, 1),
         (Field.EthernetDestination, _) => new FieldLayout(FieldSource.LinkHeader, 0, 6),
         (Field.Protocol, _) => new FieldLayout(FieldSource.Meta, 16, 1, DataType: 12),

@@ -25,7 +25,7 @@ public static class NfTables
     public static Errno Probe() => RunWithClient(client =>
     {
         // ENOENT only means that the table has not been created yet.
-        var errno = client.SendRequest(NftMessage.GetTable.CreateRequest(IpFamily.IPv4));
+        var errno = client.SendRequest(NftMessage.GetTable.CreateRequest(new RuleTable(IpFamily.IPv4, [])));
         return errno == Errno.ENOENT ? Errno.None : errno;
     });
 
@@ -36,7 +36,7 @@ public static class NfTables
     /// Updates the kernel's table to match <c>table</c>, even if another process created the kernel's table. Only
     /// differences are written.
     /// </summary>
-    internal static Errno Apply(RuleTable table)
+    public static Errno Apply(RuleTable table)
     {
         var errno = Errno.EINTR;
         for (var attempt = 0; attempt < MaxAttempts && errno != Errno.None; attempt++)
@@ -44,13 +44,23 @@ public static class NfTables
         return errno;
     }
 
+    /// <summary>
+    /// Returns the error with which the kernel would reject a new table, like <c>nft --check</c>. The kernel loads the
+    /// modules that the table needs, and then aborts the batch because it has no end.
+    /// </summary>
+    public static Errno Validate(RuleTable table) => RunWithClient(client => client.SendBatch(
+    [
+        CreateBatchMarker(NFNL_MSG_BATCH_BEGIN),
+        .. new TableUpdate(table).GetTransactions().SelectMany(requests => requests),
+    ]));
+
     /// <summary>Returns the number of packets counted since the table was created, or 0 if there is no table.</summary>
     public static long ReadCounter(IpFamily family, string name)
     {
         var packets = 0L;
         RunWithClient(client =>
         {
-            var request = NftMessage.GetObject.CreateRequest(family)
+            var request = NftMessage.GetObject.CreateRequest(new RuleTable(family, []))
                 .Add(NFTA_OBJ_NAME, name)
                 .AddInt32(NFTA_OBJ_TYPE, NFT_OBJECT_COUNTER);
             return client.SendRequest(request, response =>
@@ -81,7 +91,7 @@ public static class NfTables
         return description;
     }
 
-    /// <summary>Returns the names of the chains in Clarion's tables.</summary>
+    /// <summary>Returns the names of the chains in the tables of stable flows.</summary>
     internal static HashSet<string> ReadChainNames()
     {
         var names = new HashSet<string>();
@@ -91,7 +101,7 @@ public static class NfTables
             var request = NftMessage.GetChain.CreateGlobalRequest(0, NetlinkMessage.NLM_F_DUMP);
             errno = RunWithClient(client => client.SendRequest(request, chain =>
             {
-                if (chain.GetString(NFTA_TABLE) == RuleTable.Name)
+                if (chain.GetString(NFTA_TABLE) == RuleTable.StableFlowsName)
                     names.Add(chain.GetString(NFTA_CHAIN_NAME));
             }));
         }
@@ -101,9 +111,9 @@ public static class NfTables
 
     private static Errno Apply(NetlinkClient client, RuleTable table)
     {
-        var exists = client.SendRequest(NftMessage.GetTable.CreateRequest(table.Family)) != Errno.ENOENT;
+        var exists = client.SendRequest(NftMessage.GetTable.CreateRequest(table)) != Errno.ENOENT;
         if (table.Chains.IsEmpty)
-            return exists ? Commit(client, [NftMessage.DeleteTable.CreateRequest(table.Family)]) : Errno.None;
+            return exists ? Commit(client, [NftMessage.DeleteTable.CreateRequest(table)]) : Errno.None;
         var update = new TableUpdate(table);
         var readError = exists ? update.ReadExisting(client) : Errno.None;
         if (readError != Errno.None)
@@ -115,11 +125,13 @@ public static class NfTables
     /// <summary>Sends the requests as one batch, which the kernel applies atomically.</summary>
     private static Errno Commit(NetlinkClient client, List<NetlinkRequest> requests)
     {
-        ReadOnlySpan<byte> subsystem = [0, 0, 0, NFNL_SUBSYS_NFTABLES];
-        return requests.Count == 0 ? Errno.None : client.SendBatch(
-            [new NetlinkRequest(NFNL_MSG_BATCH_BEGIN, 0, subsystem), .. requests,
-                new NetlinkRequest(NFNL_MSG_BATCH_END, 0, subsystem)]);
+        if (requests.Count == 0)
+            return Errno.None;
+        return client.SendBatch(
+            [CreateBatchMarker(NFNL_MSG_BATCH_BEGIN), .. requests, CreateBatchMarker(NFNL_MSG_BATCH_END)]);
     }
+
+    private static NetlinkRequest CreateBatchMarker(ushort type) => new(type, 0, [0, 0, 0, NFNL_SUBSYS_NFTABLES]);
 
     private static Errno RunWithClient(Func<NetlinkClient, Errno> action) =>
         NetlinkClient.Run(NetlinkSocket.NETLINK_NETFILTER, action);

@@ -46,12 +46,13 @@ internal static class NftMessages
     public const ushort NFTA_CHAIN_NAME = 3, NFTA_CHAIN_HOOK = 4, NFTA_CHAIN_POLICY = 5, NFTA_CHAIN_TYPE = 7;
     public const ushort NFTA_HOOK_HOOKNUM = 1, NFTA_HOOK_PRIORITY = 2;
     public const ushort NFTA_RULE_CHAIN = 2, NFTA_RULE_EXPRESSIONS = 4, NFTA_RULE_USERDATA = 7;
+    public const ushort EXPR_NAME = 1, EXPR_DATA = 2, BITWISE_MASK = 4, NFTA_DATA_VALUE = 1;
     public const ushort NFTA_SET_NAME = 2;
     public const ushort NFTA_OBJ_NAME = 2, NFTA_OBJ_TYPE = 3, NFTA_OBJ_DATA = 4;
     public const byte NFPROTO_INET = 1, NFPROTO_IPV4 = 2, NFPROTO_IPV6 = 10;
     public const int NF_DROP = 0, NF_ACCEPT = 1, NFT_GOTO = -4;
 
-    private const ushort NFTA_DATA_VALUE = 1, NFTA_DATA_VERDICT = 2;
+    private const ushort NFTA_DATA_VERDICT = 2;
     private const ushort NFTA_VERDICT_CODE = 1, NFTA_VERDICT_CHAIN = 2;
 
     public static byte GetFamilyNumber(IpFamily family) => family == IpFamily.IPv4 ? NFPROTO_IPV4 : NFPROTO_IPV6;
@@ -60,9 +61,9 @@ internal static class NftMessages
     public static NetlinkRequest CreateGlobalRequest(this NftMessage type, byte family, int flags) =>
         new NetlinkRequest((ushort)((NFNL_SUBSYS_NFTABLES << 8) | (int)type), (ushort)flags, [family, 0, 0, 0]);
 
-    /// <summary>Creates a request for Clarion's table in one IP family.</summary>
-    public static NetlinkRequest CreateRequest(this NftMessage type, IpFamily family, int flags = 0) =>
-        type.CreateGlobalRequest(GetFamilyNumber(family), flags).Add(NFTA_TABLE, RuleTable.Name);
+    /// <summary>Creates a request for the table with the given table's name and IP family.</summary>
+    public static NetlinkRequest CreateRequest(this NftMessage type, RuleTable table, int flags = 0) =>
+        type.CreateGlobalRequest(GetFamilyNumber(table.Family), flags).Add(NFTA_TABLE, table.Name);
 
     public static NetlinkRequest AddInt32(this NetlinkRequest request, ushort type, int value)
     {

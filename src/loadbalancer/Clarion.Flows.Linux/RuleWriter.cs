@@ -17,12 +17,11 @@ internal sealed class RuleWriter
     private const int IPv4ChecksumOffset = 10;
 
     // Attribute types, without the NFTA_ prefix.
-    private const ushort EXPR_NAME = 1, EXPR_DATA = 2;
-    private const ushort META_DREG = 1, META_KEY = 2;
+    private const ushort META_DREG = 1, META_KEY = 2, META_SREG = 3;
     private const ushort PAYLOAD_DREG = 1, PAYLOAD_BASE = 2, PAYLOAD_OFFSET = 3, PAYLOAD_LEN = 4, PAYLOAD_SREG = 5;
     private const ushort PAYLOAD_CSUM_TYPE = 6, PAYLOAD_CSUM_OFFSET = 7;
     private const ushort CMP_SREG = 1, CMP_OP = 2, CMP_DATA = 3;
-    private const ushort BITWISE_SREG = 1, BITWISE_DREG = 2, BITWISE_LEN = 3, BITWISE_MASK = 4, BITWISE_XOR = 5;
+    private const ushort BITWISE_SREG = 1, BITWISE_DREG = 2, BITWISE_LEN = 3, BITWISE_XOR = 5;
     private const ushort HASH_SREG = 1, HASH_DREG = 2, HASH_LEN = 3, HASH_MODULUS = 4, HASH_SEED = 5;
     private const ushort LOOKUP_SET = 1, LOOKUP_SREG = 2, LOOKUP_DREG = 3, LOOKUP_FLAGS = 5;
     private const ushort DYNSET_SET_NAME = 1, DYNSET_OP = 3, DYNSET_SREG_KEY = 4;
@@ -35,10 +34,10 @@ internal sealed class RuleWriter
     private readonly IpFamily family;
     private bool isInExpression;
 
-    public RuleWriter(IpFamily family, string chain, Statement[] rule)
+    public RuleWriter(RuleTable table, string chain, Statement[] rule)
     {
-        this.family = family;
-        Request = NftMessage.NewRule.CreateRequest(family, NetlinkMessage.NLM_F_CREATE | NLM_F_APPEND)
+        family = table.Family;
+        Request = NftMessage.NewRule.CreateRequest(table, NetlinkMessage.NLM_F_CREATE | NLM_F_APPEND)
             .Add(NFTA_RULE_CHAIN, chain).BeginNested(NFTA_RULE_EXPRESSIONS);
         foreach (var statement in rule)
             Write(statement);
@@ -67,6 +66,7 @@ internal sealed class RuleWriter
         Statement.AddToSet add => LoadKey(add.Key).BeginExpression("dynset").Add(DYNSET_SET_NAME, add.Set.Name)
             .AddInt32(DYNSET_OP, NFT_DYNSET_OP_ADD).AddInt32(DYNSET_SREG_KEY, NFT_REG_1),
         Statement.SetTtl ttl => WriteSetTtl(ttl.Value),
+        Statement.SetMark mark => WriteSetMark(mark.Bits),
         Statement.SetFragmentFlags flags => WriteSetFragmentFlags(flags),
         Statement.Count count =>
             BeginExpression("objref").AddInt32(OBJREF_IMM_TYPE, NFT_OBJECT_COUNTER).Add(OBJREF_IMM_NAME, count.Counter),
@@ -106,6 +106,14 @@ internal sealed class RuleWriter
             return LoadConstant(NFT_REG_1, Field.Ttl, value).WritePayload(ttl).AddInt32(PAYLOAD_SREG, NFT_REG_1);
         // The IPv4 checksum is updated in 16-bit words, so rewrite the TTL together with the protocol byte.
         return WriteIPv4HeaderUpdate(ttl with { Length = 2 }, [0, 0xff], [value, 0]);
+    }
+
+    private NetlinkRequest WriteSetMark(uint bits)
+    {
+        var mark = FieldLayout.Get(Field.Mark, family);
+        LoadKey(new Key(Field.Mark));
+        WriteBitwise(mark.Encode(~bits), mark.Encode(bits));
+        return BeginExpression("meta").AddInt32(META_KEY, mark.Position).AddInt32(META_SREG, NFT_REG_1);
     }
 
     private NetlinkRequest WriteSetFragmentFlags(Statement.SetFragmentFlags flags)

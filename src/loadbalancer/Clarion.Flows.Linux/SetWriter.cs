@@ -25,15 +25,15 @@ internal static class SetWriter
     private const ushort FLAGS = 3, KEY_TYPE = 4, KEY_LEN = 5, DATA_TYPE = 6, DESC = 9, ID = 10, TIMEOUT = 11;
     private const ushort USERDATA = 13, DESC_SIZE = 1, ELEM_LIST_ELEMENTS = 3, ELEM_KEY = 1, ELEM_DATA = 2;
 
-    public static IEnumerable<NetlinkRequest> CreateRequests(NamedSet set, IpFamily family)
+    public static IEnumerable<NetlinkRequest> CreateRequests(NamedSet set, RuleTable table)
     {
-        var key = FieldLayout.GetAll(set.Key, family);
+        var key = FieldLayout.GetAll(set.Key, table.Family);
         var elements = set.Elements?.ToList();
-        yield return CreateSetRequest(set, family, key)
+        yield return CreateSetRequest(set, table, key)
             .BeginNested(DESC).AddInt32(DESC_SIZE, Math.Max(1, elements?.Count ?? MaxDynamicSetSize)).EndNested();
         foreach (var batch in (elements ?? []).Chunk(ElementsPerMessage))
         {
-            var request = NftMessage.NewElements.CreateRequest(family, NetlinkMessage.NLM_F_CREATE)
+            var request = NftMessage.NewElements.CreateRequest(table, NetlinkMessage.NLM_F_CREATE)
                 .Add(NFTA_SET_NAME, set.Name).BeginNested(ELEM_LIST_ELEMENTS);
             foreach (var element in batch)
             {
@@ -47,12 +47,12 @@ internal static class SetWriter
         }
     }
 
-    private static NetlinkRequest CreateSetRequest(NamedSet set, IpFamily family, FieldLayout[] key)
+    private static NetlinkRequest CreateSetRequest(NamedSet set, RuleTable table, FieldLayout[] key)
     {
         // A constant set cannot be changed while a rule uses it, so its name reliably identifies its elements.
         var flags = (set.Timeout is null ? NFT_SET_CONSTANT : NFT_SET_TIMEOUT)
             | (set.IsMap ? NFT_SET_MAP : 0) | (set.Elements is null ? NFT_SET_EVAL : 0);
-        var request = NftMessage.NewSet.CreateRequest(family, NetlinkMessage.NLM_F_CREATE).Add(NFTA_SET_NAME, set.Name)
+        var request = NftMessage.NewSet.CreateRequest(table, NetlinkMessage.NLM_F_CREATE).Add(NFTA_SET_NAME, set.Name)
             .AddInt32(ID, 0).AddInt32(FLAGS, flags).AddInt32(KEY_LEN, key.Sum(field => field.PaddedLength))
             .AddInt32(KEY_TYPE, key.Aggregate(0, (type, field) => (type << DataTypeBits) | field.DataType));
         if (set.IsMap)

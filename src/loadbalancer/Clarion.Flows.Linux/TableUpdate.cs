@@ -15,14 +15,13 @@ internal sealed class TableUpdate(RuleTable desired)
     /// <summary>Limits a transaction to about 1 MB of messages if all its sets are slot maps.</summary>
     private const int SetsPerTransaction = 16;
 
-    private readonly IpFamily family = desired.Family;
     private readonly Dictionary<string, List<string>> existingRules = [];
     private readonly HashSet<string> existingSets = [];
 
     /// <summary>Reads the existing rules and sets from the kernel. Call it only if the table exists.</summary>
     public Errno ReadExisting(NetlinkClient client)
     {
-        var errno = client.SendRequest(NftMessage.GetRule.CreateRequest(family, NetlinkMessage.NLM_F_DUMP), rule =>
+        var errno = client.SendRequest(NftMessage.GetRule.CreateRequest(desired, NetlinkMessage.NLM_F_DUMP), rule =>
         {
             var chain = rule.GetString(NFTA_RULE_CHAIN);
             existingRules.TryAdd(chain, []);
@@ -32,7 +31,7 @@ internal sealed class TableUpdate(RuleTable desired)
             return errno;
 
         return client.SendRequest(
-            NftMessage.GetSet.CreateRequest(family, NetlinkMessage.NLM_F_DUMP),
+            NftMessage.GetSet.CreateRequest(desired, NetlinkMessage.NLM_F_DUMP),
             set => existingSets.Add(set.GetString(NFTA_SET_NAME)));
     }
 
@@ -42,7 +41,7 @@ internal sealed class TableUpdate(RuleTable desired)
         var sets = desired.Sets.ToList();
         yield return CreateDeclarations([.. desired.Chains.Where(chain => !existingRules.ContainsKey(chain.Name))]);
         foreach (var batch in sets.Where(set => !existingSets.Contains(set.Name)).Chunk(SetsPerTransaction))
-            yield return batch.SelectMany(set => SetWriter.CreateRequests(set, family));
+            yield return batch.SelectMany(set => SetWriter.CreateRequests(set, desired));
         yield return desired.Chains.SelectMany(CreateRuleRequests);
         var unusedChains = existingRules.Keys.Except(desired.Chains.Select(chain => chain.Name)).ToList();
         yield return
@@ -50,8 +49,8 @@ internal sealed class TableUpdate(RuleTable desired)
             .. unusedChains.Select(CreateFlushRequest),
             // Skip anonymous sets. They belong to manually added rules and are deleted with those rules.
             .. existingSets.Except(sets.Select(set => set.Name)).Where(name => !name.StartsWith('_'))
-                .Select(name => NftMessage.DeleteSet.CreateRequest(family).Add(NFTA_SET_NAME, name)),
-            .. unusedChains.Select(name => NftMessage.DeleteChain.CreateRequest(family).Add(NFTA_CHAIN_NAME, name)),
+                .Select(name => NftMessage.DeleteSet.CreateRequest(desired).Add(NFTA_SET_NAME, name)),
+            .. unusedChains.Select(name => NftMessage.DeleteChain.CreateRequest(desired).Add(NFTA_CHAIN_NAME, name)),
         ];
     }
 
@@ -61,8 +60,8 @@ internal sealed class TableUpdate(RuleTable desired)
     /// </summary>
     private NetlinkRequest[] CreateDeclarations(List<Chain> missingChains) => missingChains.Count == 0 ? [] :
     [
-        NftMessage.NewTable.CreateRequest(family, NetlinkMessage.NLM_F_CREATE),
-        .. desired.Counters.Select(name => NftMessage.NewObject.CreateRequest(family, NetlinkMessage.NLM_F_CREATE)
+        NftMessage.NewTable.CreateRequest(desired, NetlinkMessage.NLM_F_CREATE),
+        .. desired.Counters.Select(name => NftMessage.NewObject.CreateRequest(desired, NetlinkMessage.NLM_F_CREATE)
             .Add(NFTA_OBJ_NAME, name).AddInt32(NFTA_OBJ_TYPE, NFT_OBJECT_COUNTER).BeginNested(NFTA_OBJ_DATA)
             .EndNested()),
         .. missingChains.Select(CreateChainRequest),
@@ -70,7 +69,7 @@ internal sealed class TableUpdate(RuleTable desired)
 
     private NetlinkRequest CreateChainRequest(Chain chain)
     {
-        var request = NftMessage.NewChain.CreateRequest(family, NetlinkMessage.NLM_F_CREATE)
+        var request = NftMessage.NewChain.CreateRequest(desired, NetlinkMessage.NLM_F_CREATE)
             .Add(NFTA_CHAIN_NAME, chain.Name);
         if (chain.Hook is not { } hook)
             return request;
@@ -82,7 +81,7 @@ internal sealed class TableUpdate(RuleTable desired)
     /// <summary>Creates the requests that replace all rules of a chain, or none if the rules are unchanged.</summary>
     private IEnumerable<NetlinkRequest> CreateRuleRequests(Chain chain)
     {
-        var rules = chain.Rules.Select(rule => new RuleWriter(family, chain.Name, rule)).ToList();
+        var rules = chain.Rules.Select(rule => new RuleWriter(desired, chain.Name, rule)).ToList();
         var existingDigests = existingRules.GetValueOrDefault(chain.Name) ?? [];
         if (rules.Select(rule => rule.UserData).SequenceEqual(existingDigests))
             return [];
@@ -91,5 +90,5 @@ internal sealed class TableUpdate(RuleTable desired)
     }
 
     private NetlinkRequest CreateFlushRequest(string chain) =>
-        NftMessage.DeleteRule.CreateRequest(family).Add(NFTA_RULE_CHAIN, chain);
+        NftMessage.DeleteRule.CreateRequest(desired).Add(NFTA_RULE_CHAIN, chain);
 }

@@ -19,7 +19,7 @@ public sealed class ObjectCompactor
 
     private readonly HashSet<object> values = [];
 
-    /// <summary>Whether ready endpoints keep their addresses and ports too, which only stable flows need.</summary>
+    /// <summary>Whether all endpoints keep their addresses, ports and hints, which only nftables rules need.</summary>
     public bool KeepsPodAddresses { get; init; }
 
     /// <summary>Whether endpoints keep the reference to their pod, which only dead endpoint removal needs.</summary>
@@ -53,7 +53,8 @@ public sealed class ObjectCompactor
     {
         if (slice.Metadata.Key == EndpointSlice.ApiServerSliceKey)
             return slice;
-        var labels = slice.Metadata.Labels?.Where(label => label.Key == EndpointSlice.ServiceNameLabel).ToDictionary();
+        var labels = slice.Metadata.Labels
+            ?.Where(label => label.Key is EndpointSlice.ServiceNameLabel or Service.ProxyNameLabel).ToDictionary();
         var hasDrainingEndpoint = slice.Endpoints?.Any(FactsReader.IsDraining) == true;
         return new EndpointSlice
         {
@@ -116,6 +117,12 @@ public sealed class ObjectCompactor
         var shared = Share(new Endpoint(endpoint.NodeName, Conditions: endpoint.Conditions));
         if (KeepsPodReferences && endpoint.TargetRef is { } pod)
             shared = shared with { TargetRef = pod with { Kind = Share(pod.Kind), Namespace = Share(pod.Namespace) } };
+        if (KeepsPodAddresses && endpoint.Hints is { } hints)
+        {
+            var sharedHints = Share(new EndpointHints(ShareAll(hints.ForZones), ShareAll(hints.ForNodes)));
+            shared = shared with { Hints = sharedHints };
+        }
+
         var needsAddresses = KeepsPodAddresses || FactsReader.IsDraining(endpoint);
         return needsAddresses ? shared with { Addresses = endpoint.Addresses } : shared;
     }

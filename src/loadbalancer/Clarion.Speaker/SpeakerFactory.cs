@@ -8,6 +8,7 @@ using Clarion.Membership;
 using Clarion.Neighbors.Announcing;
 using Clarion.Neighbors.Conflicts;
 using Clarion.Speaker.Bgp;
+using Clarion.Speaker.Detours;
 using Clarion.Speaker.Flows;
 using Clarion.Speaker.Gossip;
 using Clarion.Speaker.Layer2;
@@ -126,13 +127,17 @@ public static class SpeakerFactory
         speaker.GetKubeProxyState = () => healthMonitor.KubeProxyState;
         speaker.AddLoop("node health", healthMonitor.RunAsync);
         var membershipSection = new MembershipSectionBuilder(gossip, options);
-        var buildReport = CreateReportBuilder(speaker, layer2, membershipSection, bgp, flows, time);
+        var detours = new DetourLoop(informers, gossip, options, time, logger);
+        if (options.AvoidsDeadNodes)
+            speaker.AddLoop("dead node avoidance", detours.RunAsync);
+        var buildReport = CreateReportBuilder(speaker, layer2, membershipSection, bgp, flows, detours, time);
         var reportWriter = new SpeakerReportWriter(buildReport, informers.SpeakerPods, client, options, time, logger)
         {
             OnStalenessChanged = isStale => gossip.Post(new MembershipInput.ReportStalenessChanged(isStale)),
         };
         speaker.Host = layer2.Host;
         speaker.OnMembershipChanged = reportWriter.Signal;
+        speaker.OnMembershipChanged += detours.Signal;
         speaker.OnMembershipChanged += new ShortOutageReporter(gossip, informers, events, options, logger).Report;
         speaker.AddLoop("speaker report", reportWriter.RunAsync);
         if (options.SnapshotFile is { } file)
@@ -165,6 +170,7 @@ public static class SpeakerFactory
         MembershipSectionBuilder membershipSection,
         BgpProtocol bgp,
         StableFlows? flows,
+        DetourLoop detours,
         TimeProvider time)
     {
         var layer2Section = new Layer2SectionBuilder(layer2);
@@ -183,6 +189,7 @@ public static class SpeakerFactory
             Membership = membershipSection.Build(),
             Bgp = bgpSection.Build(),
             StableFlows = flows?.Section ?? new StableFlowsSection(),
+            DeadNodeAvoidance = detours.Section,
         };
     }
 }

@@ -47,6 +47,9 @@ public sealed record SpeakerOptions(NodeName Node, string Pod, string Namespace)
     /// </summary>
     public bool DropsUnservedPorts { get; init; }
 
+    /// <summary>Whether new connections avoid the pods of dead nodes (<c>--avoid-dead-nodes</c>).</summary>
+    public bool AvoidsDeadNodes { get; init; }
+
     /// <summary>
     /// Whether to maintain nftables rules for the Services that opt in to stable flows (<c>--stable-flows</c>).
     /// </summary>

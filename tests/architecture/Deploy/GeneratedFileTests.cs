@@ -22,9 +22,9 @@ public sealed class GeneratedFileTests
     }
 
     [Theory]
-    [InlineData("clarion.yaml")]
+    [InlineData("clarion.yaml", "cpu: 100m")]
     [InlineData("clarion-ingress.yaml", "cpu: 100m")]
-    public void Only_the_proxy_requests_CPU_time(string manifest, params string[] expected) => Assert.Equal(
+    public void Only_speakers_and_proxies_request_CPU_time(string manifest, params string[] expected) => Assert.Equal(
         expected,
         File.ReadLines(Repository.GetPath($"deploy/manifests/{manifest}")).Select(line => line.Trim())
             .Where(line => line.StartsWith("cpu:", StringComparison.Ordinal)));

@@ -62,14 +62,28 @@ public sealed class ChartTests
     [InlineData("vip.podMonitor.enabled=true", "- port: status")]
     [InlineData("gateway.enabled=true", "kind: GatewayClass")]
     [InlineData("speaker.stableFlows.enabled=true", "- --stable-flows")]
-    [InlineData("speaker.stableFlows.enabled=true", "add: [NET_RAW, NET_ADMIN]")]
     [InlineData("speaker.stableFlows.enabled=true,speaker.stableFlows.interfaces={a,b}", "- --flow-interfaces=a,b")]
-    [InlineData("speaker.extraArgs={--stable-flows}", "add: [NET_RAW, NET_ADMIN]")]
     public void Single_value_enables_a_feature_that_is_off_by_default(string value, string line)
     {
         Assert.DoesNotContain(line, File.ReadLines(Repository.GetPath("deploy/manifests/clarion.yaml"))
             .Select(manifestLine => manifestLine.Trim()));
         Assert.Contains(line, GetTrimmedLines(Chart.Render($"--set={value}")));
+    }
+
+    /// <summary>The value null imitates an upgrade with <c>--reuse-values</c> from a chart without the value.</summary>
+    [Theory]
+    [InlineData("speaker.avoidDeadNodes=true", true, true)]
+    [InlineData("speaker.avoidDeadNodes=null", true, true)]
+    [InlineData("speaker.avoidDeadNodes=false", false, false)]
+    [InlineData("speaker.avoidDeadNodes=false,speaker.stableFlows.enabled=true", false, true)]
+    [InlineData("speaker.avoidDeadNodes=false,speaker.extraArgs={--stable-flows}", false, true)]
+    [InlineData("speaker.avoidDeadNodes=false,speaker.extraArgs={--drop-unserved}", false, true)]
+    public void Speaker_has_NET_ADMIN_only_for_a_feature_that_needs_it(string values, bool avoids, bool hasNetAdmin)
+    {
+        var lines = GetTrimmedLines(Chart.Render($"--set={values}")).ToList();
+
+        Assert.Equal(avoids, !lines.Contains("- --avoid-dead-nodes=false"));
+        Assert.Contains(hasNetAdmin ? "add: [NET_RAW, NET_ADMIN]" : "add: [NET_RAW]", lines);
     }
 
     [Theory]

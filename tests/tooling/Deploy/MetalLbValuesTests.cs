@@ -115,16 +115,16 @@ public sealed class MetalLbValuesTests
 
     /// <summary>The expected requests are those of the controllers, the speaker and the proxy.</summary>
     [Theory]
-    [InlineData("{}", "none 64Mi", "none 48Mi", "100m 64Mi")]
-    [InlineData("""{"limits": {"memory": "32Mi"}}""", "none 32Mi", "none 32Mi", "100m 32Mi")]
-    [InlineData("""{"limits": {"cpu": "50m", "memory": "32Mi"}}""", "0 32Mi", "0 32Mi", "50m 32Mi")]
-    [InlineData("""{"limits": {"cpu": 0.05, "memory": "50M"}}""", "0 50M", "0 50M", "0.05 50M")]
-    [InlineData("""{"limits": {"cpu": 1, "memory": "0.1Gi"}}""", "0 64Mi", "0 48Mi", "100m 64Mi")]
-    [InlineData("""{"limits": {"cpu": "2000m", "memory": "1e8"}}""", "0 64Mi", "0 48Mi", "100m 64Mi")]
+    [InlineData("{}", "none 64Mi", "100m 48Mi", "100m 64Mi")]
+    [InlineData("""{"limits": {"memory": "32Mi"}}""", "none 32Mi", "100m 32Mi", "100m 32Mi")]
+    [InlineData("""{"limits": {"cpu": "50m", "memory": "32Mi"}}""", "0 32Mi", "50m 32Mi", "50m 32Mi")]
+    [InlineData("""{"limits": {"cpu": 0.05, "memory": "50M"}}""", "0 50M", "0.05 50M", "0.05 50M")]
+    [InlineData("""{"limits": {"cpu": 1, "memory": "0.1Gi"}}""", "0 64Mi", "100m 48Mi", "100m 64Mi")]
+    [InlineData("""{"limits": {"cpu": "2000m", "memory": "1e8"}}""", "0 64Mi", "100m 48Mi", "100m 64Mi")]
     [InlineData(
         """{"limits": {"cpu": "50m", "memory": 50000000}, "requests": {"cpu": "10m"}}""",
         "10m 50000000", "10m 50000000", "10m 50000000")]
-    public void Only_the_proxy_requests_CPU_time_and_a_limit_never_raises_a_request(
+    public void Only_the_speaker_and_the_proxy_request_CPU_time_and_a_limit_never_raises_a_request(
         string resources, string controllers, string speaker, string proxy)
     {
         string[] components = ["controller", "speaker", "gateway.controller", "gateway.proxy"];

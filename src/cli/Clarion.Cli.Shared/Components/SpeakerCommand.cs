@@ -39,6 +39,12 @@ internal sealed class SpeakerCommand : ComponentCommand
         + "router. Requires the NET_ADMIN capability.",
         false, OptionParsers.ParseFlag);
 
+    private readonly Setting<bool> avoidDeadNodes = new(
+        "--avoid-dead-nodes", null,
+        "Send new connections to the other pods of a Service while a node is dead. Has no effect without the "
+        + "NET_ADMIN capability. Default: true.",
+        true, OptionParsers.ParseFlag);
+
     private readonly Setting<bool> stableFlows = new(
         "--stable-flows", null,
         "Preserve the connections of Services with the annotation clarion-lb.dev/stable-flows when nodes join or "
@@ -139,7 +145,7 @@ internal sealed class SpeakerCommand : ComponentCommand
         Option[] speakerOptions =
         [
             nodeName, ignoreExcludeLabel, drainOnCordon, rebalance, announceRate, gratuitousArpInterval, gossipPort,
-            failoverTime, bgpPort, dropUnserved, stableFlows, flowInterfaces,
+            failoverTime, bgpPort, dropUnserved, avoidDeadNodes, stableFlows, flowInterfaces,
             frrK8sMetrics, host, snapshotFile,
         ];
         AddServiceOptions();
@@ -203,6 +209,7 @@ internal sealed class SpeakerCommand : ComponentCommand
             GossipPort = (ushort)parsed.GetValue(gossipPort),
             Timing = GetTiming(parsed),
             DropsUnservedPorts = parsed.GetValue(dropUnserved),
+            AvoidsDeadNodes = parsed.GetValue(avoidDeadNodes),
             IsStableFlowsEnabled = parsed.GetValue(stableFlows),
             FlowInterfaces = parsed.GetValue(flowInterfaces)!
                 .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),

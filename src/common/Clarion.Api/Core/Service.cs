@@ -9,6 +9,9 @@ public sealed record Service : ApiObject
     /// <summary>The older, comma-separated form of <see cref="ServiceSpec.LoadBalancerSourceRanges"/>.</summary>
     public const string SourceRangesAnnotation = "service.beta.kubernetes.io/load-balancer-source-ranges";
 
+    /// <summary>The label that makes kube-proxy ignore a Service or an EndpointSlice, whatever its value.</summary>
+    public const string ProxyNameLabel = "service.kubernetes.io/service-proxy-name";
+
     public ServiceSpec Spec { get; init => field = value ?? new(); } = new();
 
     public ServiceStatus Status { get; init => field = value ?? new(); } = new();

@@ -38,7 +38,15 @@ public sealed record Endpoint(
     string? NodeName = null,
     IReadOnlyList<string>? Addresses = null,
     EndpointConditions? Conditions = null,
-    ObjectReference? TargetRef = null);
+    ObjectReference? TargetRef = null,
+    EndpointHints? Hints = null);
+
+/// <summary>discovery.k8s.io/v1 EndpointSlice <c>endpoints[].hints</c>: where the endpoint is preferred.</summary>
+public sealed record EndpointHints(
+    IReadOnlyList<EndpointHint>? ForZones = null, IReadOnlyList<EndpointHint>? ForNodes = null);
+
+/// <summary>A zone or a node in <see cref="EndpointHints"/>.</summary>
+public sealed record EndpointHint(string? Name = null);
 
 /// <summary>discovery.k8s.io/v1 EndpointSlice <c>endpoints[].conditions</c>. A null condition is unknown.</summary>
 /// <param name="Ready">Whether the endpoint is ready. Null is treated as ready.</param>

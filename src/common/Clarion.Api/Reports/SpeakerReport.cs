@@ -30,6 +30,12 @@ public sealed record SpeakerReport() : ApiObject("clarion-lb.dev/v1alpha1", "Spe
 
     /// <summary>The node's support for stable flows.</summary>
     public StableFlowsSection StableFlows { get; init => field = value ?? new(); } = new();
+
+    /// <summary>
+    /// Whether the node can send new connections past the pods of a dead node. It is absent until the speaker has
+    /// checked the node.
+    /// </summary>
+    public DeadNodeAvoidanceSection? DeadNodeAvoidance { get; init; }
 }
 
 /// <summary>The identity and readiness of the speaker that wrote a report.</summary>

@@ -91,8 +91,6 @@ public sealed class FlowRules
     /// </summary>
     private static readonly Hook ReplyHook = new("filter", HookPoint.Postrouting, 110);
 
-    private static readonly Key PortKey = new(Field.Destination, Field.Protocol, Field.DestinationPort);
-
     private static readonly Match FromClient = MatchTtl(ComparisonOperator.GreaterThan, MaxForwardedTtl);
 
     private readonly Dictionary<string, Chain> chains = [];
@@ -299,16 +297,9 @@ public sealed class FlowRules
             new Dnat(pod.Address!.Value, pod.Port),
         ]);
         var podChain = AddChain($"pods-{name}", [.. fallbackRules, .. podRules]);
-        if (service.SourceRanges is not { } ranges)
-            return podChain;
-
-        // Clients outside loadBalancerSourceRanges are left to kube-proxy, which drops their packets.
-        return AddChain($"sources-{name}",
-        [
-            .. ranges.Where(range => range.Network.Family == port.Address.Family)
-                .Select(range => (Statement[])[.. MatchSource(range), new GotoChain(podChain)]),
-            [new Accept()],
-        ]);
+        return service.SourceRanges is { } ranges
+            ? AddChain($"sources-{name}", CreateSourceRules(ranges, port.Address.Family, podChain))
+            : podChain;
     }
 
     private string AddChain(string name, IReadOnlyList<Statement[]> rules)

@@ -9,6 +9,9 @@ namespace Clarion.Flows.Rules;
 /// </summary>
 internal static class Matches
 {
+    /// <summary>The key that identifies the Service port of a packet from a client.</summary>
+    public static readonly Key PortKey = new(Field.Destination, Field.Protocol, Field.DestinationPort);
+
     public static readonly Match Tcp = MatchProtocol(IpProtocol.Tcp);
     public static readonly Match Udp = MatchProtocol(IpProtocol.Udp);
 
@@ -57,8 +60,19 @@ internal static class Matches
         new Match(new Key(Field.EthernetDestination), ComparisonOperator.NotEqual, bridge.Mac.Value),
     ];
 
+    /// <summary>
+    /// Creates the rules that send the clients in a Service's <c>loadBalancerSourceRanges</c> to a chain. All other
+    /// clients are left to kube-proxy, which decides whether to drop their packets.
+    /// </summary>
+    public static Statement[][] CreateSourceRules(IEnumerable<Prefix> ranges, IpFamily family, string chain) =>
+    [
+        .. ranges.Where(range => range.Network.Family == family)
+            .Select(range => (Statement[])[.. MatchSource(range), new GotoChain(chain)]),
+        [new Accept()],
+    ];
+
     /// <summary>Matches packets whose source address is in a range.</summary>
-    public static Statement[] MatchSource(Prefix range)
+    private static Statement[] MatchSource(Prefix range)
     {
         if (range.Length == 0)
             return [];

@@ -6,7 +6,9 @@ namespace Clarion.Flows.Rules;
 /// <param name="Chains">The chains. Empty if the table should not exist.</param>
 public sealed record RuleTable(IpFamily Family, ImmutableArray<Chain> Chains)
 {
-    public const string Name = "clarion";
+    public const string StableFlowsName = "clarion";
+
+    public string Name { get; init; } = StableFlowsName;
 
     public IEnumerable<NamedSet> Sets => Statements.Select(statement => statement switch
     {

@@ -38,6 +38,9 @@ public abstract record Statement
     /// </summary>
     public sealed record SetFragmentFlags(ushort Set = 0, ushort Clear = 0) : Statement;
 
+    /// <summary>Sets bits of the packet mark, and keeps its other bits.</summary>
+    public sealed record SetMark(uint Bits) : Statement;
+
     /// <summary>Increments a named counter.</summary>
     public sealed record Count(string Counter) : Statement;
 
@@ -101,6 +104,7 @@ public enum Field
     IcmpType,
     ConntrackState,
     ConntrackStatus,
+    Mark,
 
     /// <summary>The first eight bytes of a UDP payload.</summary>
     ProbeMagic,

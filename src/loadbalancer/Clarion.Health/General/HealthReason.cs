@@ -41,8 +41,8 @@ public static class HealthReasons
             + "SpeakerReport.",
             "Check the speaker log and the node's network. If the speaker hangs, delete its pod."),
         HealthReason.NodeDead => (
-            "The other speakers report that a node is dead. Connections to its endpoints fail until Kubernetes "
-            + "marks them as not ready.",
+            "The other speakers report that a node is dead. Until Kubernetes marks its endpoints as not ready, "
+            + "the connections that dead node avoidance does not cover can fail.",
             "Check the power and the network connection of the node."),
         HealthReason.KubeProxyUnhealthy => (
             "kube-proxy has stopped or reports that its rules are out of date, so traffic that arrives at the node "

@@ -51,16 +51,21 @@ public static class FlowServices
                 HasLocalTrafficPolicy = facts.TrafficPolicy == ExternalTrafficPolicy.Local,
                 HasClientIpAffinity = service.Spec.SessionAffinity == "ClientIP",
                 IsSpread = ReadBooleanAnnotation(service, Annotations.Spread) == true,
-                SourceRanges = service.Spec.LoadBalancerSourceRanges is [_, ..] ranges ? ParsePrefixes(ranges) : null,
+                SourceRanges = ReadSourceRanges(service),
             });
         }
 
         return result;
     }
 
-    /// <summary>Parses CIDRs and skips invalid ones.</summary>
-    private static List<Prefix> ParsePrefixes(IEnumerable<string> cidrs)
+    /// <summary>
+    /// Returns the valid entries of <c>loadBalancerSourceRanges</c>, or null if the field is empty. Like kube-proxy, it
+    /// ignores <see cref="Service.SourceRangesAnnotation"/>.
+    /// </summary>
+    internal static List<Prefix>? ReadSourceRanges(Service service)
     {
+        if (service.Spec.LoadBalancerSourceRanges is not [_, ..] cidrs)
+            return null;
         var prefixes = new List<Prefix>();
         foreach (var text in cidrs)
         {

@@ -121,7 +121,7 @@ public sealed class DeadNodeTracker
         }
 
         var reportedDead = votesByNode.Keys.Where(nodes.ContainsKey).Where(HasIncident).ToHashSet();
-        var isMassFailure = reportedDead.Count > 1 && reportedDead.Count * 3 > nodes.Count;
+        var isMassFailure = DeadNodes.IsMassFailure(reportedDead.Count, nodes.Count);
         if (isMassFailure)
         {
             // In a partition, the nodes renew their Leases one by one. The last one must not look like a single

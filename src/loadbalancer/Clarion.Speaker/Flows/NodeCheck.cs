@@ -15,12 +15,14 @@ namespace Clarion.Speaker.Flows;
 internal sealed record NodeCheck(
     NodeFlowReport Report, IReadOnlyList<InterfaceSubnet> LocalSubnets, IReadOnlyList<FlowLink> Uplinks)
 {
+    public const string Cilium = "Cilium";
+
     private const string TcpLooseSysctlPath = "/proc/sys/net/netfilter/nf_conntrack_tcp_loose";
 
     /// <summary>The data planes that can bypass nftables, each with an interface that only it creates.</summary>
     private static readonly (string Interface, string Name)[] ForeignDataPlanes =
     [
-        ("cilium_host", "Cilium"),
+        ("cilium_host", Cilium),
         ("bpfin.cali", "Calico eBPF"),
         ("ovn-k8s-mp0", "OVN-Kubernetes"),
     ];
@@ -40,6 +42,7 @@ internal sealed record NodeCheck(
             .Select(FlowLink.Find).OfType<FlowLink>().ToList();
         var check = new NodeCheck(new NodeFlowReport(FlowReason.Stable), localSubnets, uplinks);
         var problem = FindKernelProblem()
+            ?? FindConntrackProblem()
             ?? FindDataPlaneProblem(allSubnets)
             ?? check.FindInterfaceProblem(addresses, clientInterfaces)
             ?? check.FindFilterProblem();
@@ -74,22 +77,28 @@ internal sealed record NodeCheck(
         };
     }
 
-    private static NodeFlowReport? FindKernelProblem()
+    /// <summary>Returns why the speaker cannot use nftables, or <c>null</c> if it can.</summary>
+    public static NodeFlowReport? FindKernelProblem()
     {
         var errno = NfTables.Probe();
         if (errno == Errno.EACCES || (errno == Errno.EPERM && !NfTables.CanOpenSocket()))
             return new NodeFlowReport(FlowReason.NetfilterDenied, $"{errno}");
         if (errno == Errno.EPERM)
             return new NodeFlowReport(FlowReason.NotEnabled, "the NET_ADMIN capability");
-        if (errno != Errno.None)
-            return new NodeFlowReport(FlowReason.RulesRejected, $"nftables is unavailable: {errno}");
+        return errno == Errno.None
+            ? null
+            : new NodeFlowReport(FlowReason.RulesRejected, $"nftables is unavailable: {errno}");
+    }
 
+    private static NodeFlowReport? FindConntrackProblem()
+    {
         // The file does not exist until the first rule loads the conntrack module.
         var isStrict = File.Exists(TcpLooseSysctlPath) && File.ReadAllText(TcpLooseSysctlPath).Trim() == "0";
         return isStrict ? new NodeFlowReport(FlowReason.StrictConntrack) : null;
     }
 
-    private static NodeFlowReport? FindDataPlaneProblem(ImmutableArray<InterfaceSubnet> allSubnets)
+    /// <summary>Finds a data plane that can intercept the packets for Services, or returns <c>null</c>.</summary>
+    public static NodeFlowReport? FindDataPlaneProblem(ImmutableArray<InterfaceSubnet> allSubnets)
     {
         foreach (var (interfaceName, name) in ForeignDataPlanes)
         {
@@ -97,6 +106,12 @@ internal sealed record NodeCheck(
                 return new NodeFlowReport(FlowReason.ForeignDataPlane, name);
         }
 
+        return FindIpvs(allSubnets);
+    }
+
+    /// <summary>Finds the interface of IPVS, or returns <c>null</c> if the node serves no Service with IPVS.</summary>
+    public static NodeFlowReport? FindIpvs(ImmutableArray<InterfaceSubnet> allSubnets)
+    {
         // IPVS also balances packets that the node sends, so it would capture the copies for other nodes. An interface
         // without Service IPs is only left over from a migration.
         var ipvsInterface = Array.Find(

@@ -19,8 +19,8 @@ using Microsoft.Extensions.Logging;
 namespace Clarion.Speaker.Flows;
 
 /// <summary>
-/// Runs the loops that implement <c>--stable-flows</c>. Without that option, the speaker creates none of the types in
-/// this folder.
+/// Runs the loops that implement <c>--stable-flows</c>. Without that option, the speaker creates no instance of the
+/// types in this folder.
 /// </summary>
 internal sealed class StableFlows : IPlanConsumer
 {

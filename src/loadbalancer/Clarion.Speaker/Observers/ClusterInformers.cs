@@ -45,7 +45,8 @@ internal sealed class ClusterInformers
         Services = AddInformer(Kinds.Service, LoadBalancers);
         Services.SetTransform(new ObjectCompactor().Compact);
         EndpointSlices = AddInformer(Kinds.EndpointSlice, new InformerScope(LabelSelector: NotHeadless));
-        EndpointSlices.SetTransform(new ObjectCompactor { KeepsPodAddresses = options.IsStableFlowsEnabled }.Compact);
+        var keepsPodAddresses = options.IsStableFlowsEnabled || options.AvoidsDeadNodes;
+        EndpointSlices.SetTransform(new ObjectCompactor { KeepsPodAddresses = keepsPodAddresses }.Compact);
         Nodes = AddInformer(Kinds.Node, InformerScope.All);
         Nodes.SetTransform(new ObjectCompactor().Compact);
         SpeakerPods = AddInformer(Kinds.Pod, ownNamespace with { LabelSelector = Labels.SpeakerPodSelector });

@@ -88,7 +88,7 @@ public sealed class ManifestTests(DeployServer server) : IClassFixture<DeploySer
             "probe or lifecycle host (container \"speaker\" uses probe or lifecycle host \"127.0.0.1\"), ";
         Assert.EndsWith(
             "violates PodSecurity \"restricted:latest\": host namespaces (hostNetwork=true), "
-            + "unrestricted capabilities (container \"speaker\" must not include \"NET_RAW\" in "
+            + "unrestricted capabilities (container \"speaker\" must not include \"NET_ADMIN\", \"NET_RAW\" in "
             + "securityContext.capabilities.add), "
             + "runAsNonRoot != true (pod or container \"speaker\" must set securityContext.runAsNonRoot=true), "
             + "runAsUser=0 (container \"speaker\" must not set runAsUser=0)",

@@ -43,7 +43,7 @@ public sealed class RollingRestartTests(ClusterFixture fixture) : InstalledClust
     }
 
     [Fact]
-    public async Task Rolling_restart_evicts_nothing_from_nodes_whose_CPU_time_is_fully_requested()
+    public async Task Rolling_restart_evicts_nothing_from_nodes_that_have_room_only_for_a_second_speaker()
     {
         try
         {
@@ -116,8 +116,10 @@ public sealed class RollingRestartTests(ClusterFixture fixture) : InstalledClust
 
     private async Task RequestRemainingCpuTime(LabHost node)
     {
+        const int SpeakerMillicores = 100;
         var cores = await RunShell($"kubectl get node {node.Name} -o jsonpath={{.status.allocatable.cpu}}");
         var requested = await RunShell($$"""kubectl describe node {{node.Name}} | awk '$1 == "cpu" {print $2}'""");
+        var millicores = ParseMillicores(cores) - ParseMillicores(requested) - SpeakerMillicores;
         await Apply(
             $$"""
             apiVersion: v1
@@ -129,7 +131,7 @@ public sealed class RollingRestartTests(ClusterFixture fixture) : InstalledClust
               containers:
               - name: filler
                 image: {{WebServerImage.Name}}
-                resources: {requests: {cpu: {{ParseMillicores(cores) - ParseMillicores(requested)}}m} }
+                resources: {requests: {cpu: {{millicores}}m} }
             """);
 
         static int ParseMillicores(string quantity) =>

@@ -102,7 +102,7 @@ public sealed class FaultMatrixTests(ClusterFixture fixture) : ClusterTest(fixtu
         if ((await RunShell("kubectl get crd -o name")).Length > 0)
         {
             fixture.RequestReplacement();
-            await fixture.PrepareAsync(Cancellation);
+            await fixture.PrepareAsync(ClusterFixture.DefaultProxyMode, Cancellation);
         }
 
         await ScriptImage.PushAsync(

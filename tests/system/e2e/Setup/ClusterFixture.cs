@@ -18,8 +18,11 @@ namespace Clarion.Tests.E2E.Setup;
 /// </summary>
 public sealed class ClusterFixture : IAsyncDisposable
 {
+    public const string DefaultProxyMode = "nftables";
+
     private LabCluster? cluster;
     private bool needsReplacement;
+    private string? currentProxyMode;
 
     /// <summary>The cluster that <see cref="PrepareAsync"/> started.</summary>
     public LabCluster Cluster => cluster ?? throw new InvalidOperationException("The cluster has not been started.");
@@ -36,13 +39,15 @@ public sealed class ClusterFixture : IAsyncDisposable
     /// <summary>
     /// Starts a cluster and pushes the test images to it, unless a usable cluster is already running.
     /// </summary>
-    public async Task PrepareAsync(CancellationToken cancellation)
+    /// <param name="proxyMode">The mode of kube-proxy. An external cluster keeps its own.</param>
+    /// <param name="cancellation">Cancels the startup.</param>
+    public async Task PrepareAsync(string proxyMode, CancellationToken cancellation)
     {
         if (cluster is not null)
         {
             // After an API server outage, the kubelets and kube-proxies back off for up to a minute before they resume
             // their watches, so starting a new cluster is faster than waiting.
-            var isUsable = !needsReplacement && !cluster.ApiServer.WasStopped;
+            var isUsable = !needsReplacement && !cluster.ApiServer.WasStopped && proxyMode == currentProxyMode;
             if (isUsable || ExternalCluster.IsUsed)
                 return;
             await DisposeAsync();
@@ -50,9 +55,10 @@ public sealed class ClusterFixture : IAsyncDisposable
 
         cluster = ExternalCluster.IsUsed
             ? await LabCluster.AttachAsync(cancellation)
-            : await LabCluster.StartAsync(["--snooping"], cancellation);
+            : await LabCluster.StartAsync(["--snooping", "--proxy", proxyMode], cancellation);
         await WebServerImage.PushAsync(cancellation);
         await LabCluster.PushImageAsync(Installation.Image, Installation.ImageArchive, cancellation);
+        currentProxyMode = proxyMode;
         HasSharedObjects = false;
         needsReplacement = false;
     }

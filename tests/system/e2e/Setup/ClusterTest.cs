@@ -44,12 +44,15 @@ public abstract class ClusterTest(ClusterFixture fixture) : IAsyncLifetime
     /// </summary>
     protected virtual bool UsesSharedObjects => false;
 
+    /// <summary>The mode of kube-proxy that the test needs.</summary>
+    protected virtual string ProxyMode => ClusterFixture.DefaultProxyMode;
+
     private static string TestName => TestContext.Current.TestMethod!.MethodName;
 
     public async ValueTask InitializeAsync()
     {
         await Console.Error.WriteLineAsync($"  {TimeProvider.System.GetLocalNow():HH:mm:ss}  {TestName}");
-        await fixture.PrepareAsync(Cancellation);
+        await fixture.PrepareAsync(ProxyMode, Cancellation);
         await RunWithDiagnosticsAsync(async () =>
         {
             if (fixture.HasSharedObjects && !UsesSharedObjects)

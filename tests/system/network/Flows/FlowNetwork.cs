@@ -165,5 +165,5 @@ internal sealed class FlowNetwork(LabNetwork network, IpFamily family) : IAsyncD
     public IpAddress GetNodeAddress(int number) => isSplit && number == 2
         ? SelectAddress("10.2.0.2", "fd00:2::2") : SelectAddress(LabAddresses.Node(number), LabAddresses.Node6(number));
 
-    private IpAddress GetPodAddress(int number) => SelectAddress(LabAddresses.Pod(number), LabAddresses.Pod6(number));
+    public IpAddress GetPodAddress(int number) => SelectAddress(LabAddresses.Pod(number), LabAddresses.Pod6(number));
 }

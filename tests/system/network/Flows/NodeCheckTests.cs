@@ -1,7 +1,9 @@
 using System.Runtime.InteropServices;
+using Clarion.Flows.Detours;
 using Clarion.Flows.Planning;
 using Clarion.Lab.Networks;
 using Clarion.Primitives;
+using Clarion.Speaker.Detours;
 using Clarion.Speaker.Flows;
 
 namespace Clarion.Tests.Network.Flows;
@@ -70,18 +72,19 @@ public sealed class NodeCheckTests() : FlowTest(IpFamily.IPv4)
     public async Task Node_check_reports_a_missing_NET_ADMIN_capability()
     {
         // Restore the capability immediately, because threads started by this thread would inherit the reduced set.
-        var report = await Node.RunAsync(() =>
+        var (report, detours) = await Node.RunAsync(() =>
         {
             int[] capabilityHeader = [CapabilityVersion3, 0];
             var sets = new int[6];
             Assert.Equal(0, GetCapabilities(capabilityHeader, sets));
             Assert.Equal(0, SetCapabilities(capabilityHeader, [sets[0] & ~NetAdminCapabilityBit, .. sets[1..]]));
-            var reportWithoutCapability = Check();
+            var resultsWithoutCapability = (Check(), DetourCheck.Run());
             Assert.Equal(0, SetCapabilities(capabilityHeader, sets));
-            return reportWithoutCapability;
+            return resultsWithoutCapability;
         });
 
         Assert.Equal(new NodeFlowReport(FlowReason.NotEnabled, "the NET_ADMIN capability"), report);
+        Assert.Equal(DetourSupport.NoPermission, detours.Support);
     }
 
     private static NodeFlowReport Check() => NodeCheck.Run([IpAddress.ParseOrThrow(LabAddresses.Node(1))]).Report;

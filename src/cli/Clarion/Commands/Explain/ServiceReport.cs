@@ -1,3 +1,4 @@
+using Clarion.Api.Reports;
 using Clarion.Commands.Bgp;
 using Clarion.Commands.Decisions;
 using Clarion.Inspection.Findings;
@@ -23,6 +24,8 @@ internal static class ServiceReport
             .. TrafficSections.GetNotices(service, context.KubeProxy),
         ];
         var omittedRoutes = ReportedRoute.DescribeOmissions(cluster.Health.Nodes.Values);
+        var reports = cluster.Health.Nodes.Values.Select(node => node.Report).OfType<SpeakerReport>().ToList();
+        var notes = context.Notes.Concat(DeadNodeAvoidance.GetNotes(service.Object, reports));
         var hasProblem = findings.Any(finding => finding.IsError);
         return ExplainCommand.CreateOutcome(
             PathSections.Create($"Service {service.Name}", TrafficPath.ForService(cluster, service)),
@@ -39,12 +42,12 @@ internal static class ServiceReport
                 BgpSections.CreateAdvertisementsTable(cluster, service),
                 SpeakerTable.CreateAnnouncementsTable(speakers),
                 SpeakerTable.CreateDecisionsTable(speakers, cluster.Snapshot.Timestamp),
-                TrafficSections.CreateSummary(service, context.KubeProxy),
+                TrafficSections.CreateSummary(service, context.KubeProxy, reports),
                 .. FlowSections.Create(cluster, service),
                 TrafficSections.CreateEventsTable(cluster, context),
             ],
             [
-                new TextSection("notes", [.. context.Notes.Select(note => (Cell)note)]) { Title = "Notes" },
+                new TextSection("notes", [.. notes.Select(note => (Cell)note)]) { Title = "Notes" },
                 cluster.CreateNotCheckedSection(
                 [
                     .. cluster.DescribeMissingController(), .. cluster.Health.Unchecked, .. omittedRoutes,

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Clarion.Api.Core;
+using Clarion.Api.Reports;
 using Clarion.Inspection.Findings;
 using Clarion.Model.Services;
 using Clarion.Neighbors.Interfaces;
@@ -9,11 +10,13 @@ namespace Clarion.Commands.Explain;
 /// <summary>Builds the report sections that show whether a node can forward incoming traffic to an endpoint.</summary>
 internal static class TrafficSections
 {
-    public static FactsSection CreateSummary(ServiceView service, KubeProxyInstallation proxy) => new("traffic",
+    public static FactsSection CreateSummary(
+        ServiceView service, KubeProxyInstallation proxy, IReadOnlyList<SpeakerReport> reports) => new("traffic",
     [
         new Fact("Endpoints", "endpoints", CreateEndpointsCell(service)),
         new Fact("Policy", "externalTrafficPolicy", CreatePolicyCell(service)),
         new Fact("kube-proxy", "kubeProxy", CreateKubeProxyCell(service, proxy)),
+        .. DeadNodeAvoidance.CreateFacts(service.Object, reports),
     ])
     {
         Title = "Traffic",
