@@ -54,15 +54,18 @@ public sealed partial class HandoverTests
     [Fact]
     public async Task New_speaker_without_a_BFD_profile_stops_BFD_and_keeps_the_session()
     {
-        await using var node = await RoutedNode.StartAsync("frr", ["bfd", RoutedNode.HandsOver], Bfd);
+        // Unlike BIRD, FRR closes the session when BFD is shut down.
+        await using var node = await RoutedNode.StartAsync("bird", ["bfd", RoutedNode.HandsOver], Bfd);
         await node.WaitForStatusAsync("Established 0 Up");
         var connection = await GetConnectionAsync(node);
+        await CountBfdPacketsThatAreNotUpAsync(node);
 
         await node.RollOutAsync("", $"routes {Kept}/32");
 
         await Task.Delay(TimeSpan.FromSeconds(3), TimeProvider.System, Cancellation);
         Assert.Equal("Established 1", (await node.WaitForStatusAsync("Established")).TrimEnd());
         Assert.Equal(connection, await GetConnectionAsync(node));
+        Assert.True(await HasBfdChangedAsync(node));
     }
 
     private static async Task AssertRolloutsKeepTheSessionAsync(string router, string[] options)
@@ -76,7 +79,7 @@ public sealed partial class HandoverTests
         await node.WaitForRoutesAsync(true, Kept, KeptIpv6, Obsolete);
         await node.WaitForStatusAsync($"Established 3 {bfdState}");
         if (hasBfd)
-            await node.WaitForViewAsync("\"bfdDetectionMillis\":900");
+            await node.WaitForViewAsync($"\"bfdDetectionMillis\":{(router == "bird" ? 1500 : 900)}");
         var connection = await GetConnectionAsync(node);
         await CountBfdPacketsThatAreNotUpAsync(node);
 
@@ -91,7 +94,7 @@ public sealed partial class HandoverTests
         await node.WaitForRoutesAsync(false, Obsolete);
         await node.WaitForStatusAsync($"Established 3 {bfdState}");
         Assert.Equal(connection, await GetConnectionAsync(node));
-        Assert.Contains("packets 0 ", (await node.RouterNode.RunAsync("nft list counter inet bfd changes")).Output);
+        Assert.False(await HasBfdChangedAsync(node));
         await node.Speaker.StopAsync();
         await node.WaitForRoutesAsync(false, Kept);
     }
@@ -101,6 +104,9 @@ public sealed partial class HandoverTests
         "nft add table inet bfd; nft add counter inet bfd changes; for hook in input output; do "
         + "nft add chain inet bfd on_$hook \"{ type filter hook $hook priority 0; }\"; "
         + "nft add rule inet bfd on_$hook udp dport 3784 @th,72,2 != 3 counter name changes; done");
+
+    private static async Task<bool> HasBfdChangedAsync(RoutedNode node) =>
+        !(await node.RouterNode.RunAsync("nft list counter inet bfd changes")).Output.Contains("packets 0 ");
 
     /// <summary>Returns the addresses and ports of the router's only BGP connection.</summary>
     private static async Task<string> GetConnectionAsync(RoutedNode node)
