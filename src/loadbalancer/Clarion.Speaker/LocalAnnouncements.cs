@@ -38,6 +38,14 @@ internal sealed record LocalAnnouncements
         return result;
     }
 
+    /// <summary>Returns the snapshot with <see cref="AnnouncedAddress.HasMoved"/> set for some addresses.</summary>
+    public LocalAnnouncements MarkMoved(IEnumerable<AnnouncedAddress> moved)
+    {
+        var marked = Addresses.SetItems(
+            moved.Select(item => KeyValuePair.Create(item.Address, item with { HasMoved = true })));
+        return marked == Addresses ? this : this with { Addresses = marked };
+    }
+
     private LocalAnnouncements WithPlacement(ServiceName service, ServicePlacement? placement)
     {
         var previous = Placements.GetValueOrDefault(service);
@@ -72,6 +80,7 @@ internal sealed record LocalAnnouncements
         var announced = new AnnouncedAddress(address, [.. interfaces.Distinct().Order(StringComparer.Ordinal)])
         {
             IsNew = users.All(user => user.NewAddresses.Contains(address)),
+            HasMoved = Addresses.GetValueOrDefault(address)?.HasMoved == true,
         };
         return this with
         {

@@ -110,8 +110,8 @@ public sealed class Speaker : IDisposable
     /// <summary>Provides the interfaces from which probes are sent. It is null on a simulated network.</summary>
     internal LinkMonitor? Links { get; set; }
 
-    /// <summary>The observer of this node's addresses and routes.</summary>
-    internal Layer2.Reporting.HostMonitor? Host { get; set; }
+    /// <summary>The source of the facts that the announcer reads. The factory sets it.</summary>
+    internal Layer2.Layer2Protocol? Layer2Mode { get; set; }
 
     /// <summary>The ports that cannot be opened. The host process adds those of its HTTP servers.</summary>
     public PortMonitor Ports { get; }

@@ -48,16 +48,25 @@ public static class SpeakerFactory
                 var layer2Options = new Layer2Options
                 {
                     Pace = pace,
-                    GetNetwork = () => speaker?.Host?.Network,
+                    GetNetwork = () => speaker?.Layer2Mode?.Host.Network,
                     Cluster = new ConflictContext
                     {
                         GetOtherNodeIps = () => GetOtherNodeIps(informers, options.Node),
                         FindPoolRange = address => speaker?.Configuration?.FindPoolRange(address),
                     },
                 };
-                return (exclusion, onOutcome) => new Layer2Announcer(
-                    linkMonitor, layer2Options with { ExcludedInterfaces = exclusion }, time,
-                    loggers.CreateLogger<Layer2Announcer>(), onOutcome);
+                return (exclusion, onOutcome) =>
+                {
+                    var facts = new CacheUpdateFacts(
+                        speaker!.Layer2Mode!, () => GetOtherNodeIps(informers, options.Node), time);
+                    var current = layer2Options with
+                    {
+                        ExcludedInterfaces = exclusion,
+                        CacheUpdates = facts.CreateContext(),
+                    };
+                    return new Layer2Announcer(
+                        linkMonitor, current, time, loggers.CreateLogger<Layer2Announcer>(), onOutcome);
+                };
             },
             (informers, hasCarrier) => new GossipThread(
                 options, new GossipKeys(informers.UserGossipSecret, informers.ManagedGossipSecret).Read, hasCarrier,
@@ -97,6 +106,7 @@ public static class SpeakerFactory
         if (options.IsStableFlowsEnabled)
         {
             var spreader = new AddressSpreader(informers, layer2.Reannounce, options.Node, time, logger);
+            layer2.IsSpread = spreader.IsSpread;
             flows = new StableFlows(informers, gossip, spreader, client, options, time, logger);
         }
         // Stable flows come first, so that their rules are installed before announcements attract traffic.
@@ -135,7 +145,7 @@ public static class SpeakerFactory
         {
             OnStalenessChanged = isStale => gossip.Post(new MembershipInput.ReportStalenessChanged(isStale)),
         };
-        speaker.Host = layer2.Host;
+        speaker.Layer2Mode = layer2;
         speaker.OnMembershipChanged = reportWriter.Signal;
         speaker.OnMembershipChanged += detours.Signal;
         speaker.OnMembershipChanged += new ShortOutageReporter(gossip, informers, events, options, logger).Report;

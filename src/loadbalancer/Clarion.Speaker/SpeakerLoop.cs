@@ -1,3 +1,4 @@
+using Clarion.Announcing.Layer2;
 using Clarion.Hosting.Loops;
 using Clarion.Inputs;
 using Clarion.Model.Tracking;
@@ -143,6 +144,8 @@ internal sealed class SpeakerLoop : IDisposable
         ObserveGossip();
         // While other nodes may have taken over this node's addresses, announcements and planning are suspended and the
         // inputs stay queued.
+        if (ownership.MustNotAnnounce && !isSuspended)
+            Volatile.Write(ref owned, owned.MarkMoved(owned.Addresses.Values));
         isSuspended = ownership.MustNotAnnounce;
         if (!isSuspended && inputSource.IsSynced && (HasInitialPlan || IsAnnouncerWaitOver(now)))
             UpdatePlacement(now);
@@ -201,6 +204,9 @@ internal sealed class SpeakerLoop : IDisposable
     private void ApplyPlacementChanges()
     {
         var nextOwned = owned.Apply(changes.Items, options.Node);
+        var gained = nextOwned.Addresses.GetChangedKeys(owned.Addresses)
+            .Where(key => !owned.Addresses.ContainsKey(key));
+        nextOwned = nextOwned.MarkMoved([.. gained.Select(address => nextOwned.Addresses[address]).Where(HasMoved)]);
         if (!HasInitialPlan)
         {
             var serviceCount = ownership.ClusterState.Services.Count;
@@ -215,6 +221,14 @@ internal sealed class SpeakerLoop : IDisposable
         Volatile.Write(ref owned, nextOwned);
         Volatile.Write(ref hasInitialPlan, true);
     }
+
+    /// <summary>
+    /// Returns whether an address that this node gains may come from another node. The exceptions are a new address,
+    /// and one that this node announced before the speaker started, as in a rollout.
+    /// </summary>
+    private bool HasMoved(AnnouncedAddress gained) => ownership.ClusterState.FindLastOwner(gained.Address) is { } last
+        ? last != options.Node || HasInitialPlan
+        : !gained.IsNew;
 
     private void LogPlacementChanges()
     {

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Clarion.Announcing.Gossip;
 using Clarion.Announcing.Layer2;
+using Clarion.Announcing.Layer2.CacheUpdates;
 using Clarion.Hosting.Loops;
 using Clarion.Linux.Datagrams;
 using Clarion.Linux.Interop;
@@ -121,7 +122,7 @@ internal sealed class VipAgent
         }
     }
 
-    /// <summary>Configures the announcements and conflict detection.</summary>
+    /// <summary>Configures the announcements, the cache updates and conflict detection.</summary>
     /// <remarks>
     /// With <c>--ignore-conflicts</c>, a reply from a gateway counts as proxy ARP. The gateways are therefore passed as
     /// nodes, which conflict detection recognizes by their addresses and does not wait for.
@@ -135,6 +136,12 @@ internal sealed class VipAgent
         {
             ProbeInterval = TimeSpan.FromSeconds(10),
             GetOtherNodeIps = () => options.IgnoresConflicts ? ReadGateways() : [],
+        },
+        CacheUpdates = new CacheUpdateContext
+        {
+            GetRanges = () => [.. options.Addresses.Select(address => new IpRange(address, address))],
+            IsLoadBalancerIp = address => options.Addresses.Contains(address),
+            GetGateways = _ => nodeReader.Current.Gateways,
         },
     };
 
@@ -266,6 +273,8 @@ internal sealed class VipAgent
         var mayAnnounce = protocol.Ownership.Status.IsOwner && !protocol.IsMuted;
         Volatile.Write(ref announceUntilNanoseconds, mayAnnounce ? (now + protocol.AddressLifetime).Nanoseconds : 0);
         ApplyOwnership(gossip, now);
+        if (protocol.IsDisputed)
+            announcer.Reannounce([.. options.Addresses]);
 
         if (protocol.ConsumeMemberChange() is { } change)
         {

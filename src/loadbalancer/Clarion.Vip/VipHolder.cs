@@ -96,12 +96,15 @@ internal sealed class VipHolder(VipOptions options, string interfaceName, Layer2
             var isNew = (waitsForOtherHosts || isStillProbed) && !item.IsHeld;
             var appearsFree = announcer.View.Outcomes.GetValueOrDefault(item.Address) is { Interfaces.IsEmpty: false }
                 && !members.Exists(member => member.BlockedAddresses.Contains(item.Address));
+
+            // An address that is held before its first announcement comes from the previous agent on this node.
+            var hasMoved = announced.GetValueOrDefault(item.Address)?.HasMoved ?? !item.IsHeld;
             if (!isNew || item.ConfirmFree(appearsFree, now))
                 item.Hold(protocol.AddressLifetime, ownership.Status.Explanation, now);
             if (announced.GetValueOrDefault(item.Address)?.IsNew != isNew)
             {
-                announced = announced.SetItem(
-                    item.Address, new AnnouncedAddress(item.Address, [interfaceName]) { IsNew = isNew });
+                var next = new AnnouncedAddress(item.Address, [interfaceName]) { IsNew = isNew, HasMoved = hasMoved };
+                announced = announced.SetItem(item.Address, next);
             }
         }
 

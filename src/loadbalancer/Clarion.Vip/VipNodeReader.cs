@@ -25,6 +25,9 @@ internal sealed record VipNodeSnapshot(ImmutableArray<byte[]> Keys)
     /// <summary>Whether the node may take the second address of the VIP.</summary>
     public bool IsSecondAddressUsable { get; init; }
 
+    /// <summary>The default gateways on the agent's interface.</summary>
+    public ImmutableArray<IpAddress> Gateways { get; init; } = [];
+
     /// <inheritdoc cref="VipNodeFacts.Mac"/>
     public MacAddress Mac { get; init; }
 
@@ -99,6 +102,7 @@ internal sealed class VipNodeReader(
             // One missing address is tolerated, because a network manager that restarts may add it again.
             HasLeftSubnet = found is null && !wasInSubnet,
             IsSecondAddressUsable = secondProblem is null,
+            Gateways = [.. gateways.Where(item => item.Interface == local.Interface).Select(item => item.Address)],
             Mac = found?.Mac ?? current.Mac,
             UnroutedAddresses = options.Addresses.RemoveAll(
                 address => gateways.Exists(gateway => gateway.Address.Family == address.Family)),

@@ -67,7 +67,7 @@ internal sealed class SpeakerCommand : ComponentCommand
 
     private readonly Setting<int> announceRate = new(
         "--announce-rate", null,
-        "Maximum number of gratuitous ARP and NDP frames and conflict probes per second. Default: 0, which disables "
+        "Maximum number of announcements, cache updates and conflict probes per second. Default: 0, which disables "
         + "pacing.",
         0, OptionParsers.CreateIntegerParser(0, 100_000))
     {

@@ -25,6 +25,8 @@ public sealed class PacketFilter
     private const uint InterfaceIndexOffset = unchecked((uint)-0x1000) + 8; // SKF_AD_OFF + SKF_AD_IFINDEX
     private const uint ThisHost = 0; // PACKET_HOST
     private const uint OtherHost = 3; // PACKET_OTHERHOST
+    private const uint ArpOperationOffset = 20;
+    private const uint ArpRequest = 1;
     private const uint ArpSenderOffset = 28;
     private const uint ArpTargetOffset = 38;
     private const uint NextHeaderOffset = 20;
@@ -85,6 +87,28 @@ public sealed class PacketFilter
             .. AcceptIfInRanges(ranges),
             DropFrame,
         ]) { Ranges = ranges };
+    }
+
+    /// <summary>
+    /// Creates a filter that accepts the ARP requests whose target is in one of the ranges. If there are too many
+    /// ranges, the filter also accepts some other targets.
+    /// </summary>
+    public static PacketFilter CreateArpRequests(IEnumerable<IpRange> targets)
+    {
+        var runs = targets.Where(range => range.Family == IpFamily.IPv4)
+            .Select(range => ((uint)range.First.Value, (uint)range.Last.Value));
+        return new PacketFilter(EthPArp,
+        [
+            LoadByteAt(PacketTypeOffset),
+            SkipIfEqual(OtherHost, 0, 1),
+            DropFrame,
+            LoadHalfWordAt(ArpOperationOffset),
+            SkipIfEqual(ArpRequest, 1, 0),
+            DropFrame,
+            LoadWordAt(ArpTargetOffset),
+            .. AcceptIfInRanges(CoveringRanges.Compute(runs, MaxRanges)),
+            DropFrame,
+        ]);
     }
 
     /// <summary>

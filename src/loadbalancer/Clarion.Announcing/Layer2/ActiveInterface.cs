@@ -1,6 +1,7 @@
 using Clarion.Announcing.Layer2.Conflicts;
 using Clarion.Announcing.Layer2.Responders;
 using Clarion.Linux.Interop;
+using Clarion.Linux.Packets;
 
 namespace Clarion.Announcing.Layer2;
 
@@ -46,6 +47,9 @@ internal sealed class ActiveInterface
         active = new ActiveInterface(plan, arp!, ndp!);
         return true;
     }
+
+    /// <summary>Returns the socket that sends the frames of an IP family.</summary>
+    public PacketSocket GetSocket(IpFamily family) => family == IpFamily.IPv4 ? Arp.Socket : Ndp.Socket;
 
     /// <summary>Replaces the plan and the address table, starting with the next frame.</summary>
     public void Publish(InterfacePlan plan, ResponderTable table)

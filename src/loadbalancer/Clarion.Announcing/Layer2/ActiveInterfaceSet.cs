@@ -40,6 +40,9 @@ internal sealed class ActiveInterfaceSet(ResponderThread thread, NeighborBinding
     /// <summary>The indexes of the interfaces with open sockets.</summary>
     public IEnumerable<InterfaceIndex> Indexes => interfaces.Keys;
 
+    /// <summary>The interfaces with open sockets.</summary>
+    public IEnumerable<ActiveInterface> All => interfaces.Values;
+
     /// <summary>Returns the interface, or <c>null</c> if its sockets are not open.</summary>
     public ActiveInterface? Find(InterfaceIndex index) => interfaces.GetValueOrDefault(index);
 

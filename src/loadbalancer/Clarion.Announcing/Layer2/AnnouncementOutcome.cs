@@ -28,6 +28,12 @@ public sealed record AnnouncedAddress(IpAddress Address, ImmutableArray<string> 
 {
     /// <summary>Whether the address is withheld while a host outside the cluster replies for it.</summary>
     public bool IsNew { get; init; }
+
+    /// <summary>
+    /// Whether another node may have announced the address last, so that neighbor caches have its MAC address. It
+    /// matters only when the announcer receives the address.
+    /// </summary>
+    public bool HasMoved { get; init; }
 }
 
 /// <summary>An interface that cannot be used for announcements.</summary>

@@ -38,8 +38,14 @@ public sealed class HostNetwork
     /// <summary>Returns the addresses of an interface, without loopback and link-local IPv6 addresses.</summary>
     public IEnumerable<InterfaceSubnet> GetAddresses(string name) => addresses[name];
 
-    /// <summary>Returns the routes through an interface.</summary>
-    public IEnumerable<KernelRoute> GetRoutes(string name) => routes[name];
+    /// <summary>Returns the distinct gateways on some interfaces, with those of the shortest prefixes first.</summary>
+    public IEnumerable<IpAddress> GetGateways(params IEnumerable<string> names) => names
+        .SelectMany(name => routes[name])
+        .OrderBy(route => route.Destination.Length)
+        .ThenBy(route => route.Gateway)
+        .Select(route => route.Gateway)
+        .OfType<IpAddress>()
+        .Distinct();
 
     /// <summary>
     /// Returns the on-link prefixes of an interface: the subnets of its addresses and its routes without a gateway. An

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Clarion.Announcing.Layer2.CacheUpdates;
 using Clarion.Announcing.Layer2.Conflicts;
 using Clarion.Announcing.Layer2.Responders;
 using Clarion.Hosting.Loops;
@@ -21,6 +22,7 @@ namespace Clarion.Announcing.Layer2;
 /// <item><see cref="ConflictMonitor"/> probes new addresses and holds back those that may be in use.</item>
 /// <item><see cref="ActiveInterfaceSet"/> opens the sockets and publishes the addresses to the responder thread.</item>
 /// <item><see cref="AnnouncementSchedule"/> schedules the announcements, which never precede step 3.</item>
+/// <item><see cref="CacheUpdater"/> schedules ordinary requests for the clients that ignore announcements.</item>
 /// <item>The outcomes are reported to the caller.</item>
 /// </list>
 /// </remarks>
@@ -86,7 +88,7 @@ public sealed class Layer2Announcer(
         }
     }
 
-    /// <summary>Returns whether to discard an announcement that is due. Requests still get replies.</summary>
+    /// <summary>Returns whether to discard a due announcement or cache update. Requests still get replies.</summary>
     public Func<bool> IsMuted { get; init; } = () => false;
 
     /// <summary>The counters of frames that got no reply.</summary>
@@ -133,6 +135,7 @@ public sealed class Layer2Announcer(
         var bindings = new NeighborBindingQueue(loopSignal.Set);
         var conflicts = new ConflictMonitor(options, schedule.SharedPacer, bindings, logger);
         using var interfaces = new ActiveInterfaceSet(runningThread, bindings, logger);
+        using var caches = new CacheUpdater(options.CacheUpdates, schedule, interfaces, conflicts, logger);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         appliedLinks = null;
         retryAt = null;
@@ -142,8 +145,9 @@ public sealed class Layer2Announcer(
         {
             while (!cancellationToken.IsCancellationRequested)
             {
-                Iterate(runningThread, interfaces, conflicts);
+                Iterate(runningThread, interfaces, conflicts, caches);
                 var deadline = Instant.Earliest(schedule.NextDeadline, conflicts.NextDeadline);
+                deadline = Instant.Earliest(deadline, caches.Schedule.GetNextDeadline(Instant.Now(clock)));
                 if (conflicts.Changes.Count > 0)
                     loopSignal.Set();
                 await loopSignal.WaitAsync(Instant.Earliest(deadline, retryAt), cancellationToken);
@@ -181,19 +185,20 @@ public sealed class Layer2Announcer(
         }
     }
 
-    private void Iterate(ResponderThread thread, ActiveInterfaceSet interfaces, ConflictMonitor conflicts)
+    private void Iterate(
+        ResponderThread thread, ActiveInterfaceSet interfaces, ConflictMonitor conflicts, CacheUpdater caches)
     {
         if (thread.Failure is { } exception)
             throw new InvalidOperationException("The ARP and NDP responder thread stopped unexpectedly.", exception);
         var now = Instant.Now(clock);
         var links = linkMonitor.Current;
         if (links is not null)
-            ApplyChanges(links, interfaces, conflicts, now);
+            ApplyChanges(links, interfaces, conflicts, caches, now);
 
         while (reannounceRequests.TryDequeue(out var addresses))
         {
             foreach (var index in interfaces.Indexes)
-                schedule.Handle(new AnnouncementInput.ConflictResolved(index, addresses), now, outbox);
+                UpdateSchedules(new AnnouncementInput.ConflictResolved(index, addresses), caches, now);
         }
 
         // With pacing, the order of these calls is the priority of their frames.
@@ -201,12 +206,23 @@ public sealed class Layer2Announcer(
         schedule.EmitFirstFrames(now, outbox);
         if (links is not null)
             conflicts.Iterate(links, interfaces, outbox, now);
+        SendAnnouncements(interfaces);
+        caches.SendDueFrame(IsMuted, Instant.Now(clock));
         schedule.OnDeadline(now, outbox);
         SendAnnouncements(interfaces);
+        caches.ReceiveRequests(now);
+    }
+
+    private void UpdateSchedules(AnnouncementInput input, CacheUpdater caches, Instant now)
+    {
+        schedule.Handle(input, now, outbox);
+        // An address that already has an outcome comes from another interface, MAC address or host.
+        caches.Schedule.Handle(input, address => applied[address].HasMoved || outcomes.ContainsKey(address), now);
     }
 
     /// <summary>Replans the addresses that have changed, or all addresses if a usable interface has changed.</summary>
-    private void ApplyChanges(LinkSnapshot links, ActiveInterfaceSet interfaces, ConflictMonitor conflicts, Instant now)
+    private void ApplyChanges(
+        LinkSnapshot links, ActiveInterfaceSet interfaces, ConflictMonitor conflicts, CacheUpdater caches, Instant now)
     {
         var current = Volatile.Read(ref desired);
         var needsFullPlan = conflicts.RefreshSubnets() || interfaces.HasBrokenSockets || now >= retryAt;
@@ -234,12 +250,12 @@ public sealed class Layer2Announcer(
             changed.UnionWith(current.Keys.Concat(outcomes.Keys));
         }
 
-        UpdateInterfaces(changed, interfaces, conflicts);
+        UpdateInterfaces(changed, interfaces, conflicts, caches);
         PublishOutcomes(changed, interfaces, conflicts);
     }
 
     private void UpdateInterfaces(
-        SortedSet<IpAddress> changed, ActiveInterfaceSet interfaces, ConflictMonitor conflicts)
+        SortedSet<IpAddress> changed, ActiveInterfaceSet interfaces, ConflictMonitor conflicts, CacheUpdater caches)
     {
         foreach (var address in changed)
         {
@@ -261,7 +277,7 @@ public sealed class Layer2Announcer(
             conflicts.RemoveInterface(closed.Index);
         var now = Instant.Now(clock);
         foreach (var input in scheduleInputs)
-            schedule.Handle(input, now, outbox);
+            UpdateSchedules(input, caches, now);
         SendAnnouncements(interfaces);
         retryAt = interfaces is { AreAllSocketsOpen: true, AreAllGroupsJoined: true } ? null : now + RetryDelay;
 
@@ -311,10 +327,9 @@ public sealed class Layer2Announcer(
         {
             if (IsMuted() || interfaces.Find(announcement.Interface) is not { } active)
                 continue;
-            var responderSocket = announcement.Kind == AnnouncementKind.NeighborAdvertisement ? active.Ndp : active.Arp;
             var length = announcement.Write(active.Plan.Mac, frame);
             // A failed send can be ignored, because announcements are repeated.
-            var isSent = responderSocket.Socket.TrySend(frame.AsSpan(0, length), out _);
+            var isSent = active.GetSocket(announcement.Address.Family).TrySend(frame.AsSpan(0, length), out _);
             // A gratuitous ARP request and its reply count as one announcement.
             if (isSent && announcement.Kind != AnnouncementKind.ArpReply)
                 counters[announcement.Address].CountGratuitous();

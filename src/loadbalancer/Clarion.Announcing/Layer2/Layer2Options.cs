@@ -1,3 +1,4 @@
+using Clarion.Announcing.Layer2.CacheUpdates;
 using Clarion.Neighbors.Announcing;
 using Clarion.Neighbors.Conflicts;
 using Clarion.Neighbors.Interfaces;
@@ -19,6 +20,9 @@ public sealed record Layer2Options
     /// The cluster state that is used to tell cluster nodes from external hosts in an address conflict.
     /// </summary>
     public ConflictContext Cluster { get; init; } = new();
+
+    /// <summary>The facts that select the gateways and hosts whose neighbor caches are updated after a move.</summary>
+    public CacheUpdateContext CacheUpdates { get; init; } = new();
 
     /// <summary>Returns whether a binding is known to be outdated, and so is no conflict. It must not block.</summary>
     public Func<NeighborBinding, bool> IsStaleBinding { get; init; } = _ => false;

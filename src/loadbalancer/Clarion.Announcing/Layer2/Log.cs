@@ -16,6 +16,11 @@ internal static partial class Log
     [LoggerMessage(1352, LogLevel.Warning, "Cannot respond to ARP and NDP requests on {Interface}: {Failure}")]
     public static partial void InterfaceOpenFailed(ILogger logger, string @interface, LinuxFailure failure);
 
+    [LoggerMessage(1366, LogLevel.Warning,
+        "Cannot record the hosts that send ARP requests on {Interface}, so a host that ignores gratuitous ARP notices "
+        + "a failover late: {Failure}")]
+    public static partial void ListenerOpenFailed(ILogger logger, string @interface, LinuxFailure failure);
+
     [LoggerMessage(1353, LogLevel.Warning,
         "Switches with MLD snooping may not deliver NDP requests for {Address} to {Interface}: {Failure}")]
     public static partial void MulticastJoinFailed(

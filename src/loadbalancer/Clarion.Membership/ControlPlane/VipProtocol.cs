@@ -30,6 +30,8 @@ public sealed class VipProtocol(GossipEndpoint local, IpAddress vip, ulong seed,
     private readonly NodeName self = GetNodeName(local.Address);
     private readonly VipDiscovery discovery = new(GetNodeName(local.Address), seed);
     private HashSet<NodeName>? monitoredNodes;
+    private HashSet<NodeName> otherOwners = [];
+    private HashSet<NodeName> failedPeers = [];
     private Instant? updatedAt;
     private Instant? carrierSeenAt;
     private ValueArray<IpAddress> forgottenNodes;
@@ -70,6 +72,12 @@ public sealed class VipProtocol(GossipEndpoint local, IpAddress vip, ulong seed,
     /// announcements could draw the clients away from a working owner.
     /// </summary>
     public bool IsMuted { get; private set; }
+
+    /// <summary>
+    /// Whether the latest <see cref="Update"/> has found that another node may have drawn clients away from this owner:
+    /// a second owner has appeared or given up, or a node has returned, possibly from a partition.
+    /// </summary>
+    public bool IsDisputed { get; private set; }
 
     /// <summary>The messages to broadcast, after the address has been added or removed. The caller clears it.</summary>
     public Outbox<GossipMessage.Hello> Hellos { get; } = new();
@@ -156,6 +164,7 @@ public sealed class VipProtocol(GossipEndpoint local, IpAddress vip, ulong seed,
         HasSuccessor = Ownership.Status.IsOwner && peers.Exists(
             peer => peer is { IsActive: true, Status: { SeesOwner: true, Health.Level: not ApiServerLevel.Down } });
         UpdateMuting(membership, now);
+        UpdateDispute(peers);
         discovery.Send(Status, now, Hellos);
     }
 
@@ -203,6 +212,20 @@ public sealed class VipProtocol(GossipEndpoint local, IpAddress vip, ulong seed,
         else if (membership.HasLostGateway || isRepeatingInIsolation)
             mutedUntil = now + VipOwnership.HelloTimeout;
         IsMuted = now < mutedUntil;
+    }
+
+    private void UpdateDispute(List<VipPeer> peers)
+    {
+        var active = peers.FindAll(peer => peer.IsActive);
+        var owners = active.Where(peer => peer.Status.IsOwner).Select(peer => peer.Node).ToHashSet();
+        var hasPeerReturned = active.Exists(peer => failedPeers.Contains(peer.Node));
+        IsDisputed = Ownership.Status.IsOwner && (hasPeerReturned || !owners.SetEquals(otherOwners));
+        otherOwners = owners;
+        failedPeers =
+        [
+            .. peers.Where(peer => !peer.IsActive && (peer.HasFailed || failedPeers.Contains(peer.Node)))
+                .Select(peer => peer.Node),
+        ];
     }
 
     private bool TryForgetLocally(IpAddress address, Instant now)

@@ -48,7 +48,7 @@ public sealed record AnnouncementPace
     public const int MaxFramesPerSecond = 100_000;
 
     /// <summary>
-    /// The limit for the announcements and conflict probes of all interfaces together, from 1 to
+    /// The limit for the announcements, cache updates and conflict probes of all interfaces together, from 1 to
     /// <see cref="MaxFramesPerSecond"/>, or <c>null</c> for no pacing. A switch counts all VLANs of a port together.
     /// </summary>
     public int? FramesPerSecond { get; init; }

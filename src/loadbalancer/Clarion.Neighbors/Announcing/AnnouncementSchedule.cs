@@ -28,12 +28,16 @@ public sealed class AnnouncementSchedule
         this.pace = pace;
     }
 
-    /// <summary>The limit that all interfaces share with conflict detection, or <c>null</c> without pacing.</summary>
+    /// <summary>The limit for all interfaces and all kinds of frame, or <c>null</c> without pacing.</summary>
     public Pacer? SharedPacer { get; }
 
     /// <summary>When to call <see cref="OnDeadline"/> next, or <c>null</c> if there is nothing to send.</summary>
     public Instant? NextDeadline => interfaces.Values
         .Aggregate((Instant?)null, (earliest, announcements) => Instant.Earliest(earliest, announcements.NextDeadline));
+
+    /// <summary>Returns whether a frame that is not a periodic refresh is waiting to be sent.</summary>
+    public bool IsInitialFrameDue(Instant now) =>
+        interfaces.Values.Any(announcements => announcements.IsInitialFrameDue(now));
 
     /// <summary>Applies a change and adds the frames that are due immediately to the outbox.</summary>
     public void Handle(AnnouncementInput input, Instant now, Outbox<Announcement> outbox)

@@ -25,6 +25,10 @@ internal sealed class InterfaceAnnouncements(InterfaceIndex index, Pacer pacer, 
         }
     }
 
+    /// <summary>Returns whether the next frame is due and is not a periodic refresh.</summary>
+    public bool IsInitialFrameDue(Instant now) => firstFrames.Count > 0
+        || (repeats.TryPeek(out var next, out var priority) && priority.Due <= now && !next.AreInitialRoundsComplete);
+
     /// <summary>
     /// Replaces the set of addresses. New addresses are queued, and addresses that are no longer listed are removed.
     /// </summary>

@@ -92,6 +92,13 @@ public sealed record ClusterState
         ImmutableSortedSet<NodeName> readyNodes, ImmutableSortedSet<NodeName> silentNodes) =>
         this with { ReadyNodes = readyNodes, Candidates = readyNodes.Except(silentNodes) };
 
+    /// <summary>Returns whether any Service has an address.</summary>
+    public bool IsAssigned(IpAddress address) => ServicesByAddress.ContainsKey(address);
+
+    /// <summary>Returns the node, alive or dead, that last announced an address, or null if none is known.</summary>
+    public NodeName? FindLastOwner(IpAddress address) =>
+        Owners.TryGetValue(address, out var owner) || Announcers.TryGetValue(address, out owner) ? owner : null;
+
     /// <summary>Returns the Services whose facts or endpoints differ from those in an earlier snapshot.</summary>
     internal HashSet<ServiceName> GetChangedServices(ClusterState previous) =>
         [.. Services.GetChangedKeys(previous.Services), .. Endpoints.GetChangedKeys(previous.Endpoints)];
@@ -100,14 +107,11 @@ public sealed record ClusterState
     /// Returns the node that announces an address or last announced it. Returns null if that node is unknown or not
     /// ready.
     /// </summary>
-    internal NodeName? FindOwner(IpAddress address)
-    {
-        var hasOwner = Owners.TryGetValue(address, out var owner) || Announcers.TryGetValue(address, out owner);
-        return hasOwner && ReadyNodes.Contains(owner) ? owner : null;
-    }
+    internal NodeName? FindOwner(IpAddress address) =>
+        FindLastOwner(address) is { } owner && ReadyNodes.Contains(owner) ? owner : null;
 
     /// <summary>Returns whether any node, alive or dead, is known to have announced an address.</summary>
-    internal bool HasHadOwner(IpAddress address) => Owners.ContainsKey(address) || Announcers.ContainsKey(address);
+    internal bool HasHadOwner(IpAddress address) => FindLastOwner(address) is not null;
 
     /// <summary>
     /// Returns the pool that contains all addresses of a Service, or null if there is no single such pool.

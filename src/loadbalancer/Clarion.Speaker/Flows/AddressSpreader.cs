@@ -32,6 +32,9 @@ internal sealed class AddressSpreader(
     /// </summary>
     public Instant? LastIteration => Volatile.Read(ref runningLoop)?.LastIteration;
 
+    /// <summary>Returns whether an address is spread. Any thread may call this method.</summary>
+    public bool IsSpread(IpAddress address) => Volatile.Read(ref desired)?.Plan.Nodes.ContainsKey(address) == true;
+
     /// <summary>Updates the spread addresses from the flow plans and the announcement plan.</summary>
     /// <param name="activePlans">The active flow plans, or <c>null</c> if this node has no flow rules.</param>
     public void Update(ActiveFlowPlans? activePlans, NodePlan nodePlan)

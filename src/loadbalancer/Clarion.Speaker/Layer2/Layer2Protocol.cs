@@ -7,6 +7,7 @@ using Clarion.Kubernetes.Client;
 using Clarion.Kubernetes.Events;
 using Clarion.Linux.Links;
 using Clarion.Model.Services;
+using Clarion.Placement.Cluster;
 using Clarion.Speaker.Gossip;
 using Clarion.Speaker.Layer2.Reporting;
 using Clarion.Speaker.Lifecycle;
@@ -89,6 +90,16 @@ internal sealed class Layer2Protocol : IAnnouncementProtocol
     /// <summary>The announcements that the planner has assigned to this node.</summary>
     public LocalAnnouncements Announcements => Volatile.Read(ref announcements) ?? LocalAnnouncements.None;
 
+    /// <summary>The cluster state of the latest plan. Any thread may read it.</summary>
+    public ClusterState Cluster
+    {
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
+    } = ClusterState.Empty;
+
+    /// <summary>Returns whether several nodes share the clients of an address. It must not block.</summary>
+    public Func<IpAddress, bool> IsSpread { get; set; } = _ => false;
+
     /// <summary>The number of failed writes of ServiceL2Status objects.</summary>
     public long StatusFailureCount => statuses.FailureCount;
 
@@ -109,6 +120,7 @@ internal sealed class Layer2Protocol : IAnnouncementProtocol
 
     public void ApplyPlan(NodePlan plan)
     {
+        Cluster = plan.Cluster;
         if (hasPlan && ReferenceEquals(plan.Owned, announcements))
             return;
         hasPlan = true;

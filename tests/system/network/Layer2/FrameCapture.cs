@@ -30,6 +30,19 @@ internal sealed class FrameCapture : IAsyncDisposable
         }
     }
 
+    /// <summary>Waits for an ARP request that is not gratuitous and whose sender IP starts with a prefix.</summary>
+    public async Task<ArpFrame> ReceiveOrdinaryRequestAsync(string senderPrefix)
+    {
+        while (true)
+        {
+            var bytes = Parse(await host.WaitForLineAsync("frame"));
+            if (ArpFrame.TryRead(bytes, out var frame, out _)
+                && frame.Operation == ArpOperation.Request && frame.SenderIp != frame.TargetIp
+                && frame.SenderIp.ToString().StartsWith(senderPrefix, StringComparison.Ordinal))
+                return frame;
+        }
+    }
+
     /// <summary>Waits for a Neighbor Advertisement for the given target address.</summary>
     public async Task<NdpFrame> ReceiveAdvertisementAsync(string target)
     {

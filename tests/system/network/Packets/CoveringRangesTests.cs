@@ -16,6 +16,15 @@ public sealed class CoveringRangesTests
         string.Join(
             ' ', CoveringRanges.Compute(Parse(numbers), maxCount).Select(range => $"{range.First}-{range.Last}")));
 
+    [Fact]
+    public void Overlapping_and_adjacent_ranges_are_joined()
+    {
+        (uint, uint)[] runs = [(20, 29), (1, 9), (3, 4), (10, 12), (90, uint.MaxValue), (95, 99)];
+
+        Assert.Equal([(1u, 12u), (20u, 29u), (90u, uint.MaxValue)], CoveringRanges.Compute(runs, 4));
+        Assert.Equal([(1u, 29u), (90u, uint.MaxValue)], CoveringRanges.Compute(runs, 2));
+    }
+
     private static IEnumerable<uint> Parse(string numbers) =>
         numbers.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(number => uint.Parse(number, null));
 }

@@ -79,6 +79,15 @@ internal sealed class LabNode(Machine machine)
         async () =>
             $"expected '{expected}' in the neighbor entry for {address}: '{await GetNeighborEntryAsync(address)}'");
 
+    /// <summary>Makes eth0 drop announcements and keep its neighbor entries for minutes, or undoes that.</summary>
+    public Task SetIgnoresAnnouncementsAsync(bool isIgnoring)
+    {
+        var flag = isIgnoring ? 1 : 0;
+        var lifetime = $"neigh.eth0.base_reachable_time_ms={(isIgnoring ? 600_000 : 30_000)}";
+        return RunShellAsync($"sysctl -q net.ipv4.conf.eth0.drop_gratuitous_arp={flag} net.ipv4.{lifetime} "
+            + $"net.ipv6.conf.eth0.drop_unsolicited_na={flag} net.ipv6.{lifetime}");
+    }
+
     /// <summary>Makes the kernel resolve an address by sending a UDP datagram to it.</summary>
     public Task TriggerResolutionAsync(string address) => RunShellAsync($"echo > /dev/udp/{address}/9");
 }

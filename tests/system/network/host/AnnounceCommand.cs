@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Clarion.Announcing.Layer2;
+using Clarion.Announcing.Layer2.CacheUpdates;
 using Clarion.Api.Reports;
 using Clarion.Linux.Links;
 using Clarion.Neighbors.Announcing;
@@ -18,6 +19,8 @@ namespace Clarion.LabHost;
 /// set 10.0.0.1 10.0.0.2@eth0,eth1  Replaces the announced addresses.
 /// nodes ADDRESS ...                Sets the addresses of the other cluster nodes.
 /// held ADDRESS ...                 Sets the addresses that are in service. All others are new.
+/// moved ADDRESS ...                Sets the addresses that come from another node.
+/// spread ADDRESS ...               Sets the addresses whose clients are spread.
 /// counters                         counter ADDRESS REQUESTS RESPONSES GRATUITOUS (one line per address)
 /// unanswered                       unanswered REASON=COUNT ...
 /// settings                         settings PROBLEM INTERFACE; ...
@@ -31,8 +34,14 @@ namespace Clarion.LabHost;
 /// </remarks>
 internal static class AnnounceCommand
 {
+    /// <summary>The addresses that count as the load balancer IPs of the cluster.</summary>
+    private static readonly IpRange Pool =
+        new(IpAddress.ParseOrThrow("10.9.0.200"), IpAddress.ParseOrThrow("10.9.0.219"));
+
     private static ImmutableArray<IpAddress> otherNodeAddresses = [];
     private static ImmutableHashSet<IpAddress> previouslyAnnounced = [];
+    private static ImmutableHashSet<IpAddress> moved = [];
+    private static ImmutableHashSet<IpAddress> spread = [];
     private static HostNetwork? network;
     private static AnnouncedAddress[] requested = [];
     private static bool isMeasuring;
@@ -55,6 +64,14 @@ internal static class AnnounceCommand
                 Cluster = new ConflictContext { GetOtherNodeIps = () => otherNodeAddresses },
                 Pace = new AnnouncementPace { FramesPerSecond = arguments.Contains("--paced") ? 10 : null },
                 GetNetwork = () => network,
+                CacheUpdates = new CacheUpdateContext
+                {
+                    GetRanges = () => [Pool],
+                    IsLoadBalancerIp = Pool.Contains,
+                    IsNodeIp = address => otherNodeAddresses.Contains(address),
+                    IsSpread = address => spread.Contains(address),
+                    GetGateways = name => network?.GetGateways(name) ?? [],
+                },
             },
             TimeProvider.System,
             loggers.CreateLogger<Layer2Announcer>(),
@@ -120,6 +137,12 @@ internal static class AnnounceCommand
             case "held":
                 previouslyAnnounced = [.. tokens.Skip(1).Select(IpAddress.ParseOrThrow)];
                 break;
+            case "moved":
+                moved = [.. tokens.Skip(1).Select(IpAddress.ParseOrThrow)];
+                break;
+            case "spread":
+                spread = [.. tokens.Skip(1).Select(IpAddress.ParseOrThrow)];
+                break;
             case "counters":
                 foreach (var (address, counters) in announcer.Counters.OrderBy(item => item.Key))
                 {
@@ -166,7 +189,8 @@ internal static class AnnounceCommand
         var address = IpAddress.ParseOrThrow(parts[0]);
         return new AnnouncedAddress(address, parts.Length == 1 ? [] : [.. parts[1].Split(',')])
         {
-            IsNew = !previouslyAnnounced.Contains(address),
+            IsNew = !previouslyAnnounced.Contains(address) && !moved.Contains(address),
+            HasMoved = moved.Contains(address),
         };
     }
 

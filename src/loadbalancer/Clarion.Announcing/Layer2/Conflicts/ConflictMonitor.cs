@@ -84,6 +84,9 @@ internal sealed class ConflictMonitor(
         outcomes.Remove(address);
     }
 
+    /// <summary>Returns whether <see cref="SetAddress"/> has chosen an interface for an address.</summary>
+    public bool IsProbed(InterfaceIndex index, IpAddress address) => detector.FindVerdict(index, address) is not null;
+
     /// <summary>
     /// Returns whether a selected interface may announce an address. If the address is not probed on that interface,
     /// the other interfaces decide.
@@ -161,7 +164,7 @@ internal sealed class ConflictMonitor(
 
             var length = probe.Write(active.Plan.Mac, sourceAddress, frame);
             // A failed send has the same effect as a lost frame.
-            _ = (family == IpFamily.IPv4 ? active.Arp : active.Ndp).Socket.TrySend(frame.AsSpan(0, length), out _);
+            _ = active.GetSocket(family).TrySend(frame.AsSpan(0, length), out _);
         }
 
         detector.Probes.Clear();

@@ -51,15 +51,8 @@ public static class HostSectionBuilder
         _ => hasAddress,
     };
 
-    private static IEnumerable<IpAddress> FindGateways(HostNetwork network, List<Link> links) => links
-        .SelectMany(link => network.GetRoutes(link.Name))
-        .OrderBy(route => route.Destination.Length)
-        .ThenBy(route => route.Gateway)
-        .Select(route => route.Gateway)
-        .OfType<IpAddress>()
-        .Distinct()
-        .Take(MaxGateways)
-        .Order();
+    private static IEnumerable<IpAddress> FindGateways(HostNetwork network, List<Link> links) =>
+        network.GetGateways(links.Select(link => link.Name)).Take(MaxGateways).Order();
 
     private static HostInterface CreateInterface(HostNetwork network, Link link, InterfaceVerdict verdict)
     {

@@ -36,6 +36,36 @@ public abstract class AnnouncingTests(ServerFixture api)
     }
 
     [Fact]
+    public async Task IP_has_moved_unless_this_node_announced_it_before_the_speaker_started()
+    {
+        await using var cluster = await StartAsync("a");
+        await cluster.CreatePoolAsync("first", "10.7.0.0/24");
+        await cluster.CreateL2AdvertisementAsync("all");
+        await cluster.CreateServiceAsync("kept", "10.7.0.1");
+        var previous = cluster.StartSpeaker("a");
+        await cluster.WaitForStatusAsync("kept");
+        await cluster.CreateServiceAsync("taken", "10.7.0.2", policy: "Local");
+        await cluster.SetEndpointsAsync("taken");
+
+        var speaker = cluster.StartSpeaker("a");
+        await speaker.WaitForAnnouncedAsync("10.7.0.1", Cancellation);
+        var announcer = await speaker.GetAnnouncerAsync();
+        Assert.Equal("", announcer.MovedAddresses);
+
+        await previous.StopAsync();
+        await cluster.SetEndpointsAsync("taken", "a");
+        await speaker.WaitForAnnouncedAsync("10.7.0.1 10.7.0.2", Cancellation);
+        Assert.Equal("10.7.0.2", announcer.MovedAddresses);
+
+        // Another node may announce any IP while this node is suspended.
+        speaker.Gossip.SetPhase(MembershipPhase.Syncing);
+        await speaker.WaitForAnnouncedAsync("", Cancellation);
+        speaker.Gossip.SetPhase(MembershipPhase.Connected);
+        await speaker.WaitForAnnouncedAsync("10.7.0.1 10.7.0.2", Cancellation);
+        Assert.Equal("10.7.0.1 10.7.0.2", announcer.MovedAddresses);
+    }
+
+    [Fact]
     public async Task New_speaker_keeps_its_previous_IPs_until_the_other_node_replies()
     {
         await using var cluster = await StartAsync("a");

@@ -72,6 +72,9 @@ internal sealed class FakeAnnouncer(
     /// <summary>The addresses that the announcer would withhold during a conflict, separated by spaces.</summary>
     public string NewAddresses { get; private set; } = "";
 
+    /// <summary>The sorted addresses that come from another node, separated by spaces.</summary>
+    public string MovedAddresses { get; private set; } = "";
+
     /// <summary>The number of calls to <see cref="Announce"/>.</summary>
     public int AnnounceCallCount => Volatile.Read(ref callCount);
 
@@ -84,6 +87,8 @@ internal sealed class FakeAnnouncer(
         Interlocked.Increment(ref callCount);
         outcomes = addresses.Values.ToSnapshotDictionary(item => item.Address, CreateOutcome);
         NewAddresses = string.Join(' ', addresses.Values.Where(item => item.IsNew).Select(item => item.Address));
+        MovedAddresses =
+            string.Join(' ', addresses.Values.Where(item => item.HasMoved).Select(item => item.Address).Order());
         calls.Writer.TryWrite(addresses);
         onOutcome(outcomes);
     }
