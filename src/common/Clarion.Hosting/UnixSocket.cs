@@ -38,6 +38,19 @@ public static class UnixSocket
         }
     }
 
+    /// <summary>Creates a socket that is bound to an address, or returns null if the address is in use.</summary>
+    public static Socket? TryBind(UnixDomainSocketEndPoint address)
+    {
+        try
+        {
+            return Bind(address);
+        }
+        catch (SocketException exception) when (exception.SocketErrorCode == SocketError.AddressAlreadyInUse)
+        {
+            return null;
+        }
+    }
+
     /// <summary>
     /// An address whose buffer has room for any other. The kernel reports a path of the maximum length as one byte
     /// longer than <c>struct sockaddr_un</c>.

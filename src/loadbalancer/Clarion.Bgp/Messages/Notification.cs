@@ -56,6 +56,13 @@ public sealed record Notification(NotificationCode Code)
         return MessageHeader.EndMessage(ref writer);
     }
 
+    /// <summary>Returns the complete message.</summary>
+    public byte[] Encode()
+    {
+        var buffer = new byte[MessageHeader.MaxLength];
+        return buffer[..Write(buffer)];
+    }
+
     /// <summary>
     /// The shutdown communication with control characters replaced by spaces, or null if there is none.
     /// </summary>

@@ -103,7 +103,7 @@ internal sealed class HandoverChannel(Socket socket, HandoverScope scope) : IDis
         await VerifyProofAsync(Predecessor, challenge, cancellationToken);
     }
 
-    /// <summary>Sends the sockets and the sessions, and waits until the successor runs them.</summary>
+    /// <summary>Sends the sockets and the sessions.</summary>
     public async Task SendAsync(
         IReadOnlyList<SafeHandle> sockets, IReadOnlyCollection<SessionState> sessions,
         CancellationToken cancellationToken)
@@ -114,8 +114,10 @@ internal sealed class HandoverChannel(Socket socket, HandoverScope scope) : IDis
         DescriptorPassing.Send(socket, sockets);
         await stream.WriteAsync(length, cancellationToken);
         await stream.WriteAsync(state, cancellationToken);
-        await ReadAsync(1, cancellationToken);
     }
+
+    /// <summary>Waits until the successor runs the sessions.</summary>
+    public Task WaitForAcknowledgmentAsync(CancellationToken cancellationToken) => ReadAsync(1, cancellationToken);
 
     /// <summary>Receives the sockets, which the caller must dispose.</summary>
     public async Task<List<SafeSocketHandle>> ReceiveSocketsAsync(CancellationToken cancellationToken)

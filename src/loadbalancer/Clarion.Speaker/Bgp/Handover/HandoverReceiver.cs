@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Clarion.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Clarion.Speaker.Bgp.Handover;
@@ -30,7 +31,7 @@ internal sealed class HandoverReceiver : IAsyncDisposable
     /// <param name="notify">Called on any thread when <see cref="Take"/> has a result. It must not block.</param>
     public static HandoverReceiver? TryStart(HandoverScope scope, Action notify, TimeProvider time, ILogger logger)
     {
-        if (NodeLock.TryBind(scope.SuccessorEndPoint) is not { } listener)
+        if (UnixSocket.TryBind(scope.SuccessorEndPoint) is not { } listener)
             return null;
         listener.Listen();
         return new HandoverReceiver(listener, scope, notify, time, logger);
@@ -81,7 +82,7 @@ internal sealed class HandoverReceiver : IAsyncDisposable
         {
             await channel.AuthenticatePredecessorAsync(stop.Token);
             handles = await channel.ReceiveSocketsAsync(stop.Token);
-            return new Inheritance(channel, await channel.ReceiveSessionsAsync(stop.Token), handles);
+            return new Inheritance(channel, await channel.ReceiveSessionsAsync(stop.Token), handles, logger);
         }
         catch
         {

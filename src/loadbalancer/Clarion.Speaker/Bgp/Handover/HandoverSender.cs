@@ -26,6 +26,8 @@ internal sealed class HandoverSender(HandoverScope scope, BfdThread bfd, TimePro
                 return;
             await channel.AuthenticateSuccessorAsync(timeout.Token);
             sessions = await detachAsync();
+            if (sessions.Count > MaxSessions)
+                Log.TooManySessions(logger, sessions.Count - MaxSessions, MaxSessions);
             await SendAsync(channel, nodeLock, [.. sessions.Take(MaxSessions)], timeout.Token);
         }
         catch (Exception exception) when (HandoverChannel.IsFailure(exception))
@@ -63,6 +65,16 @@ internal sealed class HandoverSender(HandoverScope scope, BfdThread bfd, TimePro
         }
 
         await channel.SendAsync(sockets, states, cancellationToken);
+        try
+        {
+            await channel.WaitForAcknowledgmentAsync(cancellationToken);
+        }
+        catch (OperationCanceledException)
+        {
+            // The successor is slow, but has everything. AdminDown would end the BFD sessions that it continues.
+            Log.SuccessorIsSlow(logger);
+        }
+
         foreach (var handle in transferred)
             handle.IsHandedOver = true;
         Log.HandedOver(logger, states.Count);

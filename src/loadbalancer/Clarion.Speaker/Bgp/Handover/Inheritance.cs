@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Clarion.Bgp.Messages;
 using Clarion.Linux.Datagrams;
 using Clarion.Model.Peers;
 using Clarion.Speaker.Bfd;
@@ -8,23 +9,26 @@ namespace Clarion.Speaker.Bgp.Handover;
 
 /// <summary>
 /// The sessions and the node lock that the previous speaker has handed over. Disposal closes the sessions that were not
-/// taken, and they restart.
+/// taken.
 /// </summary>
 internal sealed class Inheritance : IDisposable
 {
     private readonly HandoverChannel channel;
+    private readonly ILogger logger;
     private readonly Dictionary<PeerConnectionKey, InheritedSession> sessions = [];
     private Socket? nodeLock;
 
     /// <param name="handles">The lock, followed by each session's TCP socket and its two BFD sockets, if any.</param>
     /// <exception cref="InvalidDataException">The sockets do not match the sessions.</exception>
-    public Inheritance(HandoverChannel channel, List<SessionState> states, List<SafeSocketHandle> handles)
+    public Inheritance(
+        HandoverChannel channel, List<SessionState> states, List<SafeSocketHandle> handles, ILogger logger)
     {
         var expectedCount = 1 + states.Sum(state => state.Bfd is null ? 1 : 3);
         if (handles.Count != expectedCount)
             throw new InvalidDataException($"{handles.Count} of {expectedCount} sockets arrived");
 
         this.channel = channel;
+        this.logger = logger;
         var remaining = new Queue<SafeSocketHandle>(handles);
         nodeLock = new Socket(remaining.Dequeue());
         foreach (var state in states)
@@ -50,21 +54,27 @@ internal sealed class Inheritance : IDisposable
     /// <summary>Returns the session that can continue with a configuration, or null. The caller then owns it.</summary>
     public InheritedSession? Take(DesiredSession desired)
     {
-        var key = desired.Peer.ConnectionKey;
-        if (!sessions.TryGetValue(key, out var session) || !session.State.Matches(desired))
-            return null;
-        sessions.Remove(key);
-        return session;
+        if (!sessions.Remove(desired.Peer.ConnectionKey, out var session) || session.State.Matches(desired))
+            return session;
+
+        // Send no NOTIFICATION, so that the peer can retain the routes until the new session is established.
+        Log.SessionRestarts(logger, desired.Peer.Name);
+        session.Close();
+        return null;
     }
 
     /// <summary>
-    /// Lets the previous speaker stop sending BFD packets, once this speaker sends them. Call it after the sessions
-    /// have been started.
+    /// Ends the sessions whose peers are no longer configured, and lets the previous speaker stop sending BFD packets.
+    /// Call it after the other sessions have been started.
     /// </summary>
-    public async Task AcknowledgeAsync(BfdThread bfd, TimeProvider time, ILogger logger)
+    public async Task CompleteAsync(BfdThread bfd, TimeProvider time)
     {
         foreach (var session in sessions.Values)
-            Log.SessionNotContinued(logger, session.State.PeerAddress);
+        {
+            Log.PeerDeconfigured(logger, session.State.PeerAddress);
+            session.Send(new Notification(NotificationCode.PeerDeconfigured));
+        }
+
         using var timeout = new CancellationTokenSource(HandoverChannel.Timeout, time);
         try
         {

@@ -16,11 +16,22 @@ internal static partial class Log
     public static partial void HandoverRejected(ILogger logger, string reason);
 
     [LoggerMessage(1423, LogLevel.Information,
-        "Closing the previous speaker's BGP session with {Address}, because it no longer matches a BGPPeer")]
-    public static partial void SessionNotContinued(ILogger logger, IpAddress address);
+        "Closing the previous speaker's BGP session with {Address}, which matches no BGPPeer of this node")]
+    public static partial void PeerDeconfigured(ILogger logger, IpAddress address);
 
     [LoggerMessage(1424, LogLevel.Warning, "Cannot confirm the handover to the previous speaker: {Reason}")]
     public static partial void HandoverNotAcknowledged(ILogger logger, string reason);
+
+    [LoggerMessage(1425, LogLevel.Information,
+        "Restarting the previous speaker's BGP session with {Peer}, because its settings have changed")]
+    public static partial void SessionRestarts(ILogger logger, string peer);
+
+    [LoggerMessage(1426, LogLevel.Warning, "{Count} BGP session(s) restart, because a handover has at most {Limit}")]
+    public static partial void TooManySessions(ILogger logger, int count, int limit);
+
+    [LoggerMessage(1427, LogLevel.Warning,
+        "The next speaker has not confirmed the handover of the BGP sessions in time")]
+    public static partial void SuccessorIsSlow(ILogger logger);
 
     [LoggerMessage(1373, LogLevel.Information,
         "Waiting for another speaker on this node to stop before taking over the BGP sessions")]

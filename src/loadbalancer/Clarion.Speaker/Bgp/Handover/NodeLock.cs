@@ -15,18 +15,5 @@ internal static class NodeLock
     /// The speaker's Kubernetes namespace. Other installations have other peers and use separate locks.
     /// </param>
     public static Socket? TryAcquire(string speakerNamespace) =>
-        TryBind(new UnixDomainSocketEndPoint($"\0clarion-bgp-{speakerNamespace}"));
-
-    /// <summary>Binds a socket to an abstract name, or returns null if another socket has that name.</summary>
-    public static Socket? TryBind(UnixDomainSocketEndPoint name)
-    {
-        try
-        {
-            return UnixSocket.Bind(name);
-        }
-        catch (SocketException exception) when (exception.SocketErrorCode == SocketError.AddressAlreadyInUse)
-        {
-            return null;
-        }
-    }
+        UnixSocket.TryBind(new UnixDomainSocketEndPoint($"\0clarion-bgp-{speakerNamespace}"));
 }

@@ -47,7 +47,7 @@ internal sealed class SessionOwnership(
         nodeLock = inheritance.TakeNodeLock();
         await StopReceivingAsync();
         await startSessionsAsync(inheritance);
-        await inheritance.AcknowledgeAsync(bfd, time, logger);
+        await inheritance.CompleteAsync(bfd, time);
     }
 
     /// <summary>Hands the sessions over if this speaker owns them and a successor is waiting.</summary>

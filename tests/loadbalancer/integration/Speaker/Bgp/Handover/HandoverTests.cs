@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using System.Text;
 using Clarion.Api.Reports;
 using Clarion.Bgp.Messages;
+using Clarion.Hosting;
 using Clarion.Primitives;
 using Clarion.Speaker.Bgp.Handover;
 using Clarion.Testing.Network;
@@ -48,13 +49,11 @@ public sealed class HandoverTests(EmbeddedApiServerFixture api) : LoopbackRouter
         using var session = await AcceptAsync();
         await AdvertiseAsync();
         var successor = await StartSuccessorAsync();
-        var message = new byte[MessageHeader.MaxLength];
-        var notification = Notification.CreateWithMessage(NotificationCode.AdministrativeReset, "in two parts");
-        var length = notification.Write(message);
+        var message = Notification.CreateWithMessage(NotificationCode.AdministrativeReset, "in two parts").Encode();
         session.Send(message.AsSpan(0, 10));
 
         await speaker.StopAsync();
-        session.Send(message.AsSpan(10..length));
+        session.Send(message.AsSpan(10));
 
         await successor.Log.WaitForMessageAsync(SessionLostEvent, "in two parts", Cancellation);
     }
@@ -72,6 +71,21 @@ public sealed class HandoverTests(EmbeddedApiServerFixture api) : LoopbackRouter
         await speaker.StopAsync();
 
         using var second = await AcceptAsync(holdSeconds: 30);
+    }
+
+    [Fact]
+    public async Task Successor_makes_the_router_drop_the_routes_of_a_session_that_is_no_longer_configured()
+    {
+        var speaker = await StartFirstSpeakerAsync("b");
+        using var first = await AcceptAsync();
+        await WaitForReportAsync(report => report.State == BgpSessionReport.Established, "b");
+        await EditAsync("""{"sourceAddress": "127.0.0.12"}""");
+        await StartSuccessorAsync("b");
+
+        await speaker.StopAsync();
+
+        Assert.Equal(NotificationCode.PeerDeconfigured, ReadNotification(first));
+        using var second = await AcceptAsync();
     }
 
     [Theory]
@@ -104,7 +118,7 @@ public sealed class HandoverTests(EmbeddedApiServerFixture api) : LoopbackRouter
         using var predecessor = await listener.AcceptAsync(Cancellation);
         listener.Dispose();
         await using var receiver = HandoverReceiver.TryStart(scope, () => { }, TimeProvider.System, speaker.Log);
-        using var relay = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        using var relay = UnixSocket.Create();
         await relay.ConnectAsync(scope.SuccessorEndPoint, Cancellation);
 
         var greeting = new byte[100];
@@ -177,7 +191,7 @@ public sealed class HandoverTests(EmbeddedApiServerFixture api) : LoopbackRouter
 
     private static Socket Listen(HandoverScope scope)
     {
-        var listener = NodeLock.TryBind(scope.SuccessorEndPoint)!;
+        var listener = UnixSocket.Bind(scope.SuccessorEndPoint);
         listener.Listen();
         return listener;
     }
