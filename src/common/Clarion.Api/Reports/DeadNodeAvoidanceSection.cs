@@ -9,6 +9,9 @@ public sealed record DeadNodeAvoidanceSection
     /// <summary>The error, interface or data plane that the state refers to, if any.</summary>
     public string? Detail { get; init; }
 
+    /// <summary>The IP families in which the feature is available: IPv4 and IPv6.</summary>
+    public IReadOnlyList<string> Families { get; init => field = value ?? []; } = [];
+
     /// <summary>The dead nodes whose pods the node's rules avoid at present, sorted. At most 100 are listed.</summary>
     public IReadOnlyList<string> AvoidedNodes { get; init => field = value ?? []; } = [];
 }

@@ -12,8 +12,6 @@ namespace Clarion.Flows.Detours;
 /// </summary>
 public static class DetourRules
 {
-    public const string TableName = "clarion-detour";
-
     /// <summary>How long the rules match without renewal, for example after their speaker was killed.</summary>
     public static readonly TimeSpan LeaseDuration = TimeSpan.FromSeconds(8);
 
@@ -25,13 +23,16 @@ public static class DetourRules
     private const int EndpointSeed = 3;
 
     /// <summary>Returns the table that removes the rules of one IP family.</summary>
-    public static RuleTable CreateEmptyTable(IpFamily family) => new(family, []) { Name = TableName };
+    /// <param name="speakerNamespace">Separates the tables of several installations on a node.</param>
+    public static RuleTable CreateEmptyTable(string speakerNamespace, IpFamily family) =>
+        new(family, []) { Name = $"clarion-detour-{speakerNamespace}" };
 
-    /// <summary>Creates the desired table for one IP family. It has no chains if no port needs a detour.</summary>
+    /// <summary>Adds the chains to an empty table. It stays empty if no port of its family needs a detour.</summary>
     /// <param name="masqueradeMark">The bit of the packet mark that makes kube-proxy masquerade a connection.</param>
     /// <param name="lease">Any number. A different value renames the leased set, which renews the lease.</param>
-    public static RuleTable CreateTable(IEnumerable<DetourPort> ports, IpFamily family, uint masqueradeMark, long lease)
+    public static RuleTable AddChains(RuleTable table, IEnumerable<DetourPort> ports, uint masqueradeMark, long lease)
     {
+        var family = table.Family;
         var chains = new List<Chain>();
         var targets = new List<SetElement>();
         foreach (var port in ports.Where(port => port.Address.Family == family))
@@ -44,14 +45,14 @@ public static class DetourRules
         }
 
         if (targets.Count == 0)
-            return CreateEmptyTable(family);
+            return table;
 
         var protocol = new Key(Field.Protocol);
         SetElement[] protocols = [new([(uint)IpProtocol.Tcp]), new([(uint)IpProtocol.Udp])];
         var leasedProtocols = new NamedSet($"lease-{lease}", protocol, protocols) { Timeout = LeaseDuration };
         Statement[] dispatch =
             [new InSet(leasedProtocols, protocol), VerdictMapLookup.Create("ports", PortKey, targets)];
-        return CreateEmptyTable(family) with
+        return table with
         {
             Chains =
             [
@@ -67,7 +68,7 @@ public static class DetourRules
     {
         var address = new IpAddress(family, 1);
         var port = new DetourPort(address, IpProtocol.Tcp, 1, [new DetourEndpoint(null, address, 1)]);
-        return CreateTable([port], family, masqueradeMark: 1, lease: 0) with { Name = $"{TableName}-check" };
+        return AddChains(new RuleTable(family, []) { Name = "clarion-check" }, [port], masqueradeMark: 1, lease: 0);
     }
 
     private static List<Statement[]> CreateEndpointRules(DetourPort port, uint masqueradeMark)

@@ -28,9 +28,13 @@ internal sealed record DetourCheck(DetourSupport Support, string? Detail = null)
         var error = Errno.None;
         foreach (var family in FlowRuleReconciler.Families)
         {
-            if (KubeProxyRules.FindMasqueradeMark(family) is not { } mark)
-                continue;
             var isValidated = previous?.Marks.ContainsKey(family) == true;
+            var found = KubeProxyRules.FindMasqueradeMark(family);
+            // A read fails if kube-proxy changes its rules at the same time.
+            if (found is null && isValidated)
+                found = KubeProxyRules.FindMasqueradeMark(family);
+            if (found is not { } mark)
+                continue;
             var errno = isValidated ? Errno.None : NfTables.Validate(DetourRules.CreateSampleTable(family));
             if (errno == Errno.None)
                 marks[family] = mark;
@@ -38,19 +42,20 @@ internal sealed record DetourCheck(DetourSupport Support, string? Detail = null)
                 error = errno;
         }
 
+        var rejection = error == Errno.None ? null : $"{error}";
         if (marks.Count > 0)
-            return new DetourCheck(DetourSupport.Available) { Marks = marks };
-        return error == Errno.None
-            ? new DetourCheck(DetourSupport.NoKubeProxy)
-            : new DetourCheck(DetourSupport.KernelUnsupported, $"{error}");
+            return new DetourCheck(DetourSupport.Available, rejection) { Marks = marks };
+        return new DetourCheck(
+            rejection is null ? DetourSupport.NoKubeProxy : DetourSupport.KernelUnsupported, rejection);
     }
 
     /// <summary>Finds a data plane that replaces kube-proxy's rules. Cilium can also leave Services to them.</summary>
     private static NodeFlowReport? FindDataPlaneProblem()
     {
         var subnets = KernelAddressTable.Read();
-        var problem = NodeCheck.FindDataPlaneProblem(subnets);
-        return problem?.Detail == NodeCheck.Cilium ? NodeCheck.FindIpvs(subnets) : problem;
+        return InterfaceIndexes.Find(NodeCheck.CiliumInterface) is null
+            ? NodeCheck.FindDataPlaneProblem(subnets)
+            : NodeCheck.FindIpvs(subnets);
     }
 
     private static DetourSupport ToSupport(FlowReason reason) => reason switch

@@ -27,7 +27,7 @@ internal sealed class DetourLoop(
 
     private static readonly DeadNodeAvoidanceSection Disabled = new() { State = nameof(DetourSupport.Disabled) };
 
-    private readonly DetourReconciler reconciler = new(time, logger);
+    private readonly DetourReconciler reconciler = new(options.Namespace, time, logger);
     private LoopSignal? signal;
 
     /// <summary>The section for the speaker's report, or null before the first check. Any thread may read it.</summary>

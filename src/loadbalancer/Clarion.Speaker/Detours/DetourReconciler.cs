@@ -1,6 +1,7 @@
 using Clarion.Api.Reports;
 using Clarion.Flows.Detours;
 using Clarion.Flows.Linux;
+using Clarion.Flows.Rules;
 using Clarion.Linux.Interop;
 using Clarion.Speaker.Flows;
 using Microsoft.Extensions.Logging;
@@ -8,14 +9,14 @@ using Microsoft.Extensions.Logging;
 namespace Clarion.Speaker.Detours;
 
 /// <summary>Keeps this node's nftables rules equal to a detour plan. Only one thread at a time may use it.</summary>
-internal sealed class DetourReconciler(TimeProvider time, ILogger logger)
+internal sealed class DetourReconciler(string speakerNamespace, TimeProvider time, ILogger logger)
 {
     private const int MaxReportedNodes = 100;
 
     /// <summary>How often the node is checked. In legacy iptables, a check copies all NAT rules.</summary>
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(60);
 
-    /// <summary>How often a node without kube-proxy is checked. After a boot, the speaker can start first.</summary>
+    /// <summary>How often the node is checked while kube-proxy may still be starting.</summary>
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(10);
 
     private readonly Instant startedAt = Instant.Now(time);
@@ -40,7 +41,8 @@ internal sealed class DetourReconciler(TimeProvider time, ILogger logger)
         if (check is null || (now >= nextCheckAt && !IsDenied))
         {
             check = DetourCheck.Run(check);
-            nextCheckAt = now + (check.Support == DetourSupport.NoKubeProxy ? RetryInterval : CheckInterval);
+            var mayBeStarting = check.Support == DetourSupport.NoKubeProxy || now < startedAt + CheckInterval;
+            nextCheckAt = now + (mayBeStarting ? RetryInterval : CheckInterval);
             Publish();
         }
 
@@ -60,7 +62,7 @@ internal sealed class DetourReconciler(TimeProvider time, ILogger logger)
 
         var previousError = error;
         error = FlowRuleReconciler.Families.Max(family => check!.Marks.TryGetValue(family, out var mark)
-            ? NfTables.Apply(DetourRules.CreateTable(plan.Ports, family, mark, lease))
+            ? NfTables.Apply(DetourRules.AddChains(CreateEmptyTable(family), plan.Ports, mark, lease))
             : Errno.None);
         if (error != Errno.None && previousError == Errno.None)
             Log.DetourFailed(logger, error);
@@ -83,8 +85,10 @@ internal sealed class DetourReconciler(TimeProvider time, ILogger logger)
         nextCleanupAt = now + CheckInterval;
         // A failure has no effect, because the rules no longer match.
         foreach (var family in FlowRuleReconciler.Families)
-            NfTables.Apply(DetourRules.CreateEmptyTable(family));
+            NfTables.Apply(CreateEmptyTable(family));
     }
+
+    private RuleTable CreateEmptyTable(IpFamily family) => DetourRules.CreateEmptyTable(speakerNamespace, family);
 
     private void Publish()
     {
@@ -95,6 +99,7 @@ internal sealed class DetourReconciler(TimeProvider time, ILogger logger)
         {
             State = $"{result.Support}",
             Detail = result.Detail,
+            Families = [.. result.Marks.Keys.Order().Select(family => $"{family}")],
             AvoidedNodes = [.. avoided.Select(node => node.Value)],
         };
         if (!next.AvoidedNodes.SequenceEqual(section?.AvoidedNodes ?? []))

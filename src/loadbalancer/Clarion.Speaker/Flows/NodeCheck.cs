@@ -15,14 +15,14 @@ namespace Clarion.Speaker.Flows;
 internal sealed record NodeCheck(
     NodeFlowReport Report, IReadOnlyList<InterfaceSubnet> LocalSubnets, IReadOnlyList<FlowLink> Uplinks)
 {
-    public const string Cilium = "Cilium";
+    public const string CiliumInterface = "cilium_host";
 
     private const string TcpLooseSysctlPath = "/proc/sys/net/netfilter/nf_conntrack_tcp_loose";
 
     /// <summary>The data planes that can bypass nftables, each with an interface that only it creates.</summary>
     private static readonly (string Interface, string Name)[] ForeignDataPlanes =
     [
-        ("cilium_host", Cilium),
+        (CiliumInterface, "Cilium"),
         ("bpfin.cali", "Calico eBPF"),
         ("ovn-k8s-mp0", "OVN-Kubernetes"),
     ];

@@ -17,7 +17,7 @@ public abstract class DetourRuleTests(IpFamily family) : FlowTest(family)
 {
     private const string Mark = "0x200";
 
-    private readonly DetourReconciler reconciler = new(TimeProvider.System, NullLogger.Instance);
+    private readonly DetourReconciler reconciler = new("lab", TimeProvider.System, NullLogger.Instance);
 
     private Machine Node => Lab.Network.Nodes[2];
 
@@ -71,7 +71,7 @@ public abstract class DetourRuleTests(IpFamily family) : FlowTest(family)
         await ImitateKubeProxyAsync("nft");
         var plan = CreatePlan();
         await ApplyAsync(plan);
-        var successor = new DetourReconciler(TimeProvider.System, NullLogger.Instance);
+        var successor = new DetourReconciler("lab", TimeProvider.System, NullLogger.Instance);
         Task<string> RunSuccessorAsync() => Node.RunAsync(() =>
         {
             successor.CheckNode();
@@ -80,7 +80,7 @@ public abstract class DetourRuleTests(IpFamily family) : FlowTest(family)
         });
 
         Assert.Equal("Available", await RunSuccessorAsync());
-        Assert.Contains(DetourRules.TableName, await RunNftAsync(3, "list tables"), StringComparison.Ordinal);
+        Assert.Contains("clarion-detour-lab", await RunNftAsync(3, "list tables"), StringComparison.Ordinal);
         await Eventually.WaitUntilAsync(
             "the lease has expired", DetourRules.LeaseDuration * 3, _ => RunNftAsync(3, "list sets"),
             sets => !sets.Contains("expires", StringComparison.Ordinal), Cancellation);

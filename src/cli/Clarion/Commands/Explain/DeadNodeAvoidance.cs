@@ -19,7 +19,7 @@ internal static class DeadNodeAvoidance
             return [];
         if (DetourServices.FindExemption(service) is { } exemption)
             return [new Fact(Label, Key, new Cell($"Avoidance does not apply with {exemption}", "Exempt"))];
-        if (DescribeUnsupportedNodes(reports, _ => true).ToList() is [_, ..] unsupported)
+        if (DescribeUnsupportedNodes(service, reports, _ => true).ToList() is [_, ..] unsupported)
             return [new Fact(Label, Key, new Cell(string.Join(" ", unsupported), "Unavailable"))];
 
         var avoided = reports.SelectMany(report => report.DeadNodeAvoidance!.AvoidedNodes).Distinct().Order().ToList();
@@ -30,26 +30,30 @@ internal static class DeadNodeAvoidance
     /// <summary>Returns a note about the nodes that lack only the permission or a kernel module.</summary>
     public static IEnumerable<string> GetNotes(Service service, IReadOnlyList<SpeakerReport> reports) =>
         DetourServices.FindExemption(service) is null
-            ? DescribeUnsupportedNodes(reports, state =>
+            ? DescribeUnsupportedNodes(service, reports, state =>
                 state is nameof(DetourSupport.NoPermission) or nameof(DetourSupport.KernelUnsupported))
             : [];
 
     /// <summary>Returns one sentence for each cause.</summary>
     private static IEnumerable<string> DescribeUnsupportedNodes(
-        IEnumerable<SpeakerReport> reports, Func<string?, bool> includesState) =>
+        Service service, IEnumerable<SpeakerReport> reports, Func<string?, bool> includesState) =>
         from report in reports
-        let state = report.DeadNodeAvoidance?.State
-        where state != nameof(DetourSupport.Available) && includesState(state)
+        let section = report.DeadNodeAvoidance
+        let missingFamily = service.Spec.IpFamilies?.Except(section?.Families ?? []).FirstOrDefault()
+        let isAvailable = section?.State == nameof(DetourSupport.Available) && missingFamily is null
+        where !isAvailable && includesState(section?.State)
         orderby report.Metadata.Name
-        group report.Metadata.Name by DescribeCause(report.DeadNodeAvoidance) into nodes
+        group report.Metadata.Name by DescribeCause(section, missingFamily) into nodes
         select $"Dead node avoidance is off on {Cell.FormatList([.. nodes])}, because {nodes.Key}.";
 
-    private static string DescribeCause(DeadNodeAvoidanceSection? section)
+    private static string DescribeCause(DeadNodeAvoidanceSection? section, string? missingFamily)
     {
         var detail = section?.Detail is { Length: > 0 } text ? $" ({text})" : "";
         return section?.State switch
         {
             null => "the speaker does not report it",
+            nameof(DetourSupport.Available) when detail is "" => $"kube-proxy has no {missingFamily} rules",
+            nameof(DetourSupport.Available) => $"the kernel rejects the {missingFamily} rules{detail}",
             nameof(DetourSupport.Disabled) => "the speaker runs with --avoid-dead-nodes=false",
             nameof(DetourSupport.NoPermission) => $"the speaker has no permission to use nftables{detail}",
             nameof(DetourSupport.KernelUnsupported) => $"the kernel rejects the nftables rules{detail}",

@@ -25,6 +25,18 @@ public sealed class DeadNodeAvoidanceTests
         Assert.Equal(hasNote ? [text] : [], DeadNodeAvoidance.GetNotes(new Service(), reports));
     }
 
+    [Theory]
+    [InlineData("IPv4", "New connections avoid their pods, at present those on n3")]
+    [InlineData("IPv6", "Dead node avoidance is off on n1, because the kernel rejects the IPv6 rules (cause).")]
+    public void Explain_considers_the_IP_family_of_the_Service(string family, string expected)
+    {
+        var service = new Service { Spec = new ServiceSpec { IpFamilies = [family] } };
+
+        var facts = DeadNodeAvoidance.CreateFacts(service, [CreateReport("n1", "Available")]);
+
+        Assert.Equal(expected, Assert.Single(facts).Value.Text);
+    }
+
     [Fact]
     public void Explain_names_the_setting_that_exempts_a_Service()
     {
@@ -42,6 +54,9 @@ public sealed class DeadNodeAvoidanceTests
         Metadata = new ObjectMeta { Name = node },
         DeadNodeAvoidance = state is null
             ? null
-            : new DeadNodeAvoidanceSection { State = state, Detail = "cause", AvoidedNodes = ["n3"] },
+            : new DeadNodeAvoidanceSection
+            {
+                State = state, Detail = "cause", Families = ["IPv4"], AvoidedNodes = ["n3"],
+            },
     };
 }
