@@ -130,6 +130,11 @@ internal sealed class AddressRules : HealthRules
         if (service.Request is not { AssignedAddresses: [var address], Families.Length: 2 }
             || cluster.Configuration.Pools.FirstOrDefault(pool => pool.Contains(address)) is not { } pool)
             return null;
+
+        // A Service that requests its IPs gets no others, whatever the pool has.
+        if (!service.Request.RequestedAddresses.IsEmpty
+            || service.Request.ForeignRequest?.Addresses.SequenceEqual([address]) == true)
+            return null;
         var family = service.Request.Families.First(family => family != address.Family);
         var poolHasFamily = pool.Ranges.Any(range => range.Family == family);
 

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Clarion.Ipam.Addresses;
 using Clarion.Ipam.Outcomes;
 using Clarion.Ipam.Pools;
+using Clarion.Ipam.Reasons;
 using Clarion.Model.Pools;
 using Clarion.Model.Services;
 
@@ -87,12 +88,15 @@ internal sealed class AddressSelector(
     }
 
     /// <summary>
-    /// Returns whether the Service requests exactly one address for each IP family of its ClusterIPs. A partial request
-    /// may omit a family.
+    /// Returns whether the Service requests exactly one address for each IP family of its ClusterIPs, apart from a
+    /// family that it may omit.
     /// </summary>
-    public static bool MatchesFamilies(ServiceRequest request) =>
-        (request.AllowsPartialRequest || request.RequestedAddresses.Length == request.Families.Length)
-        && request.RequestedAddresses.All(address => request.Families.Contains(address.Family));
+    public static bool MatchesFamilies(ServiceState service)
+    {
+        var request = service.Request;
+        return request.RequestedAddresses.All(address => request.Families.Contains(address.Family))
+            && (request.RequestedAddresses.Length == request.Families.Length || MayOmitFamily(service));
+    }
 
     /// <summary>
     /// Returns whether the Service may request an address of a pool, regardless of whether it is in use. An address
@@ -100,6 +104,26 @@ internal sealed class AddressSelector(
     /// </summary>
     public static bool CanRequest(ServiceState service, PoolState pool, IpAddress address) =>
         pool.IsAssignable(address) || service.Addresses.Contains(address);
+
+    /// <summary>
+    /// Returns whether the Service may request only one of its two IP families. With <c>PreferDualStack</c>, such a
+    /// request never takes a second address away. It replaces a single address only after an edit, and not if the
+    /// Service was adopted with that address or has kept it since an earlier version rejected the request.
+    /// </summary>
+    private static bool MayOmitFamily(ServiceState service)
+    {
+        var request = service.Request;
+        if (request.AllowsPartialRequest)
+            return true;
+        if (request.FamilyPolicy != FamilyPolicy.PreferDualStack || service.Addresses.Count > 1)
+            return false;
+        if (service.Addresses.Count == 0 || request.RequestedAddresses.Contains(service.Addresses.First))
+            return true;
+
+        // Without its pool, the Service's families were not checked.
+        return request.RecordedReason is not (null or nameof(AllocationReason.WrongFamily)
+            or nameof(AllocationReason.NoPools) or nameof(AllocationReason.PoolMissing));
+    }
 
     /// <summary>
     /// Selects at least one address that the Service has or had before, and completes the pair from the same pool.
@@ -127,7 +151,7 @@ internal sealed class AddressSelector(
         selection = default;
         var request = service.Request;
         var pool = pools.Find(request.RequestedAddresses[0]);
-        if (!MatchesFamilies(request) || pool is null || !pools.Allows(pool, request)
+        if (!MatchesFamilies(service) || pool is null || !pools.Allows(pool, request)
             || (request.RequestedPool is { } name && name != pool.Name))
             return false;
         var pair = AddressPair.None;

@@ -36,6 +36,9 @@ internal sealed class AllocationFailureExplainer(PoolTable pools, AddressTable a
     {
         if (reason == AllocationReason.AddressInUse)
             return addresses.FindConflictFix(service);
+        if (reason == AllocationReason.WrongFamily && service.Request is
+            { FamilyPolicy: FamilyPolicy.PreferDualStack, Families.Length: 2, RequestedAddresses: [var address] })
+            return $"Request one IP of each family, or recreate the Service to give it only {address}.";
         if (reason != AllocationReason.PoolExhausted)
             return null;
         var request = service.Request;
@@ -47,7 +50,7 @@ internal sealed class AllocationFailureExplainer(PoolTable pools, AddressTable a
     private (AllocationReason Reason, string? Detail) ExplainRequestedAddresses(ServiceState service)
     {
         var request = service.Request;
-        if (!AddressSelector.MatchesFamilies(request))
+        if (!AddressSelector.MatchesFamilies(service))
             return (AllocationReason.WrongFamily, DescribeFamilyMismatch(request));
 
         // Report configuration errors first, because a conflict may resolve itself when the holder releases the

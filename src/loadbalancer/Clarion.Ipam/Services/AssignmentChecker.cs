@@ -77,7 +77,7 @@ internal sealed class AssignmentChecker(PoolTable pools)
     private static bool HasRequestedAddresses(ServiceState service) =>
         service.Addresses.Count == service.Request.RequestedAddresses.Length
         && service.Request.RequestedAddresses.All(service.Addresses.Contains)
-        && AddressSelector.MatchesFamilies(service.Request);
+        && AddressSelector.MatchesFamilies(service);
 }
 
 /// <summary>Describes how a Service's current addresses relate to its request and the pools.</summary>

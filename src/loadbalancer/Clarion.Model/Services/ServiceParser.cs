@@ -46,6 +46,8 @@ public static class ServiceParser
         var requestedAddresses = ReadRequestedAddresses(service, out var error);
         var weight = ReadWeight(service, out var warning);
         var name = new ServiceName(metadata.Namespace ?? "", metadata.Name);
+        var allocation =
+            service.Status.Conditions?.FirstOrDefault(condition => condition.Type == ConditionTypes.AddressAllocated);
         var request = new ServiceRequest(name)
         {
             Uid = metadata.Uid ?? "",
@@ -68,8 +70,8 @@ public static class ServiceParser
             IsStatusFromCilium = CiliumAddresses.AreInStatus(service),
             RecordedPool = ToPoolName(annotations?.GetValueOrDefault(Annotations.IpAllocatedFromPool)),
             Record = AddressRecord.Parse(annotations?.GetValueOrDefault(Annotations.AddressRecord), name),
-            HasAllocationCondition =
-                service.Status.Conditions?.Any(condition => condition.Type == ConditionTypes.AddressAllocated) == true,
+            HasAllocationCondition = allocation is not null,
+            RecordedReason = allocation?.Reason,
             ExternalAddresses = spec.ExternalIPs is { } externalIPs
                 ? IpAddress.ParseDistinct(externalIPs.Take(MaxExternalAddresses))
                 : [],

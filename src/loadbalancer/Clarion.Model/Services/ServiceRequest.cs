@@ -82,6 +82,9 @@ public sealed record ServiceRequest(ServiceName Name)
     /// <summary>Gets whether the status has the AddressAllocated condition, which a restored Service lacks.</summary>
     public bool HasAllocationCondition { get; init; }
 
+    /// <summary>Gets the reason of the AddressAllocated condition, or null if the status has none.</summary>
+    public string? RecordedReason { get; init; }
+
     /// <summary>Gets the addresses in <c>spec.externalIPs</c>.</summary>
     public ImmutableArray<IpAddress> ExternalAddresses { get; init; } = [];
 

@@ -129,7 +129,7 @@ internal sealed class AllocationOracle(Cluster cluster)
         if (IsSatisfied(request, cluster.GetReason(name), assignedAddresses.Length))
         {
             Assert.Empty(request.RequestedAddresses.Except(assignedAddresses));
-            var hasAllFamilies = assignedAddresses.Length == request.Families.Length || request.AllowsPartialRequest
+            var hasAllFamilies = assignedAddresses.Length == request.Families.Length || MayOmitFamily(request)
                 || assignedAddresses.Any(address => IsFrozen(address, request));
             Assert.True(hasAllFamilies || !HasAvailableAddresses(FindPool(assignedAddresses[0])!, request),
                 $"{name} has one address although the other IP family has a free one");
@@ -164,6 +164,10 @@ internal sealed class AllocationOracle(Cluster cluster)
         return isAllocated;
     }
 
+    private bool MayOmitFamily(ServiceRequest request) => request.AllowsPartialRequest
+        || (request is { FamilyPolicy: FamilyPolicy.PreferDualStack, RequestedAddresses: [var requested] }
+            && cluster.GetAddresses(request.Name.Name).All(address => address == requested));
+
     private bool CanSatisfy(AddressPool pool, ServiceRequest request)
     {
         if (!IsAllowed(pool, request) || (request.RequestedPool is { } requestedPool && requestedPool != pool.Name))
@@ -172,7 +176,7 @@ internal sealed class AllocationOracle(Cluster cluster)
         {
             var families = request.RequestedAddresses.Select(address => address.Family).ToHashSet();
             return families.IsSubsetOf(request.Families)
-                && (request.AllowsPartialRequest || families.Count == request.Families.Length)
+                && (MayOmitFamily(request) || families.Count == request.Families.Length)
                 && request.RequestedAddresses.All(
                     address => pool.Contains(address) && IsAvailable(pool, address, request));
         }

@@ -173,8 +173,69 @@ public sealed class DualStackTests
             Cluster.CreatePool("p", "10.0.0.0/24", "fd00::/64"), Cluster.CreatePool("q", "fd01::/64"));
         Assert.Equal("fd00::7, 10.0.0.7", RequestAddresses(cluster, "a", "fd00::7", "10.0.0.7"));
         Assert.Equal("AddressInOtherPool", RequestAddresses(cluster, "b", "10.0.0.8", "fd01::8"));
-        Assert.Equal("WrongFamily", RequestAddresses(cluster, "c", "10.0.0.9"));
     }
+
+    [Theory]
+    [InlineData("10.0.0.9")]
+    [InlineData("fd00::9")]
+    public void Only_PreferDualStack_may_request_one_family_and_then_gets_no_address_of_the_other(string address)
+    {
+        var cluster = CreateClusterWithDualStackPool();
+        Assert.Equal(address, RequestAddresses(cluster, "s", address));
+        cluster.Restart(new Random(1));
+        Assert.Equal((address, AllocationReason.Allocated), (cluster["s"], cluster.GetReason("s")));
+
+        cluster.Delete("s");
+        Assert.Equal("WrongFamily", cluster.Put("s", request => request with
+        {
+            FamilyPolicy = FamilyPolicy.RequireDualStack,
+            Families = BothFamilies,
+            RequestedAddresses = [IpAddress.ParseOrThrow(address)],
+        }));
+    }
+
+    [Fact]
+    public void Request_for_one_family_waits_for_its_address()
+    {
+        var cluster = CreateClusterWithDualStackPool();
+        Assert.Equal("10.0.0.0", cluster.Put("holder"));
+        Assert.Equal("AddressInUse", RequestAddresses(cluster, "s", "10.0.0.0"));
+        cluster.Delete("holder");
+        Assert.Equal("10.0.0.0", cluster["s"]);
+    }
+
+    [Theory]
+    [InlineData("10.0.0.0")]
+    [InlineData("fd00::")]
+    [InlineData("10.0.0.9")]
+    public void Request_for_one_family_takes_nothing_from_a_Service_with_two_addresses(string address)
+    {
+        var cluster = CreateClusterWithDualStackPool();
+        Put(cluster, FamilyPolicy.PreferDualStack);
+        cluster.Put("s", request => request with { RecordedReason = "Allocated" });
+        Assert.Equal("10.0.0.0, fd00::", RequestAddresses(cluster, "s", address));
+        cluster.Restart(new Random(1));
+        Assert.Equal(("10.0.0.0, fd00::", AllocationReason.WrongFamily), (cluster["s"], cluster.GetReason("s")));
+    }
+
+    [Theory]
+    [InlineData(null, "10.0.0.7")]
+    [InlineData("WrongFamily", "10.0.0.7")]
+    [InlineData("NoPools", "10.0.0.7")]
+    [InlineData("Allocated", "10.0.0.9")]
+    [InlineData("AddressInUse", "10.0.0.9")]
+    public void Request_for_one_family_replaces_an_address_only_after_an_edit(string? recordedReason, string expected)
+    {
+        var cluster = CreateClusterWithDualStackPool();
+        RequestAddresses(cluster, "s", "10.0.0.7");
+        cluster.Put("s", request => request with { RecordedReason = recordedReason });
+        Assert.Equal(expected, RequestAddresses(cluster, "s", "10.0.0.9"));
+        cluster.Restart(new Random(1));
+        Assert.Equal(expected, cluster["s"]);
+    }
+
+    private static Cluster CreateClusterWithDualStackPool() =>
+        Cluster.Create(Cluster.CreatePool("p", "10.0.0.0/24", "fd00::/64"));
 
     private static Cluster CreateClusterWithSingleStackPools() =>
         Cluster.Create(Cluster.CreatePool("a4", "10.0.1.0/24"), Cluster.CreatePool("b6", "fd01::/64"));

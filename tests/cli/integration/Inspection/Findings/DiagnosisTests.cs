@@ -188,6 +188,12 @@ public sealed class DiagnosisTests
             result.Output,
             StringComparison.Ordinal);
 
+        // A Service that requests its only IP has what it wants.
+        api.Modify("Service", "web", service =>
+            service["spec"]!["loadBalancerIP"] = (string?)service["status"]!["loadBalancer"]!["ingress"]![0]!["ip"]);
+        Assert.Empty(await GetWarningsAsync(api));
+        api.Modify("Service", "web", service => service["spec"]!.AsObject().Remove("loadBalancerIP"));
+
         // The user of a Gateway has not requested dual stack.
         api.Modify("Service", "web", service => service["metadata"]!["ownerReferences"] = JsonNode.Parse(
             """[{"apiVersion": "gateway.networking.k8s.io/v1", "kind": "Gateway", "name": "web", "uid": "1"}]"""));

@@ -44,6 +44,27 @@ public abstract class UnsatisfiableRequestTests(ServerFixture api)
     }
 
     [Fact]
+    public async Task Request_for_one_family_is_granted_to_PreferDualStack_unless_the_Service_has_two_IPs()
+    {
+        const string Annotation = "metallb.io/loadBalancerIPs";
+        await using var harness = await ControllerHarness.CreateAsync(api);
+        await harness.CreatePoolAsync("first", "10.89.0.0/24", "fd89::/64");
+        harness.StartController();
+        await harness.CreateServiceAsync(
+            "web", new() { ["ipFamilyPolicy"] = "PreferDualStack", ["loadBalancerIP"] = "10.89.0.7" });
+        await harness.WaitForIpsAsync("web", "10.89.0.7");
+        await harness.PatchServiceAsync("web", """{"spec": {"loadBalancerIP": "10.89.0.8"}}""");
+        await harness.WaitForIpsAsync("web", "10.89.0.8");
+        await harness.PatchServiceAsync("web", """{"spec": {"loadBalancerIP": null}}""");
+        await harness.WaitForIpsAsync("web", "10.89.0.8", "fd89::");
+
+        await harness.PatchServiceAsync("web", CreateAnnotationPatch($"\"{Annotation}\": \"10.89.0.8\""));
+        Assert.Contains(
+            "recreate the Service", await harness.WaitForReasonAsync("web", "WrongFamily"), StringComparison.Ordinal);
+        await harness.WaitForIpsAsync("web", "10.89.0.8", "fd89::");
+    }
+
+    [Fact]
     public async Task Service_gets_an_AllocationFailed_Event_when_no_pool_exists()
     {
         await using var harness = await ControllerHarness.CreateAsync(api);
