@@ -94,7 +94,7 @@ internal static class DrainCommand
                 ? "it is unknown whether other nodes can serve its IPs"
                 : $"no other node can serve {Cell.FormatCount(strandedCount, "IP")}";
             return CreateOutcome(
-                $"Node {node} was not drained, because {cause}. Fix the cause, or use --force to accept an outage.",
+                $"Node {node} was not drained, because {cause}. {DescribeFix(plan, node)}",
                 isSuccess: false, plan.CreateStrandedTable(),
                 cluster.CreateNotCheckedSection(cluster.Health.Unchecked));
         }
@@ -110,6 +110,15 @@ internal static class DrainCommand
         return CreateOutcome(
             $"Node {node} is drained. After maintenance, run \"clarion undrain {node}\".", isSuccess: true,
             plan.CreateStrandedTable());
+    }
+
+    private static string DescribeFix(DrainPlan plan, string node)
+    {
+        if (plan.ServicesWithOnlyLocalPods is not [_, ..] services)
+            return "Fix the cause, or use --force to accept an outage.";
+        return "With externalTrafficPolicy Local, an IP follows its pods, so move the pods of "
+            + $"{NameList.Format(services)} first: run \"kubectl cordon {node}\", and replace them with \"kubectl "
+            + "rollout restart\" or evict them. Then repeat this command, or use --force to accept an outage.";
     }
 
     /// <summary>Polls the speakers' reports until the handover is complete.</summary>

@@ -1,6 +1,7 @@
 using Clarion.Commands.Planning;
 using Clarion.Health;
 using Clarion.Health.Layer2;
+using Clarion.Model.Services;
 using Clarion.Placement.Layer2;
 using Clarion.Placement.Reasons;
 
@@ -40,6 +41,13 @@ internal sealed class DrainPlan
     /// <summary>Whether an input of the prediction could not be read, so that more IPs may be stranded.</summary>
     public bool IsIncomplete => !cluster.Snapshot.IsComplete || !cluster.Snapshot.Reports.IsLoaded;
 
+    /// <summary>The stranded Services with externalTrafficPolicy Local whose pods run only on the node.</summary>
+    public IReadOnlyList<ServiceName> ServicesWithOnlyLocalPods =>
+    [
+        .. StrandedAddresses.SelectMany(entry => cluster.Health.Addresses[entry.Address].Services).Distinct()
+            .Where(HasOnlyLocalPods),
+    ];
+
     public TableSection CreateStrandedTable() => new(
         "stranded",
         [new Column("ADDRESS", "address"), new Column("SERVICE", "services"), new Column("CAUSE", "cause")],
@@ -54,6 +62,11 @@ internal sealed class DrainPlan
     {
         Title = "IPs that no other node can serve",
     };
+
+    private bool HasOnlyLocalPods(ServiceName name) =>
+        cluster.State.Services.GetValueOrDefault(name)?.TrafficPolicy == ExternalTrafficPolicy.Local
+        && cluster.State.Endpoints.TryGetValue(name, out var slices)
+        && slices.Values.SelectMany(slice => slice.Nodes).Distinct().SequenceEqual([node]);
 
     private IEnumerable<StrandedAddress> FindStrandedOnLayer2() =>
         from placed in Moves

@@ -25,6 +25,8 @@ public sealed class DrainTests
     {
         await using var api = await RecordedApiServer.StartAsync("uneven");
         await AssertRejectedAsync(api, "n1", "192.0.2.3");
+        Assert.Contains("kubectl cordon n1", (await RecordedCli.RunAsync(api, "drain n1 -o json")).Output,
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -33,6 +35,8 @@ public sealed class DrainTests
         await using var api = await RecordedApiServer.StartAsync("uneven");
         api.SetReport("n1", "host", OtherSubnet).SetReport("n3", "host", OtherSubnet);
         await AssertRejectedAsync(api, "n2", AddressesEligibleOnN2);
+        Assert.Contains("Fix the cause", (await RecordedCli.RunAsync(api, "drain n2 -o json")).Output,
+            StringComparison.Ordinal);
     }
 
     [Fact]
