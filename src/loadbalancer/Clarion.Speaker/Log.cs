@@ -1,4 +1,5 @@
 using Clarion.Linux.Interop;
+using Clarion.Membership.Interfaces;
 using Clarion.Model.Services;
 using Microsoft.Extensions.Logging;
 
@@ -42,8 +43,8 @@ internal static partial class Log
     [LoggerMessage(1348, LogLevel.Debug, "The kernel may reset the connections of a path check: {Failure}")]
     public static partial void ResetsNotSuppressed(ILogger logger, string failure);
 
-    [LoggerMessage(1341, LogLevel.Warning, "This node's kube-proxy reports that it is unhealthy; check its log")]
-    public static partial void KubeProxyUnhealthy(ILogger logger);
+    [LoggerMessage(1341, LogLevel.Warning, "This node's kube-proxy fails its health check ({Status}); check its log")]
+    public static partial void KubeProxyUnhealthy(ILogger logger, KubeProxyStatus status);
 
     [LoggerMessage(1398, LogLevel.Information, "The terminating pods of {Service} on this node refuse connections")]
     public static partial void ListenersClosed(ILogger logger, ServiceName service);

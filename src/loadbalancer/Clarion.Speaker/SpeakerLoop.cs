@@ -149,7 +149,7 @@ internal sealed class SpeakerLoop : IDisposable
         isSuspended = ownership.MustNotAnnounce;
         if (!isSuspended && inputSource.IsSynced && (HasInitialPlan || IsAnnouncerWaitOver(now)))
             UpdatePlacement(now);
-        tracker.Handle(newInputs, ownership.ClusterState.ReadyNodes, now);
+        tracker.Handle(newInputs, ownership.ClusterState, now);
         listenerProber.StartProbes(tracker.ClusterState, now);
         PublishPlan();
         claimPublisher.OnAnnounced(Instant.Now(time));

@@ -1,5 +1,6 @@
 using Clarion.Membership.Interfaces;
 using Clarion.Model.Advertisements;
+using Clarion.Placement.Cluster;
 using Clarion.Placement.Readiness;
 using Clarion.Primitives;
 
@@ -145,6 +146,107 @@ public sealed class HealthTests
         Publish(cluster.Nodes[0], KubeProxyStatus.Running);
         cluster.Run(1);
         Assert.Empty(cluster.Nodes[1].Announced);
+    }
+
+    [Theory]
+    [InlineData(2, true)]
+    [InlineData(2, false)]
+    [InlineData(12, true)]
+    public void Stopped_node_gives_up_its_addresses_and_gets_none_until_it_recovers(int nodeCount, bool seesItself)
+    {
+        var cluster = StartCluster(seed: 1, nodeCount);
+        var stopped = cluster.Nodes[0];
+        cluster.Run(40);
+        var startTime = cluster.Now;
+        Publish(stopped, KubeProxyStatus.Stopped);
+        cluster.Run(40);
+        Assert.Equal(0, cluster.History.CountMoves(startTime));
+
+        SetFirstNodeReady(cluster, false, cluster.Nodes.Skip(seesItself ? 0 : 1));
+        cluster.Run(1);
+        Assert.Empty(stopped.Announced);
+        Assert.InRange(cluster.History.GetLongestGap(startTime, cluster.Now).TotalMilliseconds, 0, 150);
+        startTime = cluster.Now;
+        cluster.Run(100);
+        Assert.Equal(0, cluster.History.CountMoves(startTime));
+
+        Publish(stopped, KubeProxyStatus.Running);
+        SetFirstNodeReady(cluster, true, cluster.Nodes);
+        cluster.Run(40);
+        Assert.Equal(cluster.Addresses.Count, stopped.Announced.Count);
+    }
+
+    [Fact]
+    public void Stopped_node_gets_no_new_address_but_takes_over_from_the_last_other_node()
+    {
+        var cluster = StartCluster(seed: 1, nodeCount: 2);
+        Publish(cluster.Nodes[0], KubeProxyStatus.Stopped);
+        SetFirstNodeReady(cluster, false, cluster.Nodes);
+        cluster.Run(40);
+        Broadcast(cluster, new PlacementInput.ServiceRemoved(Name("s0")));
+        cluster.Run(5);
+        Broadcast(cluster, Observed(Service("s0", cluster.Addresses[0])));
+        cluster.Run(5);
+        Assert.Equal(cluster.Addresses.Count, cluster.Nodes[1].Announced.Count);
+
+        cluster.Nodes[1].PowerOff();
+        cluster.Run(5);
+        Assert.Equal(cluster.Addresses.Count, cluster.Nodes[0].Announced.Count);
+    }
+
+    [Theory]
+    [InlineData(KubeProxyStatus.Running, KubeProxyStatus.Running)]
+    [InlineData(KubeProxyStatus.Unknown, KubeProxyStatus.Unknown)]
+    [InlineData(KubeProxyStatus.Unknown, KubeProxyStatus.Running)]
+    [InlineData(KubeProxyStatus.Stopped, KubeProxyStatus.Unknown)]
+    public void NotReady_node_keeps_its_addresses_unless_it_is_stopped_and_another_node_passes_the_check(
+        KubeProxyStatus owner, KubeProxyStatus other)
+    {
+        var cluster = StartCluster(seed: 1, nodeCount: 2);
+        cluster.Run(40);
+        var startTime = cluster.Now;
+        Publish(cluster.Nodes[0], owner);
+        Publish(cluster.Nodes[1], other);
+        cluster.Run(1);
+        SetFirstNodeReady(cluster, false, cluster.Nodes);
+        cluster.Run(75);
+        Assert.Equal(0, cluster.History.CountMoves(startTime));
+    }
+
+    /// <summary>The first node is a k3s server, whose kube-proxy and kubelet stop with its API server.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Outage_of_the_control_plane_moves_nothing_from_a_node_that_returns_with_it(bool isApiServerLost)
+    {
+        var cluster = StartCluster(seed: 1, nodeCount: 2);
+        cluster.Run(40);
+        var startTime = cluster.Now;
+        var otherNode = Node(cluster.Nodes[1].Name.Value);
+        var notReady = Observed(otherNode with { IsReady = false });
+        Broadcast(cluster, isApiServerLost ? new PlacementInput.ApiServerLost() : notReady);
+        SetFirstNodeReady(cluster, isApiServerLost, cluster.Nodes);
+        Publish(cluster.Nodes[0], KubeProxyStatus.Stopped);
+        cluster.Run(100);
+
+        Broadcast(cluster, isApiServerLost ? new PlacementInput.ApiServerRecovered() : Observed(otherNode));
+        SetFirstNodeReady(cluster, false, cluster.Nodes);
+        cluster.Run(20);
+        Publish(cluster.Nodes[0], KubeProxyStatus.Unknown);
+        cluster.Run(60);
+        Assert.Equal(0, cluster.History.CountMoves(startTime));
+    }
+
+    private static void Broadcast(VirtualCluster cluster, PlacementInput input)
+    {
+        foreach (var node in cluster.Nodes)
+            node.Handle(input);
+    }
+
+    private static void SetFirstNodeReady(VirtualCluster cluster, bool isReady, IEnumerable<VirtualNode> observers)
+    {
+        foreach (var node in observers)
+            node.Handle(Observed(Node(cluster.Nodes[0].Name.Value, "rack", "a") with { IsReady = isReady }));
     }
 
     private static void Publish(VirtualNode node, KubeProxyStatus status, string usable = "eth1") =>

@@ -91,6 +91,8 @@ internal sealed class SpeakerRules : HealthRules
             yield return DescribeKubeProxy(node.Name, "returns 503");
         if (node.Report?.Speaker.KubeProxy == nameof(KubeProxyStatus.Stopped))
             yield return DescribeKubeProxy(node.Name, "no longer responds");
+        if (node is { State: ReportState.NodeNotReady, LastReport.Speaker.KubeProxy: nameof(KubeProxyStatus.Stopped) })
+            yield return DescribeKubeProxy(node.Name, "no longer responds, and the Node is not Ready");
     }
 
     /// <summary>Returns whether the peers report a failure that neither the pod nor the speaker explains.</summary>

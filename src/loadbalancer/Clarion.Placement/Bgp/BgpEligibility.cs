@@ -16,6 +16,21 @@ internal static class BgpEligibility
             cluster, cluster.BgpRules, service, isAnnouncing: _ => true, out reason,
             (rules, node) => HasPeer(cluster, service, rules, node) ? null : PlacementReason.NoPeer);
 
+    /// <summary>
+    /// Returns whether a node has stopped and must leave a Service to other nodes. A withdrawal resets connections, so
+    /// it requires a node that passes kube-proxy's health check. Any other advertiser prevents a new route, which would
+    /// otherwise appear whenever that node's kube-proxy or speaker restarts.
+    /// </summary>
+    /// <param name="isAdvertising">Whether the node advertises the Service now.</param>
+    public static bool MustGiveWay(ClusterState cluster, ServiceFacts service, NodeName node, bool isAdvertising)
+    {
+        if (!cluster.StoppedNodes.Contains(node) || Compute(cluster, service, out _) is not { } eligibility)
+            return false;
+        var others = eligibility.FindEligible(cluster, cluster.ReadyNodes)
+            .Where(other => !cluster.StoppedNodes.Contains(other));
+        return isAdvertising ? others.Any(cluster.PassesHealthCheck) : others.Any();
+    }
+
     private static bool HasPeer(
         ClusterState cluster, ServiceFacts service, ImmutableArray<BgpRule> rules, NodeFacts node)
     {

@@ -90,7 +90,7 @@ public sealed class JoinDelay(NodeName node)
 
     /// <summary>
     /// Returns the other nodes that advertise a Service. While the ready nodes are still unknown at startup, all nodes
-    /// that might advertise it are included.
+    /// that might advertise it are included. A stopped node is not, because it withdraws its routes for this node.
     /// </summary>
     private IEnumerable<NodeName> GetOtherAdvertisers(
         ClusterState cluster, ServiceName name, IReadOnlySet<NodeName>? among)
@@ -100,7 +100,8 @@ public sealed class JoinDelay(NodeName node)
             return [];
         var readyNodes = cluster.ReadyNodes.IsEmpty ? null : cluster.ReadyNodes;
         return eligibility.FindEligible(cluster, among ?? readyNodes)
-            .Where(other => other != node && readyNodes?.Contains(other) != false);
+            .Where(other => other != node && readyNodes?.Contains(other) != false)
+            .Where(other => !cluster.StoppedNodes.Contains(other));
     }
 
     private sealed record PendingJoin(Instant Until, HashSet<NodeName> Advertisers);

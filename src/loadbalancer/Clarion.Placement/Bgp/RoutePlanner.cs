@@ -53,20 +53,24 @@ public sealed class RoutePlanner(NodeName node, TimeSpan deletedPeerGracePeriod,
         var previous = planned ?? ClusterState.Empty;
         var changed = cluster.GetChangedServices(previous);
         changed.UnionWith(joinDelay.Expire(now));
+        var advertised = table.Current.Services;
         if (inputs != plannedInputs)
         {
             table = new NodeRouteTable(cluster, node, inputs.IsGracefulShutdown);
             changed.UnionWith(cluster.Services.Keys);
         }
-        else if (cluster.Nodes != previous.Nodes || cluster.ReadyNodes != previous.ReadyNodes)
+        else if (cluster.Nodes != previous.Nodes || cluster.ReadyNodes != previous.ReadyNodes
+            || cluster.StoppedNodes != previous.StoppedNodes)
         {
             // Only these Services depend on whether other nodes can advertise them.
             changed.UnionWith(joinDelay.DelayedServices);
             changed.UnionWith(refusingServices);
+            if (cluster.StoppedNodes.Contains(node) || previous.StoppedNodes.Contains(node))
+                changed.UnionWith(cluster.Services.Keys);
         }
 
         foreach (var service in changed)
-            PlanService(cluster, service, now);
+            PlanService(cluster, service, advertised.ContainsKey(service), now);
         plannedInputs = inputs;
         planned = cluster;
         return table.Current;
@@ -78,7 +82,7 @@ public sealed class RoutePlanner(NodeName node, TimeSpan deletedPeerGracePeriod,
     /// </summary>
     public void SkipJoinDelay(Instant now) => joinDelay.Skip(now);
 
-    private void PlanService(ClusterState cluster, ServiceName service, Instant now)
+    private void PlanService(ClusterState cluster, ServiceName service, bool isAdvertising, Instant now)
     {
         var slices = cluster.Endpoints.GetValueOrDefault(service)?.Values;
         if (slices?.Any(slice => slice.NodeWithClosedListeners == node) == true)
@@ -86,6 +90,8 @@ public sealed class RoutePlanner(NodeName node, TimeSpan deletedPeerGracePeriod,
         else
             refusingServices.Remove(service);
         var routes = table.ComputeRoutes(cluster, service);
+        if (routes is not null && BgpEligibility.MustGiveWay(cluster, cluster.Services[service], node, isAdvertising))
+            routes = null;
         var isDelayed = joinDelay.Update(service, hasRoutes: routes is not null, planned, cluster, now);
         table.Set(service, isDelayed ? null : routes);
     }

@@ -40,6 +40,9 @@ public sealed record ClusterState
     /// <summary>The ready nodes that can be assigned new addresses.</summary>
     public ImmutableSortedSet<NodeName> Candidates { get; private init; } = [];
 
+    /// <inheritdoc cref="Readiness.ReadyNodes.Stopped"/>
+    public ImmutableSortedSet<NodeName> StoppedNodes { get; internal init; } = [];
+
     /// <summary>The node that has claimed each address through gossip.</summary>
     public SnapshotDictionary<IpAddress, NodeName> Owners { get; internal init; } =
         SnapshotDictionary<IpAddress, NodeName>.Empty;
@@ -110,6 +113,13 @@ public sealed record ClusterState
     internal NodeName? FindOwner(IpAddress address) =>
         FindLastOwner(address) is { } owner && ReadyNodes.Contains(owner) ? owner : null;
 
+    /// <summary>Returns whether a node fails kube-proxy's health check, with a 503 or because it has stopped.</summary>
+    internal bool FailsHealthCheck(NodeName node) =>
+        GetKubeProxyStatus(node) == KubeProxyStatus.Unhealthy || StoppedNodes.Contains(node);
+
+    /// <summary>Returns whether a node is known to pass kube-proxy's health check.</summary>
+    internal bool PassesHealthCheck(NodeName node) => GetKubeProxyStatus(node) == KubeProxyStatus.Running;
+
     /// <summary>Returns whether any node, alive or dead, is known to have announced an address.</summary>
     internal bool HasHadOwner(IpAddress address) => FindLastOwner(address) is not null;
 
@@ -151,4 +161,6 @@ public sealed record ClusterState
 
         return group.ToImmutable();
     }
+
+    private KubeProxyStatus? GetKubeProxyStatus(NodeName node) => Interfaces.GetValueOrDefault(node)?.KubeProxy;
 }

@@ -21,15 +21,16 @@ public sealed class ClusterTracker(TimeSpan orphanGracePeriod)
     public Instant? NextDeadline => orphans.NextDeadline;
 
     /// <summary>Applies all inputs since the last call and runs the expired timers.</summary>
-    /// <param name="readyNodes">The nodes that are currently known to be able to announce.</param>
-    public void Handle(
-        IReadOnlyCollection<PlacementInput> inputs, ImmutableSortedSet<NodeName> readyNodes, Instant now)
+    /// <param name="observed">The snapshot that provides the ready nodes and the nodes' health.</param>
+    public void Handle(IReadOnlyCollection<PlacementInput> inputs, ClusterState observed, Instant now)
     {
         ArgumentNullException.ThrowIfNull(inputs);
+        ArgumentNullException.ThrowIfNull(observed);
         var before = ClusterState;
         var update = new ClusterStateUpdate(before);
         foreach (var input in inputs)
             update.Apply(input);
+        update.Apply(new PlacementInput.InterfacesUpdated(observed.Interfaces));
         var after = update.ToClusterState();
         if (!ReferenceEquals(before.Configuration, after.Configuration))
         {
@@ -40,6 +41,8 @@ public sealed class ClusterTracker(TimeSpan orphanGracePeriod)
         if (orphans.NextDeadline <= now)
             after = after with { BgpRules = orphans.Expire(after, now, expired) };
         expired.Clear();
-        ClusterState = ReferenceEquals(after.ReadyNodes, readyNodes) ? after : after.WithReadyNodes(readyNodes, []);
+        if (after.ReadyNodes != observed.ReadyNodes || after.StoppedNodes != observed.StoppedNodes)
+            after = after.WithReadyNodes(observed.ReadyNodes, []) with { StoppedNodes = observed.StoppedNodes };
+        ClusterState = after;
     }
 }

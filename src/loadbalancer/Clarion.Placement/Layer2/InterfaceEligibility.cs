@@ -54,17 +54,16 @@ internal static class InterfaceEligibility
     }
 
     /// <summary>
-    /// Avoids the nodes whose kube-proxy is unhealthy, if there is an alternative. Such a node usually still forwards
+    /// Avoids the nodes that fail kube-proxy's health check, if there is an alternative. Such a node may still forward
     /// traffic and a move resets connections, so an unhealthy owner gives way only to a node that passes the check.
     /// </summary>
     public static ImmutableArray<NodeFacts> KeepHealthyNodes(
         ClusterState cluster, ImmutableArray<NodeFacts> nodes, NodeName? owner)
     {
-        var isOwnerUnhealthy = owner is { } name
-            && cluster.Nodes.GetValueOrDefault(name)?.Interfaces?.KubeProxy == KubeProxyStatus.Unhealthy;
+        var isOwnerUnhealthy = owner is { } name && cluster.FailsHealthCheck(name);
         var healthyNodes = isOwnerUnhealthy
-            ? nodes.RemoveAll(node => node.Interfaces?.KubeProxy != KubeProxyStatus.Running)
-            : nodes.RemoveAll(node => node.Interfaces?.KubeProxy == KubeProxyStatus.Unhealthy);
+            ? nodes.RemoveAll(node => !cluster.PassesHealthCheck(node.Name))
+            : nodes.RemoveAll(node => cluster.FailsHealthCheck(node.Name));
         foreach (var node in healthyNodes)
         {
             if (cluster.Candidates.Contains(node.Name))

@@ -148,7 +148,7 @@ public sealed class NodeClasses
                 matches.Append(preference.NodeSelector.Matches(node.Labels));
         }
 
-        matches.Append(node.Interfaces?.KubeProxy.ToString());
+        matches.Append(node.Interfaces?.KubeProxy.ToString()).Append(cluster.StoppedNodes.Contains(node.Name));
         var interfaces = node.Interfaces is { } all ? string.Join(';', all.Items.Select(Describe).Distinct()) : null;
         var state = node with
         {

@@ -139,11 +139,12 @@ public sealed class Planner
             ClusterState = ClusterState with { L2Rules = orphans.Expire(ClusterState, now, dirty.Services) };
     }
 
-    /// <returns>Whether the set of ready nodes or the set of silent nodes changed.</returns>
+    /// <returns>Whether the ready, silent or stopped nodes changed.</returns>
     private bool UpdateReadyNodes(IReadOnlyCollection<PlacementInput> inputs, Instant now)
     {
         readyNodes.Handle(inputs, now, readinessChanges);
-        if (readinessChanges.Count == 0 && ReferenceEquals(silentNodes, readyNodes.Silent))
+        if (readinessChanges.Count == 0 && ReferenceEquals(silentNodes, readyNodes.Silent)
+            && ReferenceEquals(ClusterState.StoppedNodes, readyNodes.Stopped))
             return false;
 
         foreach (var change in readinessChanges.Items)
@@ -151,7 +152,11 @@ public sealed class Planner
         readinessChanges.Clear();
         dirty.Nodes.UnionWith(silentNodes.SymmetricExcept(readyNodes.Silent).Where(readyNodes.Current.Contains));
         silentNodes = readyNodes.Silent;
-        ClusterState = ClusterState.WithReadyNodes(readyNodes.Current, silentNodes);
+        dirty.Nodes.UnionWith(ClusterState.StoppedNodes.SymmetricExcept(readyNodes.Stopped));
+        ClusterState = ClusterState.WithReadyNodes(readyNodes.Current, silentNodes) with
+        {
+            StoppedNodes = readyNodes.Stopped,
+        };
         return true;
     }
 

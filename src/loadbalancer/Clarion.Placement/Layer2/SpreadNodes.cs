@@ -21,7 +21,7 @@ public static class SpreadNodes
             rule => interfaceName is null || rule.Interfaces.IsEmpty || rule.Interfaces.Contains(interfaceName));
         return from node in cluster.Nodes.Values
                where cluster.ReadyNodes.Contains(node.Name) && eligibility.FindIneligibilityReason(node) is null
-               where rules.Any(rule => rule.SelectsNode(node.Labels))
+               where !cluster.StoppedNodes.Contains(node.Name) && rules.Any(rule => rule.SelectsNode(node.Labels))
                select node.Name;
     }
 }

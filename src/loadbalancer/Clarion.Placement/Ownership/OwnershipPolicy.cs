@@ -46,8 +46,11 @@ internal sealed class OwnershipPolicy(NodeName self, MembershipTiming timing)
     /// <inheritdoc cref="IpOwnership.OnProgress"/>
     public Action? OnProgress { get; set; }
 
-    /// <summary>Whether this node may take a group from an eligible owner, by preference or to rebalance.</summary>
-    public bool MayPreempt => lastInterfaces?.KubeProxy != KubeProxyStatus.Unhealthy;
+    /// <summary>
+    /// Whether this node may take a group from an eligible owner, by preference or to rebalance. A stopped kube-proxy
+    /// is enough to prevent that, because a node without access to the API server cannot see that it is NotReady.
+    /// </summary>
+    public bool MayPreempt => lastInterfaces?.KubeProxy is not (KubeProxyStatus.Unhealthy or KubeProxyStatus.Stopped);
 
     public bool HasHandovers => !handovers.IsEmpty;
 

@@ -1,4 +1,5 @@
 using Clarion.Membership;
+using Clarion.Membership.Interfaces;
 using Clarion.Placement.Cluster;
 
 namespace Clarion.Placement.Readiness;
@@ -29,6 +30,7 @@ public sealed class ReadyNodes
     private readonly Dictionary<NodeName, NodeReadiness> nodes = [];
     private readonly Dictionary<string, SpeakerPodFacts> pods = new(StringComparer.Ordinal);
     private ImmutableSortedDictionary<NodeName, MemberStatus>? statuses;
+    private ImmutableDictionary<NodeName, NodeInterfaces>? interfaces;
     private bool isApiServerReachable = true;
     private bool wasControlPlaneDown;
     private bool hasControlPlaneBeenUp;
@@ -40,6 +42,13 @@ public sealed class ReadyNodes
 
     /// <summary>The nodes that keep their addresses but are not assigned new ones, sorted.</summary>
     public ImmutableSortedSet<NodeName> Silent { get; private set; } = [];
+
+    /// <summary>
+    /// The nodes that are not Ready and whose kube-proxy has stopped, sorted. Their containers still run, but their
+    /// forwarding rules no longer follow the pods. No node is added during a hold: the kube-proxy of a k3s server stops
+    /// with its API server, and its Node can be NotReady for a moment when both return.
+    /// </summary>
+    public ImmutableSortedSet<NodeName> Stopped { get; private set; } = [];
 
     /// <summary>
     /// When to call <see cref="Handle"/> even without new inputs because a grace period or hold ends, or null if none
@@ -84,6 +93,9 @@ public sealed class ReadyNodes
                 return true;
             case PlacementInput.MembersUpdated { Members: var members } when !ReferenceEquals(members, statuses):
                 ApplyStatuses(members);
+                return true;
+            case PlacementInput.InterfacesUpdated { Interfaces: var known }:
+                interfaces = known;
                 return true;
             case PlacementInput.AnnouncersUpdated { AreRestarting: true, Announcers: var announcers }:
                 foreach (var name in announcers.Values.Distinct())
@@ -171,7 +183,20 @@ public sealed class ReadyNodes
         foreach (var change in changes.OrderBy(change => change.Node))
             outbox.Add(change);
         isStartingAfterOutage = false;
+        UpdateStopped(isHeld);
         RemoveUnusedEntries();
+    }
+
+    private void UpdateStopped(bool isHeld)
+    {
+        var stopped = nodes
+            .Where(node => node.Value is { Exists: true, IsReady: false })
+            .Select(node => node.Key)
+            .Where(name => interfaces?.GetValueOrDefault(name)?.KubeProxy == KubeProxyStatus.Stopped)
+            .Where(name => !isHeld || Stopped.Contains(name))
+            .ToImmutableSortedSet();
+        if (!stopped.SetEquals(Stopped))
+            Stopped = stopped;
     }
 
     /// <summary>

@@ -77,8 +77,8 @@ internal sealed class NodeHealthMonitor(
         while (true)
         {
             var status = tracker.Update(await CheckKubeProxyAsync(client, cancellationToken), Instant.Now(time));
-            if (status == KubeProxyStatus.Unhealthy && status != kubeProxy)
-                Log.KubeProxyUnhealthy(logger);
+            if (status is KubeProxyStatus.Unhealthy or KubeProxyStatus.Stopped && status != kubeProxy)
+                Log.KubeProxyUnhealthy(logger, status);
             kubeProxy = status;
             await Task.Delay(ProbeInterval, time, cancellationToken);
         }

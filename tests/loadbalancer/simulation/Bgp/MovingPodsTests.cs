@@ -117,7 +117,7 @@ public sealed class MovingPodsTests
                         ReadyCounts = [.. hosts.Select(host => pods.Count(pod => pod == (host, null)))],
                     }),
                 ],
-                [.. nodes], now);
+                ClusterState.Empty.WithReadyNodes([.. nodes], []), now);
         }
     }
 }

@@ -177,6 +177,20 @@ public sealed class StaleReportTests
         Assert.Equal("Announced", cluster.Summarize("192.0.2.101"));
     }
 
+    [Theory]
+    [InlineData("Stopped", true)]
+    [InlineData("Running", false)]
+    public void Stopped_kube_proxy_of_a_NotReady_node_is_a_warning_that_spares_the_IPs_of_other_nodes(
+        string status, bool isReported)
+    {
+        ChangeSpeaker("b", speaker => speaker with { KubeProxy = status });
+        Inject("node not ready", "b");
+
+        Assert.Equal(
+            isReported, cluster.Evaluate().ClusterFindings.Any(finding => finding.Code == "KubeProxyUnhealthy"));
+        Assert.Equal("Announced", cluster.Summarize(Ip));
+    }
+
     [Fact]
     public void Stale_report_is_a_problem_and_its_statements_about_peers_are_ignored()
     {

@@ -102,11 +102,11 @@ public sealed class IncrementalPlanTests
             var configuration = DefaultConfiguration with { BgpRules = [new BgpRule("all")], Peers = [peer] };
             var tracker = new ClusterTracker(TimeSpan.Zero);
             var planner = new RoutePlanner(node, TimeSpan.Zero, TimeSpan.Zero);
-            var readyNodes = NodeNames.Select(name => new NodeName(name)).ToImmutableSortedSet();
+            var observed = ClusterState.Empty.WithReadyNodes([.. NodeNames.Select(name => new NodeName(name))], []);
             var now = Instant.Zero;
             foreach (var input in CreateInitialInputs().Concat(numbers.Select(GenerateInput)))
             {
-                tracker.Handle([input, Observed(configuration)], readyNodes, now);
+                tracker.Handle([input, Observed(configuration)], observed, now);
                 planner.PlanRoutes(tracker.ClusterState, now);
                 now += TimeSpan.FromSeconds(10);
                 var routes = planner.PlanRoutes(tracker.ClusterState, now);
@@ -124,7 +124,8 @@ public sealed class IncrementalPlanTests
         {
             var subnets = random.GetItems(networks, random.Next(2))
                 .Select(network => Prefix.Create(IpAddress.ParseOrThrow(network), 24));
-            return new NodeInterfaces([new UsableInterface($"eth{random.Next(2)}", [.. subnets])]);
+            var kubeProxy = random.Next(2) == 0 ? KubeProxyStatus.Running : KubeProxyStatus.Stopped;
+            return new NodeInterfaces([new UsableInterface($"eth{random.Next(2)}", [.. subnets])], kubeProxy);
         }));
     }
 

@@ -242,7 +242,7 @@ public sealed class NodeRoutesTests
         Handle(BgpConfiguration, Observed(Service("web", "10.0.0.1")), Endpoints("web", "a"));
         Handle(BgpConfiguration with { BgpRules = [] });
         Assert.Equal("tor 10.0.0.1/32", FormatRoutes("a"));
-        tracker.Handle([], planner.ClusterState.ReadyNodes, At(11));
+        tracker.Handle([], planner.ClusterState, At(11));
         Assert.Equal("", FormatRoutes("a"));
         Assert.Equal(PlacementReason.NoMatchingAdvertisement, planner.Placements[Name("web")].Reason);
     }
@@ -295,7 +295,7 @@ public sealed class NodeRoutesTests
             Observed(Node("a")), Observed(Node("b")), ReadyPod("a"), ReadyPod("b"), Observed(configuration), .. inputs,
         ];
         planner.Handle(allInputs, Instant.Zero, new Outbox<ServicePlacement>());
-        tracker.Handle(allInputs, planner.ClusterState.ReadyNodes, Instant.Zero);
+        tracker.Handle(allInputs, planner.ClusterState, Instant.Zero);
     }
 
     private NodeRoutes GetRoutes(string node) =>

@@ -46,9 +46,10 @@ public sealed class PlanningCostTests
             var tracker = new ClusterTracker(TimeSpan.Zero);
             var planner = new RoutePlanner(new NodeName("n0"), TimeSpan.Zero, TimeSpan.Zero);
             var readyNodes = Enumerable.Range(0, size).Select(i => new NodeName($"n{i}")).ToImmutableSortedSet();
+            var observed = ClusterState.Empty.WithReadyNodes(readyNodes, []);
             return inputs =>
             {
-                tracker.Handle(inputs, readyNodes, At(1000));
+                tracker.Handle(inputs, observed, At(1000));
                 Assert.True(planner.PlanRoutes(tracker.ClusterState, At(1000)).Services.Count >= size - ChangeCount);
             };
         });

@@ -175,8 +175,8 @@ public sealed class RoutePlannerTests
         Assert.Equal("", PlanAndFormatRoutes());
     }
 
-    private void Handle(params PlacementInput[] inputs) =>
-        tracker.Handle(inputs, [new NodeName("a"), new NodeName("b"), new NodeName("c")], now);
+    private void Handle(params PlacementInput[] inputs) => tracker.Handle(
+        inputs, ClusterState.Empty.WithReadyNodes([new NodeName("a"), new NodeName("b"), new NodeName("c")], []), now);
 
     private string PlanAndFormatRoutes(RoutePlanner? otherPlanner = null)
     {

@@ -86,6 +86,15 @@ internal static class NodeFaults
             Prepare = "freeze n1 kube-proxy",
             Repair = "revert prepare",
         },
+        new Fault("owner's kubelet and kube-proxy hang", Outage.None, FailedOver)
+        {
+            Inject = "freeze n1 kubelet; freeze n1 kube-proxy; wait_for_owner 'n[23]'",
+        },
+        new Fault("kubelet and kube-proxy hang in BGP mode", Outage.None, null)
+        {
+            Setup = ServiceSetup.Bgp,
+            Inject = "freeze n1 kubelet; freeze n1 kube-proxy; retry has_next_hops 2",
+        },
         new Fault("node of the only pod loses its cable", Outage.Both, "Down (NodeDead|NoEndpoints)")
         {
             Setup = ServiceSetup.Layer2 with { Endpoints = "n2" },
