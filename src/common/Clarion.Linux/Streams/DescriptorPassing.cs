@@ -32,7 +32,7 @@ public static unsafe class DescriptorPassing
             rights.Descriptors[i] = (int)handles[i].DangerousGetHandle();
         byte payload = 0;
         var vector = new IoVector { Base = &payload, Length = 1 };
-        var header = new MessageHeader
+        var header = new NativeMessage
         {
             Vectors = &vector,
             VectorCount = 1,
@@ -53,7 +53,7 @@ public static unsafe class DescriptorPassing
         RightsMessage rights = default;
         byte payload;
         var vector = new IoVector { Base = &payload, Length = 1 };
-        var header = new MessageHeader
+        var header = new NativeMessage
         {
             Vectors = &vector,
             VectorCount = 1,
@@ -82,7 +82,7 @@ public static unsafe class DescriptorPassing
 
     /// <summary>The native <c>struct msghdr</c>.</summary>
     [StructLayout(LayoutKind.Sequential)]
-    private struct MessageHeader
+    private struct NativeMessage
     {
         public void* Name;
         public uint NameLength;
