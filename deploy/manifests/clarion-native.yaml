@@ -726,7 +726,7 @@ spec:
                 description: "Allows an eBGP peer that is more than one hop away."
               enableGracefulRestart:
                 type: boolean
-                description: "BGP graceful restart (RFC 4724) asks the peer to keep the routes while the session restarts: for 120s if true, and not at all if false. If unset, the time is 15s, or graceful restart is off if bfdProfile is set. This field is immutable."
+                description: "BGP graceful restart (RFC 4724) asks the peer to keep the routes for 120s after the session has closed, for example because a speaker crashed. Rollouts do not need it. This field is immutable."
                 x-kubernetes-validations:
                 - rule: "self == oldSelf"
                   message: "cannot be changed once set"
@@ -1932,6 +1932,11 @@ spec:
               detail:
                 type: string
                 description: "The error, interface or data plane that the state refers to, if any."
+              families:
+                type: array
+                items:
+                  type: string
+                description: "The IP families in which the feature is available: IPv4 and IPv6."
               state:
                 type: string
                 description: "Available, Disabled, NoPermission, KernelUnsupported, Ipvs or NoKubeProxy."
