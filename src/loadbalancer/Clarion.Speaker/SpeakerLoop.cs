@@ -142,10 +142,11 @@ internal sealed class SpeakerLoop : IDisposable
         memberDiscovery.Update();
         var previousMembership = ownership.Membership;
         ObserveGossip();
-        // While other nodes may have taken over this node's addresses, announcements and planning are suspended and the
-        // inputs stay queued.
+        // Clients may learn another owner during a suspension, so the addresses that remain need cache updates.
         if (ownership.MustNotAnnounce && !isSuspended)
             Volatile.Write(ref owned, owned.MarkMoved(owned.Addresses.Values));
+        // While other nodes may have taken over this node's addresses, announcements and planning are suspended and the
+        // inputs stay queued.
         isSuspended = ownership.MustNotAnnounce;
         if (!isSuspended && inputSource.IsSynced && (HasInitialPlan || IsAnnouncerWaitOver(now)))
             UpdatePlacement(now);
@@ -226,9 +227,13 @@ internal sealed class SpeakerLoop : IDisposable
     /// Returns whether an address that this node gains may come from another node. The exceptions are a new address,
     /// and one that this node announced before the speaker started, as in a rollout.
     /// </summary>
-    private bool HasMoved(AnnouncedAddress gained) => ownership.ClusterState.FindLastOwner(gained.Address) is { } last
-        ? last != options.Node || HasInitialPlan
-        : !gained.IsNew;
+    private bool HasMoved(AnnouncedAddress gained)
+    {
+        if (ownership.ClusterState.FindLastOwner(gained.Address) is not { } lastOwner)
+            return !gained.IsNew;
+        var isFromPreviousSpeaker = lastOwner == options.Node && !HasInitialPlan;
+        return !isFromPreviousSpeaker;
+    }
 
     private void LogPlacementChanges()
     {

@@ -177,6 +177,25 @@ public sealed class HealthTests
     }
 
     [Fact]
+    public void Ready_node_without_kube_proxy_does_not_block_the_rebalancing_of_the_others()
+    {
+        var cluster = new VirtualCluster(seed: 1, nodeCount: 3, addressCount: 8) { IsRebalancingEnabled = true };
+        cluster.Start();
+        foreach (var node in cluster.Nodes.Take(2))
+        {
+            node.PowerOff();
+            cluster.Run(5);
+        }
+
+        foreach (var node in cluster.Nodes.Take(2))
+            node.Start();
+        Publish(cluster.Nodes[0], KubeProxyStatus.Stopped);
+        cluster.Run(120);
+
+        Assert.Equal([0, 4, 4], cluster.Nodes.Select(node => node.Announced.Count));
+    }
+
+    [Fact]
     public void Stopped_node_gets_no_new_address_but_takes_over_from_the_last_other_node()
     {
         var cluster = StartCluster(seed: 1, nodeCount: 2);

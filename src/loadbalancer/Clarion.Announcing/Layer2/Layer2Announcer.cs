@@ -216,7 +216,7 @@ public sealed class Layer2Announcer(
     private void UpdateSchedules(AnnouncementInput input, CacheUpdater caches, Instant now)
     {
         schedule.Handle(input, now, outbox);
-        // An address that already has an outcome comes from another interface, MAC address or host.
+        // An address with an outcome is being announced again, after a dispute or with another MAC address.
         caches.Schedule.Handle(input, address => applied[address].HasMoved || outcomes.ContainsKey(address), now);
     }
 

@@ -107,8 +107,8 @@ internal sealed class AddressSelector(
 
     /// <summary>
     /// Returns whether the Service may request only one of its two IP families. With <c>PreferDualStack</c>, such a
-    /// request never takes a second address away. It replaces a single address only after an edit, and not if the
-    /// Service was adopted with that address or has kept it since an earlier version rejected the request.
+    /// request never takes a second address away. It replaces a single address only if the Service's previous
+    /// request was accepted, so an upgrade or an adoption changes no IP.
     /// </summary>
     private static bool MayOmitFamily(ServiceState service)
     {

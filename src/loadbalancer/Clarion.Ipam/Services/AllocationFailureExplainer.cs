@@ -38,7 +38,12 @@ internal sealed class AllocationFailureExplainer(PoolTable pools, AddressTable a
             return addresses.FindConflictFix(service);
         if (reason == AllocationReason.WrongFamily && service.Request is
             { FamilyPolicy: FamilyPolicy.PreferDualStack, Families.Length: 2, RequestedAddresses: [var address] })
-            return $"Request one IP of each family, or recreate the Service to give it only {address}.";
+        {
+            return service.Addresses.Count == 1
+                ? $"Request its current IP {service.Addresses.First}. You can then change the request to {address}."
+                : $"Request one IP of each family, or recreate the Service to give it only {address}.";
+        }
+
         if (reason != AllocationReason.PoolExhausted)
             return null;
         var request = service.Request;

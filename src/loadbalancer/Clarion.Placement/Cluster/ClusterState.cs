@@ -120,6 +120,13 @@ public sealed record ClusterState
     /// <summary>Returns whether a node is known to pass kube-proxy's health check.</summary>
     internal bool PassesHealthCheck(NodeName node) => GetKubeProxyStatus(node) == KubeProxyStatus.Running;
 
+    /// <summary>
+    /// Returns whether a node may take a group from an eligible owner, by preference or to rebalance. A stopped
+    /// kube-proxy is enough to prevent that, because a node without the API server cannot see that it is NotReady.
+    /// </summary>
+    internal bool MayPreempt(NodeName node) =>
+        GetKubeProxyStatus(node) is not (KubeProxyStatus.Unhealthy or KubeProxyStatus.Stopped);
+
     /// <summary>Returns whether any node, alive or dead, is known to have announced an address.</summary>
     internal bool HasHadOwner(IpAddress address) => FindLastOwner(address) is not null;
 

@@ -19,9 +19,14 @@ public static class SpreadNodes
             return [];
         var rules = eligibility.Rules.Where(
             rule => interfaceName is null || rule.Interfaces.IsEmpty || rule.Interfaces.Contains(interfaceName));
-        return from node in cluster.Nodes.Values
-               where cluster.ReadyNodes.Contains(node.Name) && eligibility.FindIneligibilityReason(node) is null
-               where !cluster.StoppedNodes.Contains(node.Name) && rules.Any(rule => rule.SelectsNode(node.Labels))
+        var eligible = cluster.Nodes.Values
+            .Where(node => cluster.ReadyNodes.Contains(node.Name) && eligibility.FindIneligibilityReason(node) is null)
+            .ToList();
+        // A stopped owner keeps the address unless another node passes kube-proxy's health check.
+        var omitsStoppedNodes = eligible.Exists(node => cluster.PassesHealthCheck(node.Name));
+        return from node in eligible
+               where !(omitsStoppedNodes && cluster.StoppedNodes.Contains(node.Name))
+               where rules.Any(rule => rule.SelectsNode(node.Labels))
                select node.Name;
     }
 }

@@ -167,12 +167,15 @@ public sealed class IpOwnership
         GroupMove? nextMove = null;
         if (policy.IsReceivingClaims)
         {
-            var groups = PlacedGroup.GetAll(ClusterState, Placements);
-            nextMove = Rebalancing.GetMoves(groups).Cast<GroupMove?>().FirstOrDefault();
+            var groups = PlacedGroup.GetAll(ClusterState, Placements).Select(group => group with
+            {
+                StandbyNodes = group.StandbyNodes.RemoveAll(standby => !ClusterState.MayPreempt(standby.Node)),
+            });
+            nextMove = Rebalancing.GetMoves([.. groups]).Cast<GroupMove?>().FirstOrDefault();
         }
 
         timer.ScheduleNext(nextMove, now);
-        if (nextMove is not { } move || move.To != self || !policy.MayPreempt)
+        if (nextMove is not { } move || move.To != self)
             return;
 
         var eligibility = GroupEligibility.Compute(

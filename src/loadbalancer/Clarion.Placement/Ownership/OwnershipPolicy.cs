@@ -46,12 +46,6 @@ internal sealed class OwnershipPolicy(NodeName self, MembershipTiming timing)
     /// <inheritdoc cref="IpOwnership.OnProgress"/>
     public Action? OnProgress { get; set; }
 
-    /// <summary>
-    /// Whether this node may take a group from an eligible owner, by preference or to rebalance. A stopped kube-proxy
-    /// is enough to prevent that, because a node without access to the API server cannot see that it is NotReady.
-    /// </summary>
-    public bool MayPreempt => lastInterfaces?.KubeProxy is not (KubeProxyStatus.Unhealthy or KubeProxyStatus.Stopped);
-
     public bool HasHandovers => !handovers.IsEmpty;
 
     /// <summary>When <see cref="ExpireTimers"/> is due, or null if no timer is running.</summary>
@@ -196,7 +190,7 @@ internal sealed class OwnershipPolicy(NodeName self, MembershipTiming timing)
         ClusterState cluster, GroupEligibility eligibility, PlacementDecision decision)
     {
         var isClaimedByOtherNode = decision.Reason == PlacementReason.Claimed && decision.Owner != self;
-        if (!isClaimedByOtherNode || preferenceDelayEnd is not null || !MayPreempt)
+        if (!isClaimedByOtherNode || preferenceDelayEnd is not null || !cluster.MayPreempt(self))
             return decision;
 
         var group = eligibility.Group;

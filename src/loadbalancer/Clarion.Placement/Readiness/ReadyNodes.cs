@@ -189,11 +189,14 @@ public sealed class ReadyNodes
 
     private void UpdateStopped(bool isHeld)
     {
+        // A kube-proxy that keeps crashing responds from time to time, which is no recovery.
+        bool IsStopped(NodeName name, KubeProxyStatus? status) =>
+            Stopped.Contains(name) ? status != KubeProxyStatus.Running : status == KubeProxyStatus.Stopped && !isHeld;
+
         var stopped = nodes
             .Where(node => node.Value is { Exists: true, IsReady: false })
             .Select(node => node.Key)
-            .Where(name => interfaces?.GetValueOrDefault(name)?.KubeProxy == KubeProxyStatus.Stopped)
-            .Where(name => !isHeld || Stopped.Contains(name))
+            .Where(name => IsStopped(name, interfaces?.GetValueOrDefault(name)?.KubeProxy))
             .ToImmutableSortedSet();
         if (!stopped.SetEquals(Stopped))
             Stopped = stopped;

@@ -85,7 +85,7 @@ public sealed class StoppedNodeRoutesTests
     public void Recovered_node_advertises_again_after_the_join_delay()
     {
         Stop();
-        Assert.Equal("", Handle(Checks(KubeProxyStatus.Running, KubeProxyStatus.Unknown)).B);
+        Assert.Equal("", Handle(Checks(KubeProxyStatus.Running, KubeProxyStatus.Running)).B);
         now += JoinDelay.Delay;
         Assert.Equal(AllRoutes, Handle().B);
     }
@@ -105,6 +105,29 @@ public sealed class StoppedNodeRoutesTests
     private static PlacementInput.MembersUpdated Members(MemberStatus nodeA) => new(
         ImmutableSortedDictionary<NodeName, MemberStatus>.Empty
             .Add(new NodeName("a"), nodeA).Add(new NodeName("b"), MemberStatus.Present));
+
+    [Fact]
+    public void Stopped_node_whose_kube_proxy_keeps_crashing_stays_withdrawn_until_it_is_Ready()
+    {
+        Stop();
+
+        Assert.Equal("", Handle(Checks(KubeProxyStatus.Running, KubeProxyStatus.Unknown)).B);
+
+        Handle(Observed(Node("b")));
+        now += JoinDelay.Delay;
+        Assert.Equal(AllRoutes, Handle().B);
+    }
+
+    [Theory]
+    [InlineData(KubeProxyStatus.Running, "a")]
+    [InlineData(KubeProxyStatus.Unknown, "a b")]
+    public void Stopped_node_shares_spread_clients_unless_another_node_passes_the_check(
+        KubeProxyStatus other, string expected)
+    {
+        Handle(Observed(DefaultConfiguration), NotReady, Checks(other, KubeProxyStatus.Stopped));
+
+        Assert.Equal(expected, string.Join(' ', SpreadNodes.Find(tracker.ClusterState, Name("web"))));
+    }
 
     private static PlacementInput.InterfacesUpdated Checks(KubeProxyStatus nodeA, KubeProxyStatus nodeB) => new(
         ImmutableDictionary<NodeName, NodeInterfaces>.Empty

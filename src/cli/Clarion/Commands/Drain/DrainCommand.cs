@@ -118,7 +118,7 @@ internal static class DrainCommand
             return "Fix the cause, or use --force to accept an outage.";
         return "With externalTrafficPolicy Local, an IP follows its pods, so move the pods of "
             + $"{NameList.Format(services)} first: run \"kubectl cordon {node}\", and replace them with \"kubectl "
-            + "rollout restart\" or evict them. Then repeat this command, or use --force to accept an outage.";
+            + "rollout restart\". Then repeat this command, or use --force to accept an outage.";
     }
 
     /// <summary>Polls the speakers' reports until the handover is complete.</summary>
