@@ -9,7 +9,7 @@ kind: BGPAdvertisement
 metadata: {name: routed, namespace: metallb-system}
 spec: {ipAddressPools: [routed]}
 ---
-# The speakers of the previous build offer graceful restart only if the peer enables it.
+# The speakers of the previous build cannot take over sessions, so the changelog requires this setting for a rollback.
 apiVersion: metallb.io/v1beta2
 kind: BGPPeer
 metadata: {name: router, namespace: metallb-system}
