@@ -1,4 +1,6 @@
 using System.Text.RegularExpressions;
+using Clarion.Bfd;
+using Clarion.Tests.Network.Topology;
 
 namespace Clarion.Tests.Network.Bgp;
 
@@ -52,20 +54,16 @@ public sealed partial class HandoverTests
     }
 
     [Fact]
-    public async Task New_speaker_without_a_BFD_profile_stops_BFD_and_keeps_the_session()
+    public async Task New_speaker_without_a_BFD_profile_shuts_the_inherited_BFD_session_down()
     {
-        // Unlike BIRD, FRR closes the session when BFD is shut down.
-        await using var node = await RoutedNode.StartAsync("bird", ["bfd", RoutedNode.HandsOver], Bfd);
+        await using var node = await RoutedNode.StartAsync("frr", ["bfd", RoutedNode.HandsOver], Bfd);
         await node.WaitForStatusAsync("Established 0 Up");
-        var connection = await GetConnectionAsync(node);
-        await CountBfdPacketsThatAreNotUpAsync(node);
+        await CountBfdPacketsAsync(node, $"== {(int)BfdState.AdminDown}");
 
         await node.RollOutAsync("", $"routes {Kept}/32");
 
-        await Task.Delay(TimeSpan.FromSeconds(3), TimeProvider.System, Cancellation);
-        Assert.Equal("Established 1", (await node.WaitForStatusAsync("Established")).TrimEnd());
-        Assert.Equal(connection, await GetConnectionAsync(node));
-        Assert.True(await HasBfdChangedAsync(node));
+        await Wait.UntilAsync(() => HasCountedBfdPacketsAsync(node), () => Task.FromResult("no AdminDown arrived"));
+        await node.WaitForRoutesAsync(true, Kept);
     }
 
     private static async Task AssertRolloutsKeepTheSessionAsync(string router, string[] options)
@@ -81,7 +79,7 @@ public sealed partial class HandoverTests
         if (hasBfd)
             await node.WaitForViewAsync($"\"bfdDetectionMillis\":{(router == "bird" ? 1500 : 900)}");
         var connection = await GetConnectionAsync(node);
-        await CountBfdPacketsThatAreNotUpAsync(node);
+        await CountBfdPacketsAsync(node, $"!= {(int)BfdState.Up}");
 
         await node.AssertRouteStaysAsync(Kept, async () =>
         {
@@ -94,18 +92,18 @@ public sealed partial class HandoverTests
         await node.WaitForRoutesAsync(false, Obsolete);
         await node.WaitForStatusAsync($"Established 3 {bfdState}");
         Assert.Equal(connection, await GetConnectionAsync(node));
-        Assert.False(await HasBfdChangedAsync(node));
+        Assert.False(await HasCountedBfdPacketsAsync(node));
         await node.Speaker.StopAsync();
         await node.WaitForRoutesAsync(false, Kept);
     }
 
     /// <summary>Counts the packets in both directions. The state is in the first two bits of the second byte.</summary>
-    private static Task CountBfdPacketsThatAreNotUpAsync(RoutedNode node) => node.RouterNode.RunShellAsync(
+    private static Task CountBfdPacketsAsync(RoutedNode node, string stateCondition) => node.RouterNode.RunShellAsync(
         "nft add table inet bfd; nft add counter inet bfd changes; for hook in input output; do "
         + "nft add chain inet bfd on_$hook \"{ type filter hook $hook priority 0; }\"; "
-        + "nft add rule inet bfd on_$hook udp dport 3784 @th,72,2 != 3 counter name changes; done");
+        + $"nft add rule inet bfd on_$hook udp dport 3784 @th,72,2 {stateCondition} counter name changes; done");
 
-    private static async Task<bool> HasBfdChangedAsync(RoutedNode node) =>
+    private static async Task<bool> HasCountedBfdPacketsAsync(RoutedNode node) =>
         !(await node.RouterNode.RunAsync("nft list counter inet bfd changes")).Output.Contains("packets 0 ");
 
     /// <summary>Returns the addresses and ports of the router's only BGP connection.</summary>
