@@ -71,26 +71,27 @@ internal sealed class DetourLoop(
         using var changes = new ChangeDetector(loopSignal.Set);
         changes.Watch(informers.Services);
         changes.Watch(informers.EndpointSlices);
+        var planner = new DetourPlanner(options.Node, deadNodes);
         DetourPlan? plan = null;
         do
         {
             var hasChanged = changes.ConsumeChanges();
-            if (hasChanged || plan is null)
-                plan = CreatePlan(deadNodes);
+            if (hasChanged || plan is null || planner.NextDeadline <= Instant.Now(time))
+                plan = CreatePlan(planner);
             if (!IsMembershipStale)
                 reconciler.Apply(plan);
             if (hasChanged)
                 await Task.Delay(DebounceInterval, time, cancellationToken);
-            await loopSignal.WaitAsync(null, cancellationToken);
+            await loopSignal.WaitAsync(planner.NextDeadline, cancellationToken);
         }
         while (FindDeadNodes().SetEquals(deadNodes));
     }
 
-    private DetourPlan CreatePlan(HashSet<NodeName> deadNodes)
+    private DetourPlan CreatePlan(DetourPlanner planner)
     {
         informers.Nodes.Store.TryGet(new ObjectKey("", options.Node.Value), out var node);
         var ports = DetourServices.Read(
             informers.Services.Store.Objects, informers.EndpointSlices.Store.Objects, options.LoadBalancerClass);
-        return DetourPlan.Create(ports, deadNodes, options.Node, DetourServices.ReadZone(node));
+        return planner.Plan(ports, DetourServices.ReadZone(node), Instant.Now(time));
     }
 }

@@ -122,6 +122,28 @@ public sealed class DetourPlanTests
     }
 
     [Fact]
+    public void Detour_follows_the_live_pods_until_kube_proxy_has_removed_the_dead_one()
+    {
+        var planner = new DetourPlanner(new NodeName("a"), Dead);
+        string PlanAt(double seconds, params int[] pods)
+        {
+            var endpoints = pods.Select(pod =>
+                new DetourEndpoint(new NodeName($"{"abc"[pod - 1]}"), IpAddress.ParseOrThrow($"10.0.0.{pod}"), 8080));
+            DetourPort[] ports = [new(IpAddress.ParseOrThrow("192.0.2.1"), IpProtocol.Tcp, 80, [.. endpoints])];
+            return Describe(planner.Plan(ports, zone: null, Instant.Zero + TimeSpan.FromSeconds(seconds)));
+        }
+
+        Assert.Equal("", PlanAt(0, 1, 2));
+        Assert.Equal(BothPods, PlanAt(1, 1, 2, 3));
+        Assert.Null(planner.NextDeadline);
+        Assert.Equal(BothPods, PlanAt(40, 1, 2));
+        Assert.Equal(SecondPod, PlanAt(42, 2));
+        Assert.Equal(Instant.Zero + TimeSpan.FromSeconds(43), planner.NextDeadline);
+        Assert.Equal("", PlanAt(43, 2));
+        Assert.Null(planner.NextDeadline);
+    }
+
+    [Fact]
     public void Ports_beyond_the_rule_limit_are_left_to_kube_proxy()
     {
         var address = IpAddress.ParseOrThrow("192.0.2.1");
@@ -129,7 +151,7 @@ public sealed class DetourPlanTests
         var ports = Enumerable.Range(1, DetourPlan.MaxRules + 5)
             .Select(port => new DetourPort(address, IpProtocol.Tcp, (ushort)port, endpoints));
 
-        var plan = DetourPlan.Create(ports, Dead, new NodeName("a"), zone: null);
+        var plan = new DetourPlanner(new NodeName("a"), Dead).Plan(ports, zone: null, Instant.Zero);
 
         Assert.Equal((DetourPlan.MaxRules, 5), (plan.Ports.Count, plan.OmittedPorts));
     }
@@ -141,7 +163,7 @@ public sealed class DetourPlanTests
             services.Select(json => compactor.Compact(JsonSerializer.Deserialize(json, Kinds.Service.Json)!)),
             slices.Select(json => compactor.Compact(JsonSerializer.Deserialize(json, Kinds.EndpointSlice.Json)!)),
             loadBalancerClass: "");
-        return DetourPlan.Create(ports, Dead, new NodeName("a"), "east");
+        return new DetourPlanner(new NodeName("a"), Dead).Plan(ports, "east", Instant.Zero);
     }
 
     private static string Describe(DetourPlan plan) => string.Join("; ", plan.Ports.Select(port =>

@@ -141,7 +141,8 @@ public abstract class DetourRuleTests(IpFamily family) : FlowTest(family)
         {
             SourceRanges = sourceRanges,
         });
-        return DetourPlan.Create(ports, new HashSet<NodeName> { new("n1") }, new NodeName("n3"), zone: null);
+        var planner = new DetourPlanner(new NodeName("n3"), new HashSet<NodeName> { new("n1") });
+        return planner.Plan(ports, zone: null, Instant.Zero);
     }
 
     private async Task ApplyAsync(DetourPlan plan) => Assert.Equal("Available", await Node.RunAsync(() =>
