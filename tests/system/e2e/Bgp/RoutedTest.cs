@@ -11,10 +11,7 @@ namespace Clarion.Tests.E2E.Bgp;
 /// </summary>
 public abstract class RoutedTest(ClusterFixture fixture) : ClusterTest(fixture)
 {
-    /// <summary>
-    /// The timeout exceeds the speaker's maximum ConnectRetry backoff of 60 s. Each test restarts the router, so the
-    /// backoff can grow over several short tests.
-    /// </summary>
+    /// <summary>The timeout exceeds the speaker's maximum ConnectRetry backoff of 60 s.</summary>
     private static readonly TimeSpan NextHopTimeout = TimeSpan.FromSeconds(90);
 
     /// <summary>The load balancer IP of the web server.</summary>
@@ -65,6 +62,9 @@ public abstract class RoutedTest(ClusterFixture fixture) : ClusterTest(fixture)
     protected override async Task PrepareAsync()
     {
         await Clarion.InstallAsync(Cancellation);
+        // The previous test's peer stays in effect for a grace period. Its sessions would restart during this test.
+        await WaitForOutput(
+            "", "kubectl get speakerreports -n metallb-system -o 'jsonpath={.items[*].bgp.sessions[*].peer}'", 90);
         await Frr.StartAsync(Router.ReadFrrExampleForCluster(), Cancellation);
     }
 
