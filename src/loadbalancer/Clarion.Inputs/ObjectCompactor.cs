@@ -123,8 +123,11 @@ public sealed class ObjectCompactor
             shared = shared with { Hints = sharedHints };
         }
 
-        var needsAddresses = KeepsPodAddresses || FactsReader.IsDraining(endpoint);
-        return needsAddresses ? shared with { Addresses = endpoint.Addresses } : shared;
+        if (!KeepsPodAddresses && !FactsReader.IsDraining(endpoint))
+            return shared;
+
+        // A list for exactly one element needs a quarter of the memory of the deserializer's list.
+        return shared with { Addresses = endpoint.Addresses is [var address] ? [address] : endpoint.Addresses };
     }
 
     private ObjectMeta Compact(ObjectMeta metadata) => metadata with

@@ -68,6 +68,7 @@ internal sealed class HandoverSender(HandoverScope scope, BfdThread bfd, TimePro
         try
         {
             await channel.WaitForAcknowledgmentAsync(cancellationToken);
+            Log.HandedOver(logger, states.Count);
         }
         catch (OperationCanceledException)
         {
@@ -77,6 +78,5 @@ internal sealed class HandoverSender(HandoverScope scope, BfdThread bfd, TimePro
 
         foreach (var handle in transferred)
             handle.IsHandedOver = true;
-        Log.HandedOver(logger, states.Count);
     }
 }

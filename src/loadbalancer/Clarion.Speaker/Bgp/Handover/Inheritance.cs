@@ -54,8 +54,13 @@ internal sealed class Inheritance : IDisposable
     /// <summary>Returns the session that can continue with a configuration, or null. The caller then owns it.</summary>
     public InheritedSession? Take(DesiredSession desired)
     {
-        if (!sessions.Remove(desired.Peer.ConnectionKey, out var session) || session.State.Matches(desired))
+        if (!sessions.Remove(desired.Peer.ConnectionKey, out var session))
+            return null;
+        if (session.State.Matches(desired))
+        {
+            Log.SessionContinues(logger, desired.Peer.Name);
             return session;
+        }
 
         // Send no NOTIFICATION, so that the peer can retain the routes until the new session is established.
         Log.SessionRestarts(logger, desired.Peer.Name);

@@ -33,6 +33,9 @@ internal static partial class Log
         "The next speaker has not confirmed the handover of the BGP sessions in time")]
     public static partial void SuccessorIsSlow(ILogger logger);
 
+    [LoggerMessage(1428, LogLevel.Information, "Continuing the previous speaker's BGP session with {Peer}")]
+    public static partial void SessionContinues(ILogger logger, string peer);
+
     [LoggerMessage(1373, LogLevel.Information,
         "Waiting for another speaker on this node to stop before taking over the BGP sessions")]
     public static partial void WaitingForOtherSpeaker(ILogger logger);

@@ -4,6 +4,7 @@ using Clarion.Api.Reports;
 using Clarion.Bgp.Messages;
 using Clarion.Hosting;
 using Clarion.Primitives;
+using Clarion.Speaker.Bfd;
 using Clarion.Speaker.Bgp.Handover;
 using Clarion.Testing.Network;
 using Clarion.Tests.Integration.Kubernetes;
@@ -20,6 +21,7 @@ public sealed class HandoverTests(EmbeddedApiServerFixture api) : LoopbackRouter
     private const int HandedOverEvent = 1420;
     private const int HandoverFailedEvent = 1421;
     private const int HandoverRejectedEvent = 1422;
+    private const int SuccessorIsSlowEvent = 1427;
 
     [Theory]
     [InlineData(true)]
@@ -161,6 +163,25 @@ public sealed class HandoverTests(EmbeddedApiServerFixture api) : LoopbackRouter
 
         Assert.Contains("uses format 2", Assert.Single(speaker.Log.GetMessages(HandoverFailedEvent)));
         Assert.Equal(NotificationCode.AdministrativeShutdown, ReadNotification(session));
+    }
+
+    [Fact]
+    [Slow]
+    public async Task Successor_that_acknowledges_too_late_still_has_the_session()
+    {
+        var speaker = await StartFirstSpeakerAsync();
+        using var session = await AcceptAsync();
+        await WaitForReportAsync(report => report.State == BgpSessionReport.Established);
+        var scope = CreateScope(Key, "a");
+        await using var receiver = HandoverReceiver.TryStart(scope, () => { }, TimeProvider.System, speaker.Log);
+
+        await speaker.StopAsync();
+
+        Assert.Single(speaker.Log.GetMessages(SuccessorIsSlowEvent));
+        Assert.Empty(speaker.Log.GetMessages(HandedOverEvent));
+        using var inheritance = receiver!.Take();
+        await inheritance!.CompleteAsync(new BfdThread(TimeProvider.System, speaker.Log), TimeProvider.System);
+        Assert.Equal(NotificationCode.PeerDeconfigured, ReadNotification(session));
     }
 
     [Fact]
