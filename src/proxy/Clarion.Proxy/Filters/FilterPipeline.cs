@@ -136,6 +136,7 @@ internal sealed class FilterPipeline : IDisposable
         return
         [
             cors,
+            LoginHeaderFilter.Create(policy, route.Rule),
             userRateLimit is null ? null : new RejectedRequestFilter(userRateLimit),
             BasicAuthFilter.Create(policy, access, admission),
             JwtFilter.Create(policy, access, admission),

@@ -11,6 +11,11 @@ internal sealed class HeaderName
 
     private const int MaxCachedLength = 64;
 
+    /// <summary>
+    /// The prefixes of the headers in which oauth2-proxy, Authentik and Authelia pass the user's identity.
+    /// </summary>
+    private static readonly string[] IdentityPrefixes = ["X-Auth-Request-", "X-Authentik-", "Remote-"];
+
     /// <summary>Recently used names. Nearly all requests have the same few names, so each is classified once.</summary>
     [ThreadStatic]
     private static Dictionary<string, HeaderName>? cache;
@@ -25,6 +30,8 @@ internal sealed class HeaderName
             HeaderRules.IsFramingHeader(Canonical) || Canonical.Equals("Expect", StringComparison.OrdinalIgnoreCase);
         IsAcceptedFromClients = IsValid && HeaderRules.IsEndToEnd(Canonical, HeaderRules.NoConnectionOptions)
             && !CanonicalHeaderName.IsReserved(Canonical);
+        foreach (var prefix in IdentityPrefixes)
+            IsIdentity |= Canonical.StartsWith(prefix, StringComparison.OrdinalIgnoreCase);
         IsSignInIdentity = Canonical.StartsWith("X-Auth-Request-", StringComparison.OrdinalIgnoreCase);
     }
 
@@ -61,6 +68,9 @@ internal sealed class HeaderName
     /// and sends 100 Continue itself.
     /// </summary>
     public bool IsHandledByProxy { get; }
+
+    /// <summary>Whether applications behind a login trust the header to describe the user.</summary>
+    public bool IsIdentity { get; }
 
     /// <summary>Whether the header is one of those in which a sign-in describes its user, as in oauth2-proxy.</summary>
     public bool IsSignInIdentity { get; }

@@ -115,6 +115,21 @@ public sealed class ExternalAuthTests : ProxyTest
     }
 
     [Fact]
+    public async Task Header_of_a_login_that_does_not_run_is_removed_unless_the_login_reads_it()
+    {
+        var settings = HttpAuthSettings with { Http = new(["Cookie"], ["X-Role", "Cookie", "Authorization"]) };
+        var unused = new WeightedBackend("pod", 0, []) { AuthServers = [new AuthServer("pod", settings)] };
+        await ServeAsync(CreateRule() with { Backends = [new WeightedBackend("pod", 1, []), unused] });
+
+        var response = await SendRawAsync(
+            "GET / HTTP/1.0\r\nHost: a\r\nx-role: forged\r\nCookie: a=1\r\nAuthorization: Bearer b\r\n\r\n");
+
+        Assert.DoesNotContain("forged", response, StringComparison.Ordinal);
+        Assert.Contains("\nCookie: a=1\n", response, StringComparison.Ordinal);
+        Assert.Contains("\nAuthorization: Bearer b\n", response, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Body_over_the_forwarding_limit_is_rejected_with_413()
     {
         await using var auth = await TestBackend.StartAsync(AuthorizeAsync);

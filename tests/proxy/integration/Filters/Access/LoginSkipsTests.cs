@@ -48,6 +48,7 @@ public sealed class LoginSkipsTests : SignInTest
     [Theory]
     [InlineData(BasicAuth, "Authorization: Basic forged")]
     [InlineData(SignIn, "X-Auth-Request-User: forged")]
+    [InlineData(SignIn, "Remote-User: forged")]
     [InlineData(ExternalAuth, "X-Tenant: forged")]
     [InlineData(ExternalAuth, "Remote-User: forged")]
     public async Task Client_that_skips_the_login_cannot_claim_an_identity(string login, string header)

@@ -20,11 +20,6 @@ namespace Clarion.Proxy.Filters.Access.ExternalAuth;
 /// </summary>
 internal sealed class HttpAuth : IAuthProtocol
 {
-    /// <summary>
-    /// The prefixes of the headers in which oauth2-proxy, Authentik and Authelia pass the user's identity.
-    /// </summary>
-    private static readonly string[] IdentityHeaderPrefixes = ["X-Auth-Request-", "X-Authentik-", "Remote-"];
-
     /// <summary>The headers in which an authorization server names the user, the preferred one first.</summary>
     public static string[] UserHeaders { get; } =
     [
@@ -37,6 +32,12 @@ internal sealed class HttpAuth : IAuthProtocol
         server.Settings.Http?.AllowedResponseHeaders is { Count: > 0 } listed
             ? listed.Contains(name, CanonicalHeaderName.Comparer)
             : server.Subrequest is null;
+
+    /// <summary>Returns whether a server's settings name a request header as an input for its decision.</summary>
+    public static bool NeedsClientValue(AuthServer server, string name) =>
+        IsSentToServer(name, server.Settings.Http ?? server.Settings.Grpc)
+        || (server.Subrequest?.DerivedHeaders ?? [])
+            .Any(header => CanonicalHeaderName.Comparer.Equals(header.Name, name));
 
     /// <summary>
     /// Removes the identity headers that only the authorization server may set. Otherwise a client could spoof a header
@@ -55,10 +56,7 @@ internal sealed class HttpAuth : IAuthProtocol
             allowedResponseHeaders.ExceptWith(derived.Select(header => header.Name));
         foreach (var name in headers.Keys.ToList())
         {
-            var canonicalName = CanonicalHeaderName.Create(name);
-            var isIdentityHeader = allowedResponseHeaders.Contains(name)
-                || IdentityHeaderPrefixes.Any(
-                    prefix => canonicalName.StartsWith(prefix, StringComparison.OrdinalIgnoreCase));
+            var isIdentityHeader = allowedResponseHeaders.Contains(name) || HeaderName.Get(name).IsIdentity;
             if (isSkipped)
                 isIdentityHeader |= UserHeaders.Contains(name, CanonicalHeaderName.Comparer);
             if (isIdentityHeader && HeaderRules.IsAccessibleToAuthServer(name)

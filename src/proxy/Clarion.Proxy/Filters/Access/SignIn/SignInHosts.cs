@@ -40,7 +40,7 @@ internal static class SignInHosts
         if (!HasIdentityHeader(headers)
             || !exchange.Route.Table.HasSignIn(exchange.RoutableRequest.Host, exchange.Route.Snapshot.Policies))
             return;
-        foreach (var header in headers.Entries.ToArray().Where(header => header.Name.IsSignInIdentity))
+        foreach (var header in headers.Entries.ToArray().Where(header => header.Name.IsIdentity))
             headers[header.Name] = default;
     }
 
@@ -48,7 +48,7 @@ internal static class SignInHosts
     {
         foreach (var header in headers.Entries)
         {
-            if (header.Name.IsSignInIdentity)
+            if (header.Name.IsIdentity)
                 return true;
         }
 

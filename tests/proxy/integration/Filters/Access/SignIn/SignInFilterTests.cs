@@ -166,7 +166,8 @@ public sealed class SignInFilterTests : SignInTest
 
         var page = await Browser.OpenAsync(
             Wiki + path, "X-Auth-Request-User: root", "x_auth_request_groups: root", "X-Auth-Request_Email: root",
-            "X-Auth-Request-Preferred-Username: root", "X-Auth-Request-Access-Token: root");
+            "X-Auth-Request-Preferred-Username: root", "X-Auth-Request-Access-Token: root", "Remote-User: root",
+            "remote_groups: root", "X-authentik-username: root");
 
         Assert.Contains($"Cookie: theme=dark; long={new string('x', 1_000)}", page.Lines);
         Assert.Equal(path == "public", seenByAuthServer.Length > 0);
@@ -191,8 +192,10 @@ public sealed class SignInFilterTests : SignInTest
     {
         PutSite("a/blog", null);
 
-        var page = await Browser.OpenAsync("https://blog.corp.example/.clarion/callback", "X-Auth-Request-User: app");
+        var page = await Browser.OpenAsync(
+            "https://blog.corp.example/.clarion/callback", "X-Auth-Request-User: app", "Remote-User: app");
 
+        Assert.Contains("Remote-User: app", page.Lines);
         Assert.Contains("X-Auth-Request-User: app", page.Lines);
     }
 

@@ -1,0 +1,53 @@
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Filters.Access.ExternalAuth;
+using Clarion.Proxy.Protocols.Http;
+using Clarion.Routing.Matching;
+using Clarion.Routing.Snapshots;
+
+namespace Clarion.Proxy.Filters.Access;
+
+/// <summary>
+/// Removes the client's copy of every header that a login of the rule can set. It precedes all logins, so that neither
+/// an earlier login nor the backend receives a forged value, even if the login that sets the header does not run.
+/// </summary>
+internal sealed class LoginHeaderFilter(HeaderName[] names) : IFilter
+{
+    public static LoginHeaderFilter? Create(EffectivePolicy policy, HttpRule? rule)
+    {
+        // A login can need the client's value of a header that it then replaces, such as a token or a cookie.
+        var servers = GetServers(policy, rule).ToList();
+        var names = GetNames(policy, rule)
+            .Where(name => HeaderRules.IsAccessibleToAuthServer(name)
+                && !CanonicalHeaderName.Comparer.Equals(name, "Authorization")
+                && !servers.Exists(server => HttpAuth.NeedsClientValue(server, name)))
+            .Select(HeaderName.Get).ToArray();
+        return names.Length > 0 ? new LoginHeaderFilter(names) : null;
+    }
+
+    /// <summary>Returns the headers that the logins of a rule declare, apart from those of its listener.</summary>
+    public static IEnumerable<string> GetNames(EffectivePolicy policy, HttpRule? rule)
+    {
+        var claims = policy.GetAll(entry => entry.Jwt?.ClaimsToHeaders).SelectMany(entry => entry.Value);
+        return GetServers(policy, rule).SelectMany(server => server.Settings.Http?.AllowedResponseHeaders ?? [])
+            .Concat(claims.Select(claim => claim.Header))
+            .Distinct(CanonicalHeaderName.Comparer);
+    }
+
+    public Task InvokeAsync(Exchange exchange, FilterChain next)
+    {
+        var headers = exchange.Headers;
+        foreach (var name in names)
+        {
+            // The authorization server of the listener has already run.
+            if (headers[name].Count > 0 && exchange.Authentication?.TrustedHeaders.Contains(name.Text) != true)
+                headers[name] = default;
+        }
+
+        return next.RunAsync(exchange);
+    }
+
+    private static IEnumerable<AuthServer> GetServers(EffectivePolicy policy, HttpRule? rule) =>
+        policy.GetAll(entry => entry.ExternalAuth).Select(entry => entry.Value)
+            .Concat(rule?.AuthServers ?? [])
+            .Concat((rule?.Backends ?? []).SelectMany(backend => backend.AuthServers ?? []));
+}
