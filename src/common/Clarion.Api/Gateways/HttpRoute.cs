@@ -179,8 +179,8 @@ public sealed record HttpExternalAuth(
 /// header and GRPC sends all headers.
 /// </param>
 /// <param name="AllowedResponseHeaders">
-/// The headers of the authorization response that are forwarded to the backend. If the list is empty, all are
-/// forwarded. HTTP only.
+/// The headers of the authorization response that are forwarded to the backend. If the list is empty, the filter
+/// forwards none, and a TrafficPolicy forwards all. HTTP only.
 /// </param>
 /// <param name="Path">A prefix that is prepended to the request path. HTTP only.</param>
 public sealed record ExternalAuthSettings(

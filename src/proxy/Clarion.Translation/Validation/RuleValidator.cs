@@ -1,5 +1,6 @@
 using System.Buffers;
 using Clarion.Api.Gateways;
+using Clarion.Routing.Matching;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 
@@ -22,6 +23,14 @@ internal static class RuleValidator
         "Connection", "Content-Length", "Keep-Alive", "Proxy-Connection", "TE", "Trailer", "Transfer-Encoding",
         "Upgrade",
     };
+
+    /// <summary>The headers that Gateway API forbids in <c>allowedResponseHeaders</c>, against smuggling.</summary>
+    private static readonly HashSet<string> ControlHeaders = new(
+        [
+            .. ConnectionHeaders, "Authority", "Expect", "Host", "HTTP2-Settings", "Proxy-Authenticate",
+            "Proxy-Authorization",
+        ],
+        CanonicalHeaderName.Comparer);
 
     /// <summary>
     /// The maximum <c>forwardBody.maxSize</c> in bytes. Each request that awaits authorization can buffer this much.
@@ -93,7 +102,7 @@ internal static class RuleValidator
                 $"Use at most {MaxForwardBodyBytes} bytes.");
         }
 
-        return ValidateHeaderModifiers(filter) ?? ValidatePaths(filter);
+        return ValidateAuthHeaders(filter) ?? ValidateHeaderModifiers(filter) ?? ValidatePaths(filter);
     }
 
     /// <summary>Parses a duration. Returns null if it is absent, invalid, not positive or over 30 days.</summary>
@@ -111,6 +120,18 @@ internal static class RuleValidator
     public static bool IsValidPath(string path) => !path.AsSpan().ContainsAnyExcept(PathCharacters);
 
     public static bool IsConnectionHeader(string name) => ConnectionHeaders.Contains(name);
+
+    private static Diagnostic? ValidateAuthHeaders(HttpRouteFilter filter)
+    {
+        var name = filter.ExternalAuth?.Http?.AllowedResponseHeaders?
+            .FirstOrDefault(entry => !HttpToken.IsValid(entry) || ControlHeaders.Contains(entry));
+        if (name is null)
+            return null;
+        var kind = HttpToken.IsValid(name) ? "control header" : "invalid header name";
+        return RuleDiagnostics.Create(
+            $"has an ExternalAuth filter with the {kind} {UserText.Quote(name)} in allowedResponseHeaders",
+            "Remove the entry.");
+    }
 
     private static Diagnostic? ValidateRuleFilter(HttpRouteFilter filter) => IsSupportedOnRule(filter)
         ? Validate(filter)

@@ -297,8 +297,50 @@ public sealed class ExternalAuthTests : ProxyTest
         Assert.Equal(frame.Length - 5, BinaryPrimitives.ReadInt32BigEndian(frame.AsSpan(1)));
     }
 
+    [Theory]
+    [InlineData]
+    [InlineData("X-Role")]
+    [InlineData("X-Hop")]
+    public async Task Filter_copies_only_listed_headers_and_removes_the_client_copy_of_the_others(params string[] list)
+    {
+        await using var auth = await TestBackend.StartAsync(context =>
+        {
+            context.Response.Headers.Connection = "X-Hop";
+            context.Response.Headers.CacheControl = "private";
+            context.Response.Headers["X-Hop"] = "private";
+            context.Response.Headers["X-User"] = "private";
+            context.Response.Headers["X-Role"] = "staff";
+            return Task.CompletedTask;
+        });
+        await ServeAsync(auth.Endpoint, HttpAuthSettings with { Http = new(AllowedResponseHeaders: list) });
+
+        var response = await SendRawAsync(
+            "GET / HTTP/1.0\r\nHost: a\r\nX-User: forged\r\nX-Hop: forged\r\nX-Role: forged\r\nX-App: 1\r\n"
+            + "Cache-Control: no-cache\r\nDate: signed\r\n\r\n");
+
+        Assert.DoesNotMatch("private|forged", response);
+        Assert.Equal(list is ["X-Role"], response.Contains("\nX-Role: staff\n", StringComparison.Ordinal));
+        Assert.All(
+            ["X-App: 1", "Cache-Control: no-cache", "Date: signed"],
+            line => Assert.Contains($"\n{line}\n", response, StringComparison.Ordinal));
+    }
+
     [Fact]
-    public async Task Approval_without_a_header_list_copies_neither_Host_nor_hop_by_hop_headers()
+    public async Task Second_filter_keeps_the_header_that_the_first_has_set()
+    {
+        await using var auth = await TestBackend.StartAsync(AuthorizeAsync);
+        var first = new AuthServer("auth", HttpAuthSettings);
+        var second = new AuthServer("auth", HttpAuthSettings with { Http = new(["Cookie"]) });
+        var rule = CreateRule() with { AuthServers = [first, second] };
+        await ServeAsync(auth.Endpoint, new GatewayListener("http", "", [rule]));
+
+        var response = await SendRawAsync("GET / HTTP/1.0\r\nHost: a\r\nCookie: session=1\r\n\r\n");
+
+        Assert.Contains("\nX-User: ann saw", response, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Policy_without_a_header_list_copies_all_headers_except_Host_and_hop_by_hop_headers()
     {
         await using var auth = await TestBackend.StartAsync(context =>
         {
@@ -308,7 +350,9 @@ public sealed class ExternalAuthTests : ProxyTest
             context.Response.Headers["X-User"] = "ann";
             return Task.CompletedTask;
         });
-        await ServeAsync(auth.Endpoint, HttpAuthSettings with { Http = null });
+        var server = new AuthServer("auth", HttpAuthSettings with { Http = null }, HasFixedPath: true);
+        var rule = CreateRule() with { AuthServers = [server] };
+        await ServeAsync(auth.Endpoint, new GatewayListener("http", "", [rule]));
         var response = await SendRawAsync("GET / HTTP/1.0\r\nHost: a\r\n\r\n");
         Assert.Contains("\nX-User: ann\n", response, StringComparison.Ordinal);
         Assert.DoesNotContain("private", response, StringComparison.Ordinal);

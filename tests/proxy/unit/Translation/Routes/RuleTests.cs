@@ -166,6 +166,34 @@ public sealed class RuleTests
         Assert.Equal([expected], cluster.Translate().Snapshot.Endpoints["a/draining:80"]);
     }
 
+    [Theory]
+    [InlineData("X-User", true)]
+    [InlineData("Authorization", true)]
+    [InlineData("content-length", false)]
+    [InlineData("Transfer_Encoding", false)]
+    [InlineData("Keep-Alive", false)]
+    [InlineData("HTTP2-Settings", false)]
+    [InlineData("Expect", false)]
+    [InlineData("Host", false)]
+    [InlineData(":authority", false)]
+    [InlineData("Proxy-Authorization", false)]
+    [InlineData("X User", false)]
+    public void ExternalAuth_filter_that_copies_a_control_header_fails_closed(string header, bool isValid)
+    {
+        var auth = new HttpExternalAuth(
+            "HTTP", new BackendReference("web", Port: 80), new ExternalAuthSettings(AllowedResponseHeaders: [header]));
+        var rule = CreateBackendRule("web") with { Filters = [new("ExternalAuth", ExternalAuth: auth)] };
+        cluster.AddGateway("front", "80").AddRoute("www", "front", [], rule);
+
+        var result = cluster.Translate();
+
+        Assert.Equal(isValid, result.Snapshot.Ports[0].Listeners[0].Rules.Any(entry => entry.Backends.Count > 0));
+        Assert.Equal(
+            !isValid,
+            result.Routes.Values.Single()[0].Conditions.Any(
+                condition => condition.Message!.Contains($"\"{header}\"", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void Route_fails_closed_when_an_ExternalAuth_rule_has_an_unsupported_match()
     {

@@ -5,6 +5,7 @@ using Clarion.Proxy.Backends.Connections;
 using Clarion.Proxy.Capacity.Memory;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Forwarding;
+using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
@@ -78,20 +79,29 @@ internal sealed class ExternalAuthFilter(IReadOnlyList<AuthServer> ownServers, R
         var originalHeaders = headers.Clone();
         for (var i = 0; i < servers.Length; i++)
         {
-            if (!isSkipped[i] && !await QueryAsync(exchange, servers[i], Policies?[i] ?? exchange.Owner, meter))
+            if (isSkipped[i])
+                continue;
+            if (!await QueryAsync(exchange, servers[i], Policies?[i] ?? exchange.Owner, meter))
                 return false;
+            TrustChanges(headers, originalHeaders, trustedHeaders);
         }
 
-        // Trust the headers that a server set or replaced. A header that a server only appended to still starts with
-        // the client's value, so it is not trusted.
+        return true;
+    }
+
+    /// <summary>
+    /// Trusts the headers that a server set or replaced. A header that a server only appended to still starts with the
+    /// client's value, so it is not trusted.
+    /// </summary>
+    private static void TrustChanges(
+        RequestHeaders headers, RequestHeaders originalHeaders, HashSet<string> trustedHeaders)
+    {
         foreach (var (name, values, _) in headers.Entries)
         {
             var original = originalHeaders[name];
             if (original.Count == 0 || !values.ToString().StartsWith(original.ToString(), StringComparison.Ordinal))
                 trustedHeaders.Add(name.Text);
         }
-
-        return true;
     }
 
     /// <param name="login">The policy, route or Gateway to which the server's users belong.</param>

@@ -20,6 +20,12 @@ namespace Clarion.Proxy.Filters.Access.ExternalAuth;
 /// </summary>
 internal sealed class HttpAuth : IAuthProtocol
 {
+    /// <summary>
+    /// The response headers that describe the response itself. A request header with such a name is unrelated, and can
+    /// be part of a signature.
+    /// </summary>
+    private static readonly string[] MessageHeaders = ["Cache-Control", "Date", "Pragma", "Via", RequestId.Header.Text];
+
     /// <summary>The headers in which an authorization server names the user, the preferred one first.</summary>
     public static string[] UserHeaders { get; } =
     [
@@ -31,7 +37,7 @@ internal sealed class HttpAuth : IAuthProtocol
     public static bool CanSet(AuthServer server, string name) =>
         server.Settings.Http?.AllowedResponseHeaders is { Count: > 0 } listed
             ? listed.Contains(name, CanonicalHeaderName.Comparer)
-            : server.Subrequest is null;
+            : server.Settings.Protocol == "GRPC" || IsPolicyServer(server);
 
     /// <summary>Returns whether a server's settings name a request header as an input for its decision.</summary>
     public static bool NeedsClientValue(AuthServer server, string name) =>
@@ -114,6 +120,8 @@ internal sealed class HttpAuth : IAuthProtocol
             throw new IOException("The authorization server responded with 101 Switching Protocols.");
         if (IsGatewayFilter(server) ? status == StatusCodes.Status200OK : response.IsSuccessStatusCode)
         {
+            if (IsGatewayFilter(server))
+                RemoveReturnedHeaders(exchange, response);
             CopyHeaders(context, server, response);
             if (server.Subrequest?.DerivedHeaders is { } derived)
                 SetDerivedHeaders(exchange, derived, response);
@@ -157,6 +165,8 @@ internal sealed class HttpAuth : IAuthProtocol
 
     private static bool IsGatewayFilter(AuthServer server) => server is { HasFixedPath: false, Subrequest: null };
 
+    private static bool IsPolicyServer(AuthServer server) => server is { HasFixedPath: true, Subrequest: null };
+
     private static void DescribeSubrequest(HttpRequestMessage message, Exchange exchange, AuthSubrequest settings)
     {
         var request = exchange.Context.Request;
@@ -196,10 +206,26 @@ internal sealed class HttpAuth : IAuthProtocol
         }
     }
 
+    /// <summary>
+    /// Removes the client's copy of each header that the server returns. A backend can trust such a header although the
+    /// filter does not list it, because Gateway API before v1.7.1 copied all headers by default.
+    /// </summary>
+    private static void RemoveReturnedHeaders(Exchange exchange, HttpResponseMessage response)
+    {
+        foreach (var (name, _) in response.Headers.NonValidated)
+        {
+            var isFromClient = HeaderName.Get(name).IsAcceptedFromClients
+                && !exchange.Authentication!.TrustedHeaders.Contains(name);
+            if (isFromClient && HeaderRules.IsAccessibleToAuthServer(name)
+                && !MessageHeaders.Contains(name, StringComparer.OrdinalIgnoreCase))
+                exchange.Headers.Remove(name);
+        }
+    }
+
     private static void CopyHeaders(HttpContext context, AuthServer server, HttpResponseMessage response)
     {
         var listed = server.Settings.Http?.AllowedResponseHeaders ?? [];
-        var copiesAll = listed.Count == 0 && server.Subrequest is null;
+        var copiesAll = listed.Count == 0 && IsPolicyServer(server);
         if (server.Subrequest is not null)
         {
             // A listed header comes only from the server, even if the server has received it, as with Authorization.
