@@ -2845,14 +2845,14 @@ spec:
                 properties:
                   acmeChallenges:
                     type: boolean
-                    description: "Whether a path that sends HTTP-01 challenges to a solver of cert-manager skips externalAuth and signIn. Defaults to false."
+                    description: "Whether GET and HEAD requests for the token of a cert-manager HTTP-01 solver skip the logins. It also applies to a GatewayClass. Defaults to true if the policy has no targetRefs."
                   allowList:
                     type: boolean
                     description: "Whether the annotation allowlist-source-range or whitelist-source-range replaces sourceRanges.allow. Defaults to false."
                   bodySize:
                     type: boolean
                     description: "Whether the annotation proxy-body-size replaces limits.bodySize. Defaults to false."
-                description: "Lets Ingresses override some access controls of this policy. For IngressClasses only."
+                description: "Lets Ingresses override some access controls of this policy. For classes only."
               jwt:
                 type: object
                 properties:
@@ -3423,6 +3423,10 @@ spec:
                     - rule: "self.matches('^(([0-9]+[.]?[0-9]*|[.][0-9]+)(ns|us|µs|ms|s|m|h))+$|^0$')"
                       message: "must be a duration such as 30s"
                 description: "Configures the connections to backends."
+            x-kubernetes-validations:
+            - rule: "!(has(self.targetRefs) && size(self.targetRefs) > 0 && !has(self.basicAuth) && !has(self.blockedUserAgents) && !has(self.clientIP) && !has(self.compression) && !has(self.connectionLimit) && !has(self.directResponse) && !has(self.errorPages) && !has(self.externalAuth) && !has(self.headers) && !has(self.identityProvider) && !has(self.ingressOverrides) && !has(self.jwt) && !has(self.limits) && !has(self.rateLimit) && !has(self.regexRedirect) && !has(self.regexRewrite) && !has(self.service) && !has(self.signIn) && !has(self.sourceRanges) && !has(self.tls) && !has(self.upstream)) || (oldSelf.hasValue() && has(oldSelf.value().targetRefs) && size(oldSelf.value().targetRefs) > 0 && !has(oldSelf.value().basicAuth) && !has(oldSelf.value().blockedUserAgents) && !has(oldSelf.value().clientIP) && !has(oldSelf.value().compression) && !has(oldSelf.value().connectionLimit) && !has(oldSelf.value().directResponse) && !has(oldSelf.value().errorPages) && !has(oldSelf.value().externalAuth) && !has(oldSelf.value().headers) && !has(oldSelf.value().identityProvider) && !has(oldSelf.value().ingressOverrides) && !has(oldSelf.value().jwt) && !has(oldSelf.value().limits) && !has(oldSelf.value().rateLimit) && !has(oldSelf.value().regexRedirect) && !has(oldSelf.value().regexRewrite) && !has(oldSelf.value().service) && !has(oldSelf.value().signIn) && !has(oldSelf.value().sourceRanges) && !has(oldSelf.value().tls) && !has(oldSelf.value().upstream))"
+              message: "must have a setting if it has targetRefs. The API server drops misspelled fields, so check their spelling and case, as in signIn, or delete the policy"
+              optionalOldSelf: true
             description: "The targets and settings of the policy."
           status:
             type: object

@@ -95,7 +95,25 @@ internal sealed class SchemaWriter(Descriptions descriptions)
         var rules = member.GetCustomAttributes<RuleAttribute>()
             .OrderBy(rule => rule.Order)
             .Select(rule => new JsonObject { ["rule"] = rule.Expression, ["message"] = rule.Message });
+        if (member.GetCustomAttribute<NeedsMoreThanAttribute>() is { } attribute)
+            rules = rules.Append(CreateRule(attribute, (Type)member));
         AddList(schema, "x-kubernetes-validations", rules);
+    }
+
+    /// <summary>CEL cannot count the fields of an object, so the rule names all of them.</summary>
+    private static JsonObject CreateRule(NeedsMoreThanAttribute attribute, Type type)
+    {
+        var list = attribute.List;
+        var others = GetFields(type).Select(FieldName.Get).Where(name => name != list).ToList();
+        return new JsonObject
+        {
+            ["rule"] = $"!({HasOnlyList("self")}) || (oldSelf.hasValue() && {HasOnlyList("oldSelf.value()")})",
+            ["message"] = attribute.Message,
+            ["optionalOldSelf"] = true,
+        };
+
+        string HasOnlyList(string value) => $"has({value}.{list}) && size({value}.{list}) > 0"
+            + string.Concat(others.Select(name => $" && !has({value}.{name})"));
     }
 
     private static void AddList(JsonObject schema, string name, IEnumerable<JsonNode> values)

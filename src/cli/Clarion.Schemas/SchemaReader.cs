@@ -51,11 +51,15 @@ public static class SchemaReader
             PreservesUnknownFields = (bool?)schema["x-kubernetes-preserve-unknown-fields"] ?? false,
             ItemKeys = ReadStrings(schema["x-kubernetes-list-map-keys"]),
             IsSet = (string?)schema["x-kubernetes-list-type"] == "set",
-            Rules = schema["x-kubernetes-validations"] is JsonArray rules
-                ? [.. rules.Select(rule => CelRule.Parse((string)rule!["rule"]!, (string?)rule["message"]))]
-                : [],
+            Rules = schema["x-kubernetes-validations"] is JsonArray rules ? [.. rules.Select(ReadRule)] : [],
         };
     }
+
+    private static CelRule ReadRule(JsonNode? rule) =>
+        CelRule.Parse((string)rule!["rule"]!, (string?)rule["message"]) with
+        {
+            HasOptionalOldSelf = (bool?)rule["optionalOldSelf"] ?? false,
+        };
 
     private static SchemaJunction ReadJunction(string keyword, JsonNode subschemas) => new(
         keyword,

@@ -23,6 +23,9 @@ public sealed record CelRule(string Text, string Message)
     /// </summary>
     public string Field { get; init; } = "";
 
+    /// <summary>Whether <c>oldSelf</c> is an optional, so that the rule also applies to a new object.</summary>
+    public bool HasOptionalOldSelf { get; init; }
+
     /// <summary>Parses a rule.</summary>
     /// <param name="message">The validation error message, or null for a default message that quotes the rule.</param>
     /// <exception cref="InvalidOperationException">
@@ -32,15 +35,17 @@ public sealed record CelRule(string Text, string Message)
 
     /// <summary>
     /// Returns whether a value satisfies the rule. A transition rule (one that uses <c>oldSelf</c>) is satisfied if
-    /// there is no stored value.
+    /// there is no stored value, unless it has <see cref="HasOptionalOldSelf"/>.
     /// </summary>
     /// <param name="oldSelf">The stored value, or null.</param>
     public bool IsSatisfiedBy(JsonNode self, JsonNode? oldSelf)
     {
-        if (isTransitionRule && oldSelf is null)
+        if (isTransitionRule && oldSelf is null && !HasOptionalOldSelf)
             return true;
-        var scope = new CelScope(
-            "self", CelValues.FromJson(self), new CelScope("oldSelf", CelValues.FromJson(oldSelf), null));
+        var stored = CelValues.FromJson(oldSelf);
+        if (HasOptionalOldSelf)
+            stored = new CelOptional(stored);
+        var scope = new CelScope("self", CelValues.FromJson(self), new CelScope("oldSelf", stored, null));
         return expression.Evaluate(scope) is true;
     }
 }

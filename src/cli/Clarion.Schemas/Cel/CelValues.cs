@@ -36,7 +36,7 @@ internal static class CelValues
     public static readonly IReadOnlySet<string> Functions = new HashSet<string>(StringComparer.Ordinal)
     {
         "size", "contains", "startsWith", "endsWith", "substring", "split", "trim", "int", "isIP", "isCIDR", "isSorted",
-        "duration", "getSeconds", "getMilliseconds", "validate", "hasValue",
+        "duration", "getSeconds", "getMilliseconds", "validate", "hasValue", "value",
     };
 
     public static object? FromJson(JsonNode? node) => node switch
@@ -92,6 +92,7 @@ internal static class CelValues
         ("getMilliseconds", [GoDuration duration]) => duration.Nanoseconds / 1_000_000,
         ("validate", [CelFormat format, string text]) => Validate(format.Name, text),
         ("hasValue", [CelOptional optional]) => optional.Value is not null,
+        ("value", [CelOptional optional]) => optional.Value ?? new CelError("optional.none() dereference"),
         _ => new CelError($"no such overload: {function}"),
     };
 

@@ -119,8 +119,8 @@ public sealed record ConnectionLimitPolicy(
 /// </param>
 /// <param name="BodySize">Whether the annotation proxy-body-size replaces limits.bodySize. Defaults to false.</param>
 /// <param name="AcmeChallenges">
-/// Whether a path that sends HTTP-01 challenges to a solver of cert-manager skips externalAuth and signIn. Defaults
-/// to false.
+/// Whether GET and HEAD requests for the token of a cert-manager HTTP-01 solver skip the logins. It also applies to a
+/// GatewayClass. Defaults to true if the policy has no targetRefs.
 /// </param>
 public sealed record IngressOverridesPolicy(bool? AllowList = null, bool? BodySize = null, bool? AcmeChallenges = null);
 

@@ -21,6 +21,8 @@ public sealed record TrafficPolicy : ApiObject
 }
 
 /// <summary>The targets and settings of a TrafficPolicy.</summary>
+[NeedsMoreThan("targetRefs", "must have a setting if it has targetRefs. The API server drops misspelled fields, so "
+    + "check their spelling and case, as in signIn, or delete the policy")]
 public sealed record TrafficPolicySpec
 {
     /// <summary>
@@ -98,7 +100,7 @@ public sealed record TrafficPolicySpec
     /// <summary>Configures the LoadBalancer Service of a Gateway. For Gateways only.</summary>
     public ServicePolicy? Service { get; init; }
 
-    /// <summary>Lets Ingresses override some access controls of this policy. For IngressClasses only.</summary>
+    /// <summary>Lets Ingresses override some access controls of this policy. For classes only.</summary>
     public IngressOverridesPolicy? IngressOverrides { get; init; }
 }
 

@@ -56,6 +56,20 @@ public sealed class RuleAttribute(int order, string expression, string message) 
 }
 
 /// <summary>
+/// Rejects an object that has items in a list and no other field, which is what remains if the API server prunes a
+/// misspelled field. An object that is already stored in that state can still be changed.
+/// </summary>
+/// <param name="list">The JSON name of the list.</param>
+/// <param name="message">The validation error message, phrased to follow the name of the object.</param>
+[AttributeUsage(AttributeTargets.Class)]
+public sealed class NeedsMoreThanAttribute(string list, string message) : Attribute
+{
+    public string List { get; } = list;
+
+    public string Message { get; } = message;
+}
+
+/// <summary>
 /// Limits the number of items in a list and the length of its string items. The API server needs both limits to
 /// estimate the cost of a CEL rule on the items.
 /// </summary>

@@ -105,6 +105,18 @@ public sealed class CelRuleTests
         Assert.False(rule.IsSatisfiedBy("a", "b"));
     }
 
+    [Fact]
+    public void Rule_with_an_optional_old_value_also_applies_to_a_new_value()
+    {
+        var rule = CelRule.Parse("oldSelf.hasValue() && oldSelf.value() == self", "") with
+        {
+            HasOptionalOldSelf = true,
+        };
+        Assert.False(rule.IsSatisfiedBy("a", null));
+        Assert.True(rule.IsSatisfiedBy("a", "a"));
+        Assert.False(rule.IsSatisfiedBy("a", "b"));
+    }
+
     [Theory]
     [InlineData("self ===")]
     [InlineData("self.unknown(1)")]
