@@ -21,6 +21,9 @@ ingress.clarion-lb.dev/auth-services: {{ join "," . | quote }}
 {{- with .Values.ingress.ports }}
 ingress.clarion-lb.dev/ports: {{ join ", " . | quote }}
 {{- end }}
+{{- with .Values.ingress.allowListPorts }}
+ingress.clarion-lb.dev/allow-list-ports: {{ join ", " . | quote }}
+{{- end }}
 {{- with .Values.ingress.service.loadBalancerIPs }}
 ingress.clarion-lb.dev/load-balancer-ips: {{ join "," . | quote }}
 {{- end }}

@@ -54,6 +54,9 @@ public static class IngressClassAnnotations
     /// <summary>The further TCP and UDP ports with their Services, separated by commas or line breaks.</summary>
     public const string Ports = Prefix + "ports";
 
+    /// <summary>The comma-separated <see cref="Ports"/> to which the default policy's allow list applies.</summary>
+    public const string AllowListPorts = Prefix + "allow-list-ports";
+
     /// <summary>The comma-separated IPs that the class's Service requests.</summary>
     public const string LoadBalancerIPs = Prefix + "load-balancer-ips";
 

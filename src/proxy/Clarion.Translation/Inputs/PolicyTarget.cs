@@ -37,6 +37,9 @@ internal enum TargetFeatures
     /// <summary>The target is an IngressClass.</summary>
     IngressClass = 64,
 
+    /// <summary>The target is an IngressClass or a GatewayClass.</summary>
+    Class = 128,
+
     /// <summary>The features of an HTTPRoute, a GRPCRoute or an Ingress.</summary>
     HttpRoute = Http | Tcp,
 

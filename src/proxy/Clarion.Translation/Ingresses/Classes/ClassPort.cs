@@ -64,7 +64,8 @@ public sealed record ClassPort(int Number, string Protocol, ObjectKey Service, s
 
     /// <summary>Returns whether a problem of a class concerns one of its ports.</summary>
     public static bool IsPortProblem(Diagnostic problem) =>
-        problem?.Field == RoutingDiagnostics.GetAnnotationField(IngressClassAnnotations.Ports);
+        problem?.Field == RoutingDiagnostics.GetAnnotationField(IngressClassAnnotations.Ports)
+        || problem?.Field == RoutingDiagnostics.GetAnnotationField(IngressClassAnnotations.AllowListPorts);
 
     public bool Matches(ServicePort port) => port?.Port == Number && (port.Protocol ?? "TCP") == Protocol;
 

@@ -59,6 +59,40 @@ internal static class ClassSourceRanges
         $"The class admits no client, because Service {service.Key} has no source ranges and hides the client's IP.",
         "Set its loadBalancerSourceRanges, or its externalTrafficPolicy to Local.");
 
+    /// <summary>Reports the ranges that have no effect, if the class and an existing Service differ in them.</summary>
+    /// <param name="isEnforcedByProxies">Whether the proxies apply the ranges of the class to all clients.</param>
+    public static IEnumerable<Diagnostic> FindIgnored(IngressClassService owner, bool isEnforcedByProxies)
+    {
+        if (owner.SourceRanges is not { } classRanges)
+            yield break;
+
+        // Before the cutover, the class's own Service copies the ranges of the first existing one.
+        foreach (var existing in owner.Existing.Where((entry, index) => entry.IsServed || index == 0))
+        {
+            if (existing.Service is not { } service || ExistingService.GetSourceRanges(service) is not [_, ..] texts
+                || AreEqual(texts, classRanges))
+                continue;
+            if (!isEnforcedByProxies)
+            {
+                yield return CreateError(
+                    $"The source ranges of the class have no effect, because Service {existing.Key} has its own: "
+                        + $"{UserText.Quote(string.Join(',', texts))}.",
+                    "Give that Service and the class the same ranges, or remove them from one of the two.");
+            }
+            else if (service.Spec.LoadBalancerSourceRanges is null or [])
+            {
+                yield return CreateError(
+                    $"The source ranges in the annotation of Service {existing.Key} have no effect on kube-proxy or "
+                        + "the proxies, which apply those of the class.",
+                    "Move the ranges to the Service's loadBalancerSourceRanges, or remove them.");
+            }
+        }
+    }
+
+    private static bool AreEqual(IReadOnlyList<string> texts, IReadOnlyList<Prefix> ranges) =>
+        texts.Except(NoClients).Select(text => Prefix.TryParse(text.Trim(), out var range) ? $"{range}" : text)
+            .ToHashSet(StringComparer.Ordinal).SetEquals(ranges.Select(range => $"{range}").Except(NoClients));
+
     private static Diagnostic CreateError(string detail, string fix) =>
         RoutingReason.SettingIgnored.ToDiagnostic(detail, fix).AtAnnotation(IngressClassAnnotations.ServiceAnnotations);
 

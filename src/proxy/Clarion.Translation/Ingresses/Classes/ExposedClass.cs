@@ -20,8 +20,9 @@ internal sealed class ExposedClass
     public ExposedClass(IngressClassState state, TrackedObjects objects, BackendResolver resolver)
     {
         service = state.Service;
-        relayedPorts = [.. service.FurtherPorts.Select(port => new RelayedPort(port, state, resolver))];
-        errors = [.. state.Errors, .. FindUnlistedPorts()];
+        var ranges = new PortSourceRanges(state);
+        relayedPorts = [.. service.FurtherPorts.Select(port => new RelayedPort(port, state, ranges, resolver))];
+        errors = [.. state.Errors, .. FindUnlistedPorts(), .. ranges.Warnings];
         errors.AddRange(relayedPorts.Select(port => port.Error).OfType<Diagnostic>());
         var proxyPorts = new SortedDictionary<int, int>();
         foreach (var port in service.PortRequest.Ports.Distinct())
@@ -37,6 +38,7 @@ internal sealed class ExposedClass
             .Select(problem => problem.AtAnnotation(IngressClassAnnotations.ExistingServices)));
         var own = FindOwnService(objects);
         var allowedSources = FindAllowedSources();
+        errors.AddRange(ClassSourceRanges.FindIgnored(service, isEnforcedByProxies: allowedSources is not null));
         var inUse = service.Existing.Where(existing => existing.IsServed).Select(existing => existing.Service);
         IReadOnlyList<string> serviceAddresses =
             [.. inUse.Prepend(own).SelectMany(ExternalNames.GetGatewayAddresses)];
@@ -63,7 +65,8 @@ internal sealed class ExposedClass
     public IEnumerable<Backend> Backends => relayedPorts.Select(port => port.Backend).OfType<Backend>();
 
     /// <summary>The policies of those ports.</summary>
-    public IEnumerable<PolicyPart> PolicyParts => relayedPorts.Select(port => port.Policy).OfType<PolicyPart>();
+    public IEnumerable<PolicyPart> PolicyParts =>
+        relayedPorts.SelectMany(port => port.Policies).DistinctBy(policy => policy.Name);
 
     private string Name => service.Class.Metadata.Name;
 

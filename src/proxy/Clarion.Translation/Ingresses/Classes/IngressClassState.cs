@@ -30,7 +30,8 @@ internal sealed class IngressClassState
         ForcesSsl = service.FindAnnotation(IngressClassAnnotations.ForceSslRedirect) == "true";
         RedirectsTlsHosts = service.FindAnnotation(IngressClassAnnotations.SslRedirect) != "false";
         IgnoresPassthrough = service.FindAnnotation(IngressClassAnnotations.SslPassthrough) == "false";
-        const TargetFeatures Features = (TargetFeatures.All & ~TargetFeatures.Service) | TargetFeatures.IngressClass;
+        const TargetFeatures Features =
+            (TargetFeatures.All & ~TargetFeatures.Service) | TargetFeatures.IngressClass | TargetFeatures.Class;
         Policies = binder.Bind("IngressClass", service.Class.Metadata.Key, Features, _ => null);
         Tls = new ListenerPolicies([.. Policies.ForObject], []).FindTlsSettings();
         DefaultCertificate = ReadDefaultCertificate(objects);
@@ -43,6 +44,7 @@ internal sealed class IngressClassState
         {
             // Fail closed: the parameters could contain an access control.
             deniesAll = true;
+            HasInvalidParameters = true;
             errors.Add(error.AsFailingClosed().AtField("spec.parameters"));
         }
 
@@ -68,6 +70,9 @@ internal sealed class IngressClassState
 
     /// <summary>The errors of the annotations and the parameters.</summary>
     public IReadOnlyList<Diagnostic> Errors => errors;
+
+    /// <summary>Whether <c>spec.parameters</c> names something other than an existing TrafficPolicy.</summary>
+    public bool HasInvalidParameters { get; }
 
     public string Name => service.Class.Metadata.Name;
 
@@ -209,7 +214,7 @@ internal sealed class IngressClassState
             IngressClassAnnotations.ExternalTrafficPolicy, IngressClassAnnotations.ServiceAnnotations,
             IngressClassAnnotations.AuthServices, IngressClassAnnotations.ServeClasses,
             IngressClassAnnotations.ExistingServices, IngressClassAnnotations.StatusAddress,
-            IngressClassAnnotations.Ports,
+            IngressClassAnnotations.Ports, IngressClassAnnotations.AllowListPorts,
         ];
         errors.AddRange((service.Class.Metadata.Annotations?.Keys ?? []).Except(known)
             .Where(name => name.StartsWith(IngressClassAnnotations.Prefix, StringComparison.Ordinal))

@@ -10,20 +10,21 @@ using Clarion.Translation.Reasons;
 namespace Clarion.Translation.Ingresses.Classes;
 
 /// <summary>Translates a <see cref="ClassPort"/> like a listener with one TCP or UDP route.</summary>
-/// <remarks>The default policy of the class does not apply, as ingress-nginx's settings for HTTP do not.</remarks>
+/// <remarks>Of the default policy of the class, only <see cref="PortSourceRanges"/> apply.</remarks>
 internal sealed class RelayedPort
 {
     private readonly ClassPort port;
     private readonly IngressClassState owner;
 
-    public RelayedPort(ClassPort port, IngressClassState owner, BackendResolver resolver)
+    public RelayedPort(ClassPort port, IngressClassState owner, PortSourceRanges ranges, BackendResolver resolver)
     {
         this.port = port;
         this.owner = owner;
+        Policies = [.. ranges.GetPolicies(port)];
         if (port.SentHeader is { } version)
         {
             var policy = new ProxyPolicy { Upstream = new UpstreamRule { ProxyProtocol = version } };
-            Policy = new PolicyPart($"(Ingress)/proxy-protocol {version}", policy, []);
+            Policies = [.. Policies, new PolicyPart($"(Ingress)/proxy-protocol {version}", policy, [])];
         }
 
         var (backend, error) = Resolve(resolver);
@@ -38,14 +39,14 @@ internal sealed class RelayedPort
 
     public Diagnostic? Error { get; }
 
-    /// <summary>The policy that sends the PROXY protocol, or null.</summary>
-    public PolicyPart? Policy { get; }
+    /// <summary>The policies for the source ranges and the PROXY protocol.</summary>
+    public IReadOnlyList<PolicyPart> Policies { get; }
 
     public GatewayPort ToSnapshot(int proxyPort)
     {
         var rule = new StreamRule(RouteId.ForClass(owner.Name), [""], [new WeightedBackend(Backend?.Name, 1, [])])
         {
-            Policies = Policy is null ? null : [Policy.Name],
+            Policies = Policies.Count == 0 ? null : [.. Policies.Select(policy => policy.Name)],
         };
         var listener = new GatewayListener(port.Name, "", []) { Streams = [rule] };
         var readsHeader = !port.TrustedProxies.IsEmpty;

@@ -15,6 +15,7 @@ namespace Clarion.Tests.Integration.Proxy.Translation.Ingresses;
 public sealed class ClassPortTests : AnnotationTest
 {
     private const string Annotation = "ingress.clarion-lb.dev/ports";
+    private const string AllowListPorts = "ingress.clarion-lb.dev/allow-list-ports";
 
     private readonly int proxyPort = FreePorts.Take(1)[0];
     private readonly TcpBackend echo = new("echo:");
@@ -37,7 +38,7 @@ public sealed class ClassPortTests : AnnotationTest
     [Theory]
     [InlineData("22=git/ssh:2222")]
     [InlineData(" 22/tcp = git/ssh:ssh ,")]
-    public async Task Port_is_relayed_without_the_default_policy_and_the_hosts(string ports)
+    public async Task Port_is_relayed_without_the_allow_list_and_the_hosts(string ports)
     {
         Cluster.PutClassWithPolicy($"{Annotation}: '{ports}'");
         Cluster.PutPolicy("edge/defaults", null, "sourceRanges: {allow: [192.0.2.0/24]}");
@@ -45,10 +46,99 @@ public sealed class ClassPortTests : AnnotationTest
 
         Assert.Equal("echo:hello", await ExchangeAsync("hello"));
         Assert.Equal("403", await GetOutcomeAsync("http://shop.example/"));
-        Assert.Empty(Class.Problems);
+        Assert.StartsWith("Port 22/TCP admits clients outside the allow list", Assert.Single(Class.Problems).Message);
         Assert.Equal([80, 443, 22], Class.Service.BuildService().Spec.Ports!.Select(port => port.Port));
         var rule = Cluster.Describe(ServedQuery.None).Rules.Single(entry => entry.Port == 22);
         Assert.Equal("IngressClass/clarion Tcp open", $"{rule.Route} {rule.Protocol} {rule.Protection}");
+    }
+
+    [Theory]
+    [InlineData("sourceRanges: {deny: [127.0.0.3/32]}", "", "2")]
+    [InlineData("sourceRanges: {deny: [127.0.0.3/32]}, basicAuth: {secretRef: {name: missing}}", "", "2")]
+    [InlineData("basicAuth: {secretRef: {name: missing}}", "", "23")]
+    [InlineData("sourceRanges: {allow: [127.0.0.2/32]}", "22", "2")]
+    [InlineData("sourceRanges: {allow: [127.0.0.2/32]}", "25, 22/tcp", "2")]
+    [InlineData("sourceRanges: {allow: [127.0.0.2/32]}", "22=open", "23")]
+    [InlineData("sourceRanges: {allow: [127.0.0.0/8], deny: [127.0.0.2/32]}", "22", "3")]
+    [InlineData("sourceRanges: {allow: [127.0.0/8]}", "22", "")]
+    [InlineData("sourceRanges: {deny: [127.0.0/8]}", "", "")]
+    [InlineData("sourceRanges: {}", "", "")]
+    [InlineData(null, "", "")]
+    public async Task Deny_list_applies_to_every_port_and_the_allow_list_to_the_named_ones(
+        string? policy, string namedPorts, string admittedClients)
+    {
+        Cluster.PutClassWithPolicy($"{Annotation}: '22=git/ssh:ssh', {AllowListPorts}: '{namedPorts}'");
+        if (policy is not null)
+            Cluster.PutPolicy("edge/defaults", null, policy);
+
+        foreach (var client in "23")
+        {
+            ClientAddress = $"127.0.0.{client}";
+            Assert.Equal(admittedClients.Contains(client) ? "echo:a" : "", await ExchangeAsync("a"));
+        }
+    }
+
+    [Fact]
+    public async Task Deny_list_applies_to_a_UDP_port()
+    {
+        using var server = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
+        var port = ((IPEndPoint)server.Client.LocalEndPoint!).Port;
+        Cluster.PutService("dns/resolver", new ServicePort("dns", "UDP", 53), [port]);
+        Cluster.PutClassWithPolicy($"{Annotation}: '22/UDP=dns/resolver:dns'");
+        Cluster.PutPolicy("edge/defaults", null, "sourceRanges: {deny: [127.0.0.3/32]}");
+        await UpdateProxyAsync();
+
+        foreach (var source in new[] { "127.0.0.3", "127.0.0.2" })
+        {
+            using var client = new UdpClient(new IPEndPoint(IPAddress.Parse(source), 0));
+            await client.SendAsync(
+                Encoding.ASCII.GetBytes(source), new IPEndPoint(IPAddress.Loopback, proxyPort), Cancellation);
+        }
+
+        Assert.Equal("127.0.0.2"u8.ToArray(), (await server.ReceiveAsync(Cancellation)).Buffer);
+    }
+
+    [Theory]
+    [InlineData("allow: [192.0.2.0/24]", "", "Port 22/TCP admits clients", "Port 25/TCP admits clients")]
+    [InlineData("allow: [192.0.2.0/24]", "22", "Port 25/TCP admits clients")]
+    [InlineData("allow: [192.0.2.0/24]", "22, 25=open")]
+    [InlineData("allow: [192.0.2.0/24]", "22/UDP, 25", "The entry \"22/UDP\"", "Port 22/TCP admits clients")]
+    [InlineData("allow: [0.0.0.0/0, '::/0']", "")]
+    [InlineData("deny: [192.0.2.0/24]", "")]
+    [InlineData("deny: [192.0.2.0/24]", "22", "Port 22/TCP admits all clients")]
+    public void Each_port_that_stays_open_is_reported(string ranges, string namedPorts, params string[] expected)
+    {
+        Cluster.PutClassWithPolicy($"{Annotation}: '22=git/ssh:ssh, 25=git/ssh:ssh', {AllowListPorts}: '{namedPorts}'");
+        Cluster.PutPolicy("edge/defaults", null, $"sourceRanges: {{{ranges}}}");
+
+        Assert.Equal(expected.Length, Class.Problems.Count);
+        Assert.All(expected, start => Assert.Contains(Class.Problems, problem => problem.Message.StartsWith(start)));
+        Assert.All(Class.Problems, problem => Assert.True(ClassPort.IsPortProblem(problem)));
+    }
+
+    [Theory]
+    [InlineData("[0.0.0.0/0]", "", "of the class have no effect, because Service old/public")]
+    [InlineData("[10.0.0.0/8]", "", null)]
+    [InlineData("[]", "192.0.2.0/24", "in the annotation of Service old/public have no effect")]
+    [InlineData("[]", "10.0.0.0/8", null)]
+    public void Source_ranges_without_an_effect_are_reported(string field, string annotation, string? expected)
+    {
+        Cluster.Put(Cluster.Informers.Services, $$"""
+            metadata:
+              namespace: old
+              name: public
+              labels: {ingress.clarion-lb.dev/class: clarion}
+              annotations: { {{Service.SourceRangesAnnotation}}: '{{annotation}}' }
+            spec: {type: LoadBalancer, ports: [{name: http, port: 80}], loadBalancerSourceRanges: {{field}} }
+            """);
+        Cluster.ConfigureClass(
+            "existing-services=old/public",
+            $$"""service-annotations={"{{Service.SourceRangesAnnotation}}": "10.0.0.0/8"}""");
+
+        if (expected is null)
+            Assert.Empty(Class.Problems);
+        else
+            Assert.Contains(expected, Assert.Single(Class.Problems).Message);
     }
 
     [Fact]
@@ -105,7 +195,7 @@ public sealed class ClassPortTests : AnnotationTest
     [InlineData("externalTrafficPolicy: Local", "127.0.0.2", "echo:a", 0)]
     [InlineData("externalTrafficPolicy: Local", "127.0.0.3", "", 0)]
     [InlineData("externalTrafficPolicy: Cluster", "127.0.0.2", "", 1)]
-    [InlineData("externalTrafficPolicy: Cluster, loadBalancerSourceRanges: [10.0.0.0/8]", "127.0.0.3", "echo:a", 0)]
+    [InlineData("externalTrafficPolicy: Cluster, loadBalancerSourceRanges: [10.0.0.0/8]", "127.0.0.3", "echo:a", 1)]
     public async Task Source_ranges_also_apply_behind_an_existing_Service_that_has_none(
         string spec, string client, string expected, int problems)
     {
