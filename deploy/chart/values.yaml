@@ -181,6 +181,8 @@ gateway:
   namespace: clarion-gateway
   # Create `gateway.namespace` with the `restricted` Pod Security Standard. Helm never deletes the namespace.
   createNamespace: true
+  # The TrafficPolicy for all Gateways of the class, as `NAMESPACE/NAME`. While it is missing, they are not served.
+  defaultPolicy: ""
   # Number of gateway controller replicas. All replicas serve the proxies, and the leader writes to the API server.
   replicas: 2
   # Allow ExternalName Services in routes and TrafficPolicies. With multi-tenancy, Ingresses and private JWKS URLs need
@@ -272,6 +274,9 @@ ingress:
   # Further TCP and UDP ports on the IP of the class, such as `22=git/ssh:22`, `53/UDP=dns/pihole:53` or
   # `25=mail/smtp:25 send-proxy`.
   ports: []
+  # The entries of `ingress.ports` to which the allow list of the default policy applies, such as `22` or `53/UDP`.
+  # `25=open` declares a port as public.
+  allowListPorts: []
   # The Ingresses of ingress-nginx.
   nginx:
     # Also serve the Ingresses of class `nginx`, on the same IP. The IngressClass `nginx` does not need to exist.

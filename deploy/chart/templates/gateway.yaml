@@ -458,5 +458,12 @@ metadata:
     app: metallb
 spec:
   controllerName: clarion-lb.dev/gateway
+  {{- with .Values.gateway.defaultPolicy }}
+  parametersRef:
+    group: clarion-lb.dev
+    kind: TrafficPolicy
+    namespace: {{ splitList "/" . | first | quote }}
+    name: {{ splitList "/" . | last | quote }}
+  {{- end }}
 {{- end }}
 {{- end }}

@@ -50,6 +50,23 @@ public sealed class IngressChartTests
             """--set-json=ingress.ports=["22=git/ssh:22","25=mail/smtp:25 send-proxy"]"""));
 
     [Fact]
+    public void Ports_for_the_allow_list_can_be_numbers() => Assert.Contains(
+        "ingress.clarion-lb.dev/allow-list-ports: \"22, 25=open\"",
+        Render("--set=ingress.enabled=true", """--set-json=ingress.allowListPorts=[22,"25=open"]"""));
+
+    [Fact]
+    public void GatewayClass_names_its_default_policy()
+    {
+        var lines = Render("--set=gateway.enabled=true,gateway.defaultPolicy=edge/login");
+
+        Assert.Equal(
+            ["group: clarion-lb.dev", "kind: TrafficPolicy", "namespace: \"edge\"", "name: \"login\""],
+            lines.SkipWhile(line => line != "parametersRef:").Skip(1).Take(4));
+        Assert.DoesNotContain("parametersRef:", Render("--set=gateway.enabled=true"));
+        Chart.AssertRejects("--set=gateway.external=true,gateway.defaultPolicy=edge/login");
+    }
+
+    [Fact]
     public void GatewayClass_is_rendered_without_access_to_a_cluster() =>
         Assert.Contains("kind: GatewayClass", Render("--set=ingress.enabled=true,gateway.enabled=true"));
 

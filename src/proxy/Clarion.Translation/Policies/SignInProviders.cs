@@ -21,7 +21,7 @@ internal static class SignInProviders
             return RoutingReason.PolicyNotEnforceable.ToDiagnostic(
                 $"{Effect} has no identity provider.",
                 "Set identityProvider in the sign-in's policy, or in the default policy of its IngressClass (Helm "
-                    + "value ingress.defaultPolicy) or GatewayClass (spec.parametersRef).");
+                    + "value ingress.defaultPolicy) or GatewayClass (gateway.defaultPolicy).");
         }
 
         var name = new QualifiedName(signIn.ProviderName);
