@@ -88,8 +88,8 @@ internal sealed class ServedSnapshot
 
     /// <inheritdoc cref="EffectivePolicy.Create"/>
     public EffectivePolicy GetPolicy(
-        GatewayPort port, GatewayListener? listener, IReadOnlyList<string>? rulePolicies) =>
-        EffectivePolicy.Create(Policies, port, listener, rulePolicies);
+        GatewayPort port, GatewayListener? listener, IReadOnlyList<string>? rulePolicies, bool isForSolver = false) =>
+        EffectivePolicy.Create(Policies, port, listener, rulePolicies, isForSolver);
 
     /// <summary>Returns whether the snapshot contains a policy.</summary>
     public bool HasPolicy(string name) => Policies.ContainsKey(name);

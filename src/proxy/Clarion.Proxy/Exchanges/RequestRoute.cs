@@ -28,6 +28,9 @@ internal readonly record struct RequestRoute(
     /// <summary>Whether the proxy serves the request itself, as a step of a sign-in. It has no rule.</summary>
     public bool IsSignInStep { get; init; }
 
+    /// <summary>Whether the request fetches a token from an HTTP-01 solver, and skips the class's logins.</summary>
+    public bool IsForSolver { get; init; }
+
     /// <summary>The NAMESPACE/NAME of the route or Gateway that the work of the filters counts toward.</summary>
     public string Owner => Rule?.Route.Text ?? Port.Gateway;
 
@@ -35,7 +38,7 @@ internal readonly record struct RequestRoute(
     /// <remarks>A step of a sign-in has no rule, and must admit the clients of all Ingresses.</remarks>
     public EffectivePolicy GetPolicy()
     {
-        var policy = Snapshot.GetPolicy(Port, Listener, Rule?.Policies);
+        var policy = Snapshot.GetPolicy(Port, Listener, Rule?.Policies, IsForSolver);
         return IsSignInStep ? policy.WithoutOverridableAllowLists() : policy;
     }
 

@@ -235,6 +235,8 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
     private Task RunFiltersAsync(Exchange exchange, RoutingResult routing)
     {
         exchange.Routing = routing;
+        if (AcmeChallenges.IsTokenRequest(exchange))
+            exchange.Routing = routing with { Route = routing.Route with { IsForSolver = true } };
         return routing.Failure is { } failure ? exchange.FailAsync(failure) : Filters.RunAsync(exchange);
     }
 }

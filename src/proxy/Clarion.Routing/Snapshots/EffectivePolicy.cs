@@ -27,17 +27,21 @@ public sealed class EffectivePolicy
     /// <summary>Combines the policies of a port, a listener and a rule.</summary>
     /// <param name="policies">The value of <see cref="RoutingSnapshot.Policies"/>.</param>
     /// <param name="rulePolicies">The policies of the HTTP rule or stream rule, or null if there are none.</param>
+    /// <param name="isForSolver">Whether the overridable logins of the port are skipped.</param>
     /// <remarks>A missing policy fails closed, and so does one with a sign-in that has no provider.</remarks>
     public static EffectivePolicy Create(
         IReadOnlyDictionary<string, ProxyPolicy> policies,
         GatewayPort port,
         GatewayListener? listener,
-        IReadOnlyList<string>? rulePolicies)
+        IReadOnlyList<string>? rulePolicies,
+        bool isForSolver = false)
     {
         ArgumentNullException.ThrowIfNull(port);
         if (port.Policies is null && listener?.Policies is null && rulePolicies is null)
             return Empty;
-        return Resolve(policies, [.. port.Policies ?? [], .. listener?.Policies ?? [], .. rulePolicies ?? []]);
+        return Resolve(
+            policies, [.. port.Policies ?? [], .. listener?.Policies ?? [], .. rulePolicies ?? []],
+            isForSolver ? port.Policies : null);
     }
 
     /// <summary>
@@ -87,8 +91,10 @@ public sealed class EffectivePolicy
         })),
     ]);
 
+    /// <param name="skipped">The policies whose overridable logins are skipped, or null.</param>
     /// <remarks>In <see cref="Create"/>, the closure would also be allocated for routes without policies.</remarks>
-    private static EffectivePolicy Resolve(IReadOnlyDictionary<string, ProxyPolicy> policies, string[] names)
+    private static EffectivePolicy Resolve(
+        IReadOnlyDictionary<string, ProxyPolicy> policies, string[] names, IReadOnlyList<string>? skipped)
     {
         var resolved = new List<(string Name, ProxyPolicy Policy)>(names.Length);
         var overrides = OverridableControls.None;
@@ -100,6 +106,8 @@ public sealed class EffectivePolicy
             var policy = policies.GetValueOrDefault(name) ?? ProxyPolicy.DenyAll;
             if (!seen.Add(name) && policy.IdentityProvider is null)
                 continue;
+            if (skipped?.Contains(name) == true)
+                overrides |= OverridableControls.Logins;
             resolved.Add((name, RemoveControls(policy, overrides & policy.Overridable)));
             overrides |= policy.Overrides;
         }
@@ -120,8 +128,8 @@ public sealed class EffectivePolicy
 
         if (controls.HasFlag(OverridableControls.BodySize))
             policy = policy with { MaxBodyBytes = null };
-        if (controls.HasFlag(OverridableControls.ExternalAuth))
-            policy = policy with { ExternalAuth = null, SignIn = null };
+        if (controls.HasFlag(OverridableControls.Logins))
+            policy = policy with { BasicAuth = null, Jwt = null, ExternalAuth = null, SignIn = null };
         return policy;
     }
 }

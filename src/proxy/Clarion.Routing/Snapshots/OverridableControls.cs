@@ -11,8 +11,8 @@ public enum OverridableControls
 
     BodySize = 2,
 
-    /// <summary>The authorization server and the sign-in.</summary>
-    ExternalAuth = 4,
+    /// <summary>All logins. Only the request for a token of <see cref="SolverRules"/> skips them.</summary>
+    Logins = 4,
 
-    All = AllowList | BodySize | ExternalAuth,
+    All = AllowList | BodySize | Logins,
 }

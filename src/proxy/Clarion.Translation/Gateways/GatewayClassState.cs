@@ -11,6 +11,7 @@ internal sealed record GatewayClassState(TargetPolicies Policies, Diagnostic? Er
 {
     public static GatewayClassState Create(GatewayClass gatewayClass, PolicyBinder binder, TrackedObjects objects) =>
         new(
-            binder.Bind("GatewayClass", gatewayClass.Metadata.Key, TargetFeatures.All, _ => null),
+            binder.Bind(
+                "GatewayClass", gatewayClass.Metadata.Key, TargetFeatures.All | TargetFeatures.Class, _ => null),
             GatewaySettings.ValidateClass(gatewayClass, key => objects.TrafficPolicies.Find(key) is not null));
 }

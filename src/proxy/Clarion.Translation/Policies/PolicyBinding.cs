@@ -164,6 +164,7 @@ internal sealed class PolicyBinding
         var suitableTarget = missing switch
         {
             _ when missing.HasFlag(TargetFeatures.IngressClass) => "an IngressClass",
+            _ when missing.HasFlag(TargetFeatures.Class) => "an IngressClass or a GatewayClass",
             _ when missing.HasFlag(TargetFeatures.Service) => "a Gateway with a LoadBalancer Service",
             _ when missing.HasFlag(TargetFeatures.Port) => "a Gateway, or a Gateway's only listener on a port",
             _ when missing.HasFlag(TargetFeatures.TlsTermination) => "a Gateway or listener that terminates TLS",

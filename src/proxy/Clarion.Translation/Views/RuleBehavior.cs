@@ -3,7 +3,6 @@ using Clarion.Routing.Matching;
 using Clarion.Routing.Paths;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
-using Clarion.Translation.Ingresses.Parsing;
 
 namespace Clarion.Translation.Views;
 
@@ -55,7 +54,7 @@ internal sealed record RuleBehavior(RuleAction Action)
     /// <param name="path">A path or a regular expression, which can escape the dot.</param>
     private static bool IsBelowChallenges(string path) => !path.Contains('|', StringComparison.Ordinal)
         && path.TrimStart('^').Replace(@"\.", ".", StringComparison.Ordinal)
-            .StartsWith(PathSpec.AcmePrefix, StringComparison.Ordinal);
+            .StartsWith(SolverRules.PathPrefix, StringComparison.Ordinal);
 
     private static RuleBehavior Create(HttpRule rule, LocalResponses responses)
     {

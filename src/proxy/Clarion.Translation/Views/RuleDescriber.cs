@@ -35,6 +35,9 @@ internal sealed class RuleDescriber(GatewayObjects objects, TranslationResult re
         var (port, listener, rule) = attached;
         var http = rule as HttpRule;
         var effective = GetEffectivePolicy(attached);
+        var isSolver = http is not null && SolverRules.LeadsToSolver(http, effective);
+        if (isSolver)
+            effective = EffectivePolicy.Create(result.Snapshot.Policies, port, listener, http!.Policies, isSolver);
         var behavior = RuleBehavior.Create(attached, effective);
         var isLocal = behavior.Action is RuleAction.Redirect or RuleAction.Respond;
         var backends = isLocal ? [] : http?.Backends ?? ((StreamRule)rule).Backends;
@@ -46,8 +49,10 @@ internal sealed class RuleDescriber(GatewayObjects objects, TranslationResult re
         var authBackends = authServers.Select(server => server.Name).OfType<BackendId>().Distinct().ToList();
         var policyIds = explainer.Explain(GetPath(attached))
             .Select(field => field.Policy.ToObjectId("TrafficPolicy")).Distinct().ToList();
-        var protection = AddPortSources(
-            port, isLocal ? Protection.CreateForLocalResponse(effective, listener, filtered) : GetProtection(attached));
+        var protection = isLocal || isSolver
+            ? Protection.CreateForLocalResponse(effective, listener, filtered)
+            : GetProtection(attached);
+        protection = AddPortSources(port, protection);
         var path = http is null ? null : RuleBehavior.FindPath(http.Matches.ElementAtOrDefault(0));
         var logins = http is null || effective.DeniesAll ? [] : loginIndex.Add(effective);
         var hasSkip = logins.Exists(index => Logins[index].SkippedRanges is not null);

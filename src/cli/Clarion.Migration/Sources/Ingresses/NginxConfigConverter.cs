@@ -167,8 +167,8 @@ internal sealed class NginxConfigConverter(
         var exemptPaths = $"{installation.Config["no-auth-locations"] ?? Challenges}"
             .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         if (spec["externalAuth"] is not null
-            && exemptPaths.Any(path => Challenges.StartsWith(path, StringComparison.Ordinal)))
-            Allow("acmeChallenges", "cert-manager's HTTP-01 challenges skip the global login");
+            && !exemptPaths.Any(path => Challenges.StartsWith(path, StringComparison.Ordinal)))
+            spec.GetOrAddObject("ingressOverrides")["acmeChallenges"] = false;
 
         void Allow(string field, string effect)
         {

@@ -172,7 +172,7 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
     /// <summary>Checks a request against the current policies of its port, its listener and its rule.</summary>
     private bool IsAllowedByPolicies(Exchange exchange, RequestRoute route, IReadOnlyList<string>? rulePolicies)
     {
-        var current = snapshot.GetPolicy(route.Port, route.Listener, rulePolicies);
+        var current = snapshot.GetPolicy(route.Port, route.Listener, rulePolicies, exchange.Route.IsForSolver);
         if (current.Policies.IsEmpty)
             return true;
         var original = (exchange.Route with { Rule = route.Rule }).GetPolicy();

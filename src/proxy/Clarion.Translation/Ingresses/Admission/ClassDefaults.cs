@@ -41,12 +41,9 @@ internal static class ClassDefaults
         if (hasSolver && policy.SourceRanges?.Allow is not null
             && !policy.Overridable.HasFlag(OverridableControls.AllowList))
             yield return CreateWarning("HTTP-01 challenges must pass the allow list", "allowList");
-        if (hasSolver && policy is not { ExternalAuth: null, SignIn: null }
-            && !policy.Overridable.HasFlag(OverridableControls.ExternalAuth))
-        {
-            var login = policy.ExternalAuth is null ? "signIn" : "externalAuth";
-            yield return CreateWarning($"HTTP-01 challenges must pass the {login}", "acmeChallenges");
-        }
+        if (hasSolver && !policy.Overridable.HasFlag(OverridableControls.Logins)
+            && Protection.Create([policy]).RequiresIdentity)
+            yield return CreateWarning("HTTP-01 challenges must pass the login", "acmeChallenges");
 
         const string GlobalAuth = $"{NginxAnnotations.Prefix}enable-global-auth";
         var globalAuth = ingress.Ingress.Metadata.Annotations?.GetValueOrDefault(GlobalAuth);

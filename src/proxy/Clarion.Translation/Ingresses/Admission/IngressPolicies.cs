@@ -39,13 +39,10 @@ internal sealed class IngressPolicies
         if (ingress.Hosts.Any(spec => spec.Paths.Exists(path => path.RedirectsToSlash)))
             SlashRedirect = Add($"{ingress.Name}/slash-redirect", "", withoutLogin with { RegexRedirect = null });
 
-        // Only a solver is exempt from the login of the annotations or the class. ingress-nginx exempts all challenge
-        // paths (no-auth-locations), even those that lead to the protected application.
+        // Only a solver is exempt from the login of the annotations. ingress-nginx exempts all challenge paths
+        // (no-auth-locations), even those that lead to the protected application.
         if (ingress.Hosts.Any(spec => spec.Paths.Exists(path => path.LeadsToSolver)))
-        {
-            var exempt = withoutLogin with { Overrides = withoutLogin.Overrides | OverridableControls.ExternalAuth };
-            Challenge = Add($"{ingress.Name}/acme-challenge", RedirectAnnotations, exempt);
-        }
+            Challenge = Add($"{ingress.Name}/acme-challenge", RedirectAnnotations, withoutLogin);
 
         var paths = ingress.Hosts.SelectMany(spec => RootLocation.GetRewrittenPaths(ingress, spec));
         foreach (var path in paths.DistinctBy(path => path.Index))

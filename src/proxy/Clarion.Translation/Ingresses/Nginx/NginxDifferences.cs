@@ -11,9 +11,6 @@ public static class NginxDifferences
     /// <summary>The default of <c>no-auth-locations</c> and <c>no-tls-redirect-locations</c>.</summary>
     public const string ChallengeDirectory = "/.well-known/acme-challenge";
 
-    /// <summary>The start of the names that cert-manager generates for the Services of its solvers.</summary>
-    internal const string SolverPrefix = "cm-acme-http-solver-";
-
     /// <summary>The proxy's default limit on the headers of a request.</summary>
     internal const int MaxRequestHeaderBytes = 64 * 1024;
 

@@ -43,9 +43,6 @@ internal sealed record BackendSpec(IngressBackend? Source, ObjectKey? Service, s
 /// <param name="RedirectsToSlash">Whether the path without its trailing slash is redirected to the path.</param>
 internal sealed record PathSpec(int Index, HttpPathMatch Match, BackendSpec Backend, bool RedirectsToSlash = false)
 {
-    /// <summary>The start of the path of every HTTP-01 challenge (RFC 8555, section 8.3).</summary>
-    public const string AcmePrefix = "/.well-known/acme-challenge/";
-
     /// <summary>The path as a regular expression, for hosts that use them.</summary>
     public PathExpression Expression { get; init; } = new("/");
 
@@ -63,11 +60,11 @@ internal sealed record PathSpec(int Index, HttpPathMatch Match, BackendSpec Back
 
     /// <summary>Whether the path sends HTTP-01 challenges to a solver of cert-manager.</summary>
     public bool LeadsToSolver =>
-        IsAcmePath(Path) && Service?.Name.StartsWith(NginxDifferences.SolverPrefix, StringComparison.Ordinal) == true;
+        IsAcmePath(Path) && Service?.Name.StartsWith(SolverRules.ServicePrefix, StringComparison.Ordinal) == true;
 
     /// <summary>Returns whether a path is dedicated to HTTP-01 challenges, even as a regular expression.</summary>
     public static bool IsAcmePath(string path) =>
-        path.StartsWith(AcmePrefix, StringComparison.Ordinal) && RegexPrefixes.IsSimple(path);
+        path.StartsWith(SolverRules.PathPrefix, StringComparison.Ordinal) && RegexPrefixes.IsSimple(path);
 
     /// <summary>The path without trailing slashes.</summary>
     public string Stem => Path.TrimEnd('/');

@@ -63,8 +63,20 @@ internal static class PolicyReader
             controls |= OverridableControls.AllowList;
         if (spec is { IngressOverrides.BodySize: true, Limits.BodySize: not null })
             controls |= OverridableControls.BodySize;
-        if (spec is { IngressOverrides.AcmeChallenges: true } and not { ExternalAuth: null, SignIn: null })
-            controls |= OverridableControls.ExternalAuth;
+        var hasLogin = spec is not { BasicAuth: null, Jwt: null, SignIn: null, ExternalAuth: null };
+        if (hasLogin && ExemptsSolvers(spec))
+            controls |= OverridableControls.Logins;
         return controls;
+    }
+
+    /// <summary>
+    /// A policy without targets can only be the default of a class. A proxy cannot tell such a default from the policy
+    /// of a Gateway, whose logins have no exception.
+    /// </summary>
+    private static bool ExemptsSolvers(TrafficPolicySpec spec)
+    {
+        var targets = spec.TargetRefs ?? [];
+        return (spec.IngressOverrides?.AcmeChallenges ?? targets.Count == 0)
+            && !targets.Any(target => target.Kind == "Gateway");
     }
 }

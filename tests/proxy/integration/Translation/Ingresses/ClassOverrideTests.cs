@@ -105,7 +105,8 @@ public sealed class ClassOverrideTests : AnnotationTest
     [Theory]
     [InlineData("allowList: true, acmeChallenges: true", Solver, "a/" + Solver, null)]
     [InlineData("allowList: true, acmeChallenges: true", "web", "401", null)]
-    [InlineData("allowList: true", Solver, "401", "ingressOverrides.acmeChallenges")]
+    [InlineData("allowList: true", Solver, "a/" + Solver, null)]
+    [InlineData("allowList: true, acmeChallenges: false", Solver, "401", "ingressOverrides.acmeChallenges")]
     [InlineData("acmeChallenges: true", Solver, "403", "ingressOverrides.allowList")]
     public async Task Challenge_reaches_only_a_solver_or_has_a_warning(
         string overrides, string service, string outcome, string? warning)

@@ -222,7 +222,7 @@ public sealed class SignInPolicyTests : SignInTest
     }
 
     [Fact]
-    public async Task Only_a_solver_of_ACME_challenges_skips_the_sign_in_and_that_of_the_class_needs_consent()
+    public async Task Only_a_solver_of_ACME_challenges_skips_the_sign_in_unless_the_class_forbids_it()
     {
         const string Path = "/.well-known/acme-challenge";
         const string Url = $"http://blog.corp.example{Path}";
@@ -232,10 +232,10 @@ public sealed class SignInPolicyTests : SignInTest
         Cluster.PutIngress("a/blog", $"rules: [{rule}]", "clarion-lb.dev/signin: anyUser");
         await AssertOutcomesAsync($"{Url}/a -> a/cm-acme-http-solver-x", $"{Url}/b -> 401");
 
-        PutDefaults(others: SignIn);
+        PutDefaults(others: $"{SignIn}, ingressOverrides: {{acmeChallenges: false}}");
         await AssertOutcomesAsync($"{Url}/a -> 401");
 
-        PutDefaults(others: $"{SignIn}, ingressOverrides: {{acmeChallenges: true}}");
+        PutDefaults(others: SignIn);
         await AssertOutcomesAsync($"{Url}/a -> a/cm-acme-http-solver-x", $"{Url}/b -> 401");
     }
 
