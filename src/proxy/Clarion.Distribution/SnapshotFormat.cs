@@ -12,7 +12,7 @@ namespace Clarion.Distribution;
 public static class SnapshotFormat
 {
     /// <summary>The format that this version of the proxy reports. The first format is 0.</summary>
-    public const int Current = 4;
+    public const int Current = 5;
 
     /// <summary>
     /// The fields of a port, a policy, its <c>upstream</c> or a host's stream rule, with the first format of each.
@@ -23,12 +23,17 @@ public static class SnapshotFormat
         ("locationRewrite", 4),
     ];
 
+    /// <summary>The fields of an HTTP rule, with the first format of each.</summary>
+    private static readonly (string Name, int Format)[] OptionalRuleFields = [("declaredServices", 5)];
+
     /// <summary>Returns an encoded snapshot message as a proxy with the given format can read it.</summary>
     public static byte[] Convert(byte[] message, int format)
     {
-        var unknownNames = OptionalFields.Where(field => field.Format > format).Select(field => field.Name).ToList();
+        var unknownNames = GetUnknownNames(OptionalFields, format);
+        var unknownRuleNames = GetUnknownNames(OptionalRuleFields, format);
         // Few snapshots have such a field, and parsing a large one is expensive.
-        if (!unknownNames.Exists(name => message.AsSpan().IndexOf(Encoding.UTF8.GetBytes(name)) >= 0))
+        if (!unknownNames.Concat(unknownRuleNames)
+            .Any(name => message.AsSpan().IndexOf(Encoding.UTF8.GetBytes(name)) >= 0))
             return message;
         var change = JsonNode.Parse(message.AsSpan(SnapshotMessages.HeaderLength))!;
         foreach (var part in change["parts"]!.AsArray())
@@ -40,8 +45,14 @@ public static class SnapshotFormat
             ];
             foreach (var owner in owners.OfType<JsonObject>())
                 unknownNames.ForEach(name => owner.Remove(name));
+            JsonNode?[] ruleLists = [part["route"], part["host"]?["listener"], part["host"]?["tlsListener"]];
+            foreach (var rule in ruleLists.SelectMany(list => list?["rules"]?.AsArray() ?? []).OfType<JsonObject>())
+                unknownRuleNames.ForEach(name => rule.Remove(name));
         }
 
         return SnapshotMessages.AddHeader(Encoding.UTF8.GetBytes(change.ToJsonString()));
     }
+
+    private static List<string> GetUnknownNames((string Name, int Format)[] fields, int format) =>
+        [.. fields.Where(field => field.Format > format).Select(field => field.Name)];
 }

@@ -25,17 +25,20 @@ internal readonly record struct RequestRoute(
 
     public HttpRule? Rule { get => rule.Value; init => rule = new ByReference<HttpRule?>(value); }
 
+    /// <inheritdoc cref="RouteSelection.Hidden"/>
+    public HiddenRules? Hidden { get; init; }
+
     /// <summary>Whether the proxy serves the request itself, as a step of a sign-in. It has no rule.</summary>
     public bool IsSignInStep { get; init; }
 
     /// <summary>The NAMESPACE/NAME of the route or Gateway that the work of the filters counts toward.</summary>
     public string Owner => Rule?.Route.Text ?? Port.Gateway;
 
-    /// <summary>Returns the policies of the port, the listener and the rule.</summary>
+    /// <summary>Returns the policies of the port, the listener, the rule and the hidden rules.</summary>
     /// <remarks>A step of a sign-in has no rule, and must admit the clients of all Ingresses.</remarks>
     public EffectivePolicy GetPolicy()
     {
-        var policy = Snapshot.GetPolicy(Port, Listener, Rule?.Policies);
+        var policy = HiddenRules.AddTo(Snapshot.GetPolicy(Port, Listener, Rule?.Policies), Hidden);
         return IsSignInStep ? policy.WithoutOverridableAllowLists() : policy;
     }
 

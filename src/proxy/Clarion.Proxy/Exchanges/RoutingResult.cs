@@ -46,7 +46,7 @@ internal readonly record struct RoutingResult(CanonicalRequest Request, string F
 
     private RoutingResult WithSpelling(RouteSelection match)
     {
-        var result = this with { Route = Route with { Rule = match.Rule } };
+        var result = this with { Route = Route with { Rule = match.Rule, Hidden = match.Hidden } };
         if (match.Spelling == SafeSpelling.None)
             result = result with { Failure = Failure.AmbiguousRequest };
         if (match.Rewritten is { } rewritten)

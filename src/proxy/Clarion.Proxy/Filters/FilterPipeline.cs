@@ -27,8 +27,15 @@ namespace Clarion.Proxy.Filters;
 /// </remarks>
 internal sealed class FilterPipeline : IDisposable
 {
+    /// <summary>The limit for <see cref="combinedChains"/> in one snapshot. Further chains are not kept.</summary>
+    private const int MaxCombinedChains = 10_000;
+
     /// <summary>The chains, at most one per listener and rule. They are collected with their snapshot.</summary>
     private readonly ConditionalWeakTable<ServedSnapshot, ConcurrentDictionary<RequestRoute, FilterChain>> chains = [];
+
+    /// <summary>The chains with the controls of hidden rules, of which one rule can have many.</summary>
+    private readonly ConditionalWeakTable<ServedSnapshot, ConcurrentDictionary<RequestRoute, FilterChain>>
+        combinedChains = [];
 
     private readonly AccessState access;
     private readonly NamespaceQueue matchQueue;
@@ -56,9 +63,15 @@ internal sealed class FilterPipeline : IDisposable
     public Task RunAsync(Exchange exchange)
     {
         var route = exchange.Route;
-        var compiled = GetChains(route.Snapshot);
+        var compiled =
+            route.Hidden is null ? GetChains(route.Snapshot) : combinedChains.GetValue(route.Snapshot, static _ => []);
         if (!compiled.TryGetValue(route, out var chain))
-            chain = compiled.GetOrAdd(route, Compile(route));
+        {
+            chain = Compile(route);
+            if (route.Hidden is null || compiled.Count < MaxCombinedChains)
+                chain = compiled.GetOrAdd(route, chain);
+        }
+
         return chain.RunAsync(exchange);
     }
 

@@ -17,6 +17,7 @@ internal sealed class CompiledMatch
     /// <summary>The last segment of a <see cref="MatchTypes.LastElement"/> match with its slash, or empty.</summary>
     private readonly string suffix = "";
 
+    private readonly HttpRouteMatch source;
     private readonly bool isPattern;
 
     /// <summary>The letters, digits and separators with which each match of an expression starts, or empty.</summary>
@@ -25,6 +26,7 @@ internal sealed class CompiledMatch
     public CompiledMatch(HttpRule rule, HttpRouteMatch match)
     {
         Rule = rule;
+        source = match;
         method = match.Method?.ToUpperInvariant();
         headers = CreateMatchers(match.Headers);
         parameters = CreateMatchers(match.QueryParams);
@@ -96,6 +98,47 @@ internal sealed class CompiledMatch
         Specificity =>
         (Rule.WinsTies, Rule.IsGrpc, suffix.Length, method is not null, headers.Length, parameters.Length);
 
+    /// <summary>The precedence of the path within one table. The greatest value wins.</summary>
+    public (bool IsExact, bool IsRegex, int Length) PathRank =>
+        (Kind == PathMatchKind.Exact, Kind == PathMatchKind.Regex, Length);
+
+    public bool IsPattern => isPattern;
+
+    public PathScope Scope => field ??= PathScope.Create(source.Path?.Type, Path, Rule.IsGrpc);
+
+    public RuleServices Services => field ??= new RuleServices(Rule);
+
+    /// <summary>
+    /// Returns whether this match is identical to another, or a catch-all that is no more specific. A request that both
+    /// match is then meant for the other match as well, and this one is no deliberate exception from it.
+    /// </summary>
+    /// <param name="hasNarrowerHost">Whether this match has a more specific hostname than the other.</param>
+    public bool Hides(CompiledMatch other, bool hasNarrowerHost = false)
+    {
+        var hasSamePath = Kind == other.Kind && isPattern == other.isPattern && Path == other.Path;
+        if (!hasSamePath && !Scope.Contains(other.Scope))
+            return false;
+
+        // The conditions of an Ingress's rule only select its canary.
+        return other.Scope.Stem.Length > Scope.Stem.Length
+            || (!hasNarrowerHost && (Rule.Route.IsIngress || HasOnlyConditionsOf(other)));
+    }
+
+    /// <summary>Returns whether no request has the method, the headers and the parameters of both matches.</summary>
+    public bool Excludes(CompiledMatch other) =>
+        (method is not null && other.method is not null && method != other.method)
+        || Conflict(source.Headers, other.source.Headers, StringComparer.OrdinalIgnoreCase)
+        || Conflict(source.QueryParams, other.source.QueryParams, StringComparer.Ordinal);
+
+    /// <summary>Compares only the path, without an index.</summary>
+    public bool MatchesPath(string path, MatchMeter meter) => meter.TryExamine(path.Length) && Kind switch
+    {
+        PathMatchKind.Exact => path == Path,
+        PathMatchKind.SegmentPrefix =>
+            PathSteps.StartsWithSegments(path, Path) && path.EndsWith(suffix, StringComparison.Ordinal),
+        _ => pathMatcher.Matches(path, meter),
+    };
+
     /// <param name="path">The canonical path, or an interpretation of the client's path.</param>
     public bool Matches(CanonicalRequest request, ReadOnlySpan<char> path, MatchMeter meter)
     {
@@ -151,6 +194,18 @@ internal sealed class CompiledMatch
     private static (string Name, StringMatcher Value)[] CreateMatchers(IReadOnlyList<HttpValueMatch>? matches) =>
         [.. (matches ?? []).Select(match => (match.Name, new StringMatcher(match.Type, match.Value)))];
 
+    private static bool IsExact(HttpValueMatch match) => match.Type is null or "Exact";
+
+    private static bool Conflict(
+        IReadOnlyList<HttpValueMatch>? left, IReadOnlyList<HttpValueMatch>? right, StringComparer names) =>
+        left is not null && right is not null && left.Where(IsExact).Any(first => right.Where(IsExact).Any(
+            second => names.Equals(first.Name, second.Name) && first.Value != second.Value));
+
+    private static bool IsSubset(
+        IReadOnlyList<HttpValueMatch>? part, IReadOnlyList<HttpValueMatch>? whole, StringComparer names) =>
+        part is null || part.All(first => (whole ?? []).Any(second =>
+            names.Equals(first.Name, second.Name) && first.Value == second.Value && IsExact(first) == IsExact(second)));
+
     /// <summary>Returns whether matching has the given result for any value of a parameter, in any case.</summary>
     private static bool HasValue(
         ReadOnlySpan<char> query, string name, StringMatcher value, bool isMatch, MatchMeter meter)
@@ -181,6 +236,12 @@ internal sealed class CompiledMatch
 
         return false;
     }
+
+    private bool HasOnlyConditionsOf(CompiledMatch other) =>
+        (method is null || method == other.method) && (!Rule.IsGrpc || other.Rule.IsGrpc)
+        && (suffix.Length == 0 || suffix == other.suffix)
+        && IsSubset(source.Headers, other.source.Headers, StringComparer.OrdinalIgnoreCase)
+        && IsSubset(source.QueryParams, other.source.QueryParams, StringComparer.Ordinal);
 
     /// <summary>Rules out most expressions of a host without running them. Other letters can fold to ASCII.</summary>
     private bool LacksPatternStart(ReadOnlySpan<char> path)

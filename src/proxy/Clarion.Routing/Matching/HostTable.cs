@@ -38,7 +38,11 @@ internal sealed class HostTable<T>
 
         exact = (previous?.exact ?? NoEntries).Update(exactChanges);
         suffixes = (previous?.suffixes ?? NoEntries).Update(suffixChanges);
+        HasWildcards = catchAll is not null || suffixes.Any();
     }
+
+    /// <summary>Whether any hostname is a wildcard or empty.</summary>
+    public bool HasWildcards { get; }
 
     /// <summary>Returns the value stored under exactly this hostname, without wildcard matching, or null.</summary>
     public T? GetEntry(string hostname)

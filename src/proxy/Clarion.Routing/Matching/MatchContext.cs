@@ -41,16 +41,17 @@ internal readonly record struct MatchContext(
             // The proxy does not translate gRPC-Web, and only some gRPC servers accept it, so an HTTPRoute comes first.
             if (match.Rule.IsGrpc && Request.IsGrpcWeb
                 && table.FindMatch(this with { SkipsGrpcRules = true }, path) is { } httpMatch)
-                return new PathSearchResult(httpMatch, table, canBeNearMiss, match.Rule);
-            return new PathSearchResult(match, table, canBeNearMiss);
+                return new PathSearchResult(httpMatch, table, canBeNearMiss, position, match.Rule);
+            return new PathSearchResult(match, table, canBeNearMiss, position);
         }
 
-        return new PathSearchResult(null, null, canBeNearMiss);
+        return new PathSearchResult(null, null, canBeNearMiss, position);
     }
 }
 
 /// <summary>The match for a path and its table. Both are null if no rule matches.</summary>
 /// <param name="CanBeNearMiss">Whether one of the searched tables has <see cref="NearMisses"/>.</param>
+/// <param name="HostPosition">The state with which <see cref="HostTable{T}.FindNext"/> returns the next table.</param>
 /// <param name="SkippedGrpcRule">The rule that a gRPC-Web call would have selected as gRPC, or null.</param>
 internal readonly record struct PathSearchResult(
-    CompiledMatch? Match, PathTable? Table, bool CanBeNearMiss, HttpRule? SkippedGrpcRule = null);
+    CompiledMatch? Match, PathTable? Table, bool CanBeNearMiss, int HostPosition, HttpRule? SkippedGrpcRule = null);

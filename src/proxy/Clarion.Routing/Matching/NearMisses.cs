@@ -27,16 +27,11 @@ internal sealed class NearMisses
     /// <returns>The detector, or null if no request can miss a protected match.</returns>
     public static NearMisses? Create(List<CompiledMatch> matches)
     {
-        var candidates = matches.FindAll(match => !MatchesEverything(match) && CanDiffer(match.Rule));
+        var candidates = matches.FindAll(match => !MatchesEverything(match) && RuleProtections.CanDiffer(match.Rule));
         return candidates.Count == 0 ? null : new NearMisses(candidates);
 
         static bool MatchesEverything(CompiledMatch match) =>
             match is { Kind: PathMatchKind.SegmentPrefix, Path: "" } && match.Specificity == default;
-
-        // Policies change without the table, so this only skips the rules that require no more than any other rule of
-        // their listener. An Ingress can override what another Ingress inherits.
-        static bool CanDiffer(HttpRule rule) => rule.Policies is not null || rule.Backends.Count == 0
-            || rule.HasAuthFilter() || rule.Route.IsIngress;
     }
 
     /// <summary>Returns whether a request is a near miss. The result is true if the meter is exhausted.</summary>
@@ -50,7 +45,7 @@ internal sealed class NearMisses
     }
 
     /// <summary>Returns whether a match could take precedence over the selected match if both applied.</summary>
-    private static bool CanOutrank(CompiledMatch match, CompiledMatch selected)
+    public static bool CanOutrank(CompiledMatch match, CompiledMatch selected)
     {
         var order = GetRank(match).CompareTo(GetRank(selected));
         if (order != 0 || !match.FoldedPath.Equals(selected.FoldedPath, StringComparison.OrdinalIgnoreCase))
@@ -61,10 +56,8 @@ internal sealed class NearMisses
         return order > 0 || (order == 0 && match.Specificity.ParameterCount > 0);
     }
 
-    private static (bool IsExact, bool IsRegex, int Length) GetRank(CompiledMatch match) => (
-        match.Kind == PathMatchKind.Exact,
-        match.Kind == PathMatchKind.Regex,
-        match.Length - (match.Path.Length - match.FoldedPath.Length));
+    private static (bool IsExact, bool IsRegex, int Length) GetRank(CompiledMatch match) =>
+        match.PathRank with { Length = match.Length - (match.Path.Length - match.FoldedPath.Length) };
 
     private bool Contains(in PathGuard guard, ReadOnlySpan<char> path, ReadOnlySpan<char> folded, CompiledMatch? winner)
     {
@@ -80,7 +73,7 @@ internal sealed class NearMisses
                 if (!tenants.Admits(match.Rule.Route))
                     continue;
                 var competes = meter.TryExamine(match.Path.Length) && !ReferenceEquals(match.Rule, winner?.Rule)
-                    && (winner is null || CanOutrank(match, winner));
+                    && (guard.Behind?.WouldFind(match) ?? (winner is null || CanOutrank(match, winner)));
                 if (competes && match.IsNearMiss(request, path, folded, meter) && guard.AvoidsProtection(match.Rule))
                     return true;
                 if (meter.IsExhausted)

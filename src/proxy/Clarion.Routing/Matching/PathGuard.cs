@@ -24,6 +24,12 @@ internal readonly struct PathGuard(
 
     public MatchContext Context => context;
 
+    /// <summary>The search behind the selected match for the canonical path, or null if it hides no rule.</summary>
+    public HiddenRuleSearch? Hidden { get; init; }
+
+    /// <summary>The search whose near misses are being checked, or null for those of the ordinary search.</summary>
+    public HiddenRuleSearch? Behind { get; private init; }
+
     /// <summary>Whether the path comes from a rewrite, and means something only to the selected backend.</summary>
     private bool IsBackendPath { get; init; }
 
@@ -32,7 +38,7 @@ internal readonly struct PathGuard(
     {
         if (selected.Rule.Backends.Count == 0)
             return SafeSpelling.Client;
-        if (IsNearMiss(context.Request.Path, result))
+        if (IsNearMiss(context.Request.Path, result) || IsNearMiss(context.Request.Path, Hidden))
             return SafeSpelling.None;
         if (context.Request.IsPlain || protections.Get(listener, selected.Rule).IsClosed)
             return SafeSpelling.Client;
@@ -44,6 +50,7 @@ internal readonly struct PathGuard(
     {
         var guard = new PathGuard(context with { Request = request }, listener, protections, selected)
         {
+            Hidden = Hidden,
             IsBackendPath = true,
         };
         return guard.IsSafeToSelect(request.Path, mustBeRouted: false)
@@ -56,6 +63,8 @@ internal readonly struct PathGuard(
     {
         if (ReferenceEquals(rule, selected.Rule) || (IsBackendPath && LeadsElsewhere(rule, selected.Rule)))
             return false;
+        if (Behind is not null)
+            return Avoids(Behind.GetControls(rule).Protection);
         if (listener.Rewrites is not null && rule.Route != selected.Rule.Route
             && ListenerRewrites.IsDeniedBy(rule.Route, context, listener))
             return true;
@@ -75,7 +84,7 @@ internal readonly struct PathGuard(
     {
         var request = context.Request;
         var rule = selected.Rule;
-        var policy = protections.GetPolicy(listener, rule);
+        var policy = HiddenRules.AddTo(protections.GetPolicy(listener, rule), Hidden?.Rules);
 
         // An authorization server can have its own path rules, which a hidden dot segment could avoid. It receives the
         // normalized path, so the backend must receive the same.
@@ -176,7 +185,7 @@ internal readonly struct PathGuard(
     private bool IsSafeToSelect(ReadOnlySpan<char> path, bool mustBeRouted)
     {
         var result = context.Search(path);
-        if (IsNearMiss(path, result))
+        if (IsNearMiss(path, result) || AvoidsHiddenRules(path, result))
             return false;
         if (GetRoutedRule(result) is { } rule)
             return !AvoidsProtection(rule) && (rule.Backends.Count > 0 || IsSafeWithoutRedirect(path, rule));
@@ -193,7 +202,8 @@ internal readonly struct PathGuard(
             behind.SkippedRules.Add(rule);
             var result = behind.Search(path);
             rule = GetRoutedRule(result);
-            if (IsNearMiss(path, result) || (rule is not null && AvoidsProtection(rule)))
+            if (IsNearMiss(path, result) || AvoidsHiddenRules(path, result)
+                || (rule is not null && AvoidsProtection(rule)))
                 return false;
         }
 
@@ -206,6 +216,37 @@ internal readonly struct PathGuard(
         using var buffer = new PathBuffer(path);
         var merged = PathSteps.MergeAllSlashes(PathEncoding.DecodeInPlace(buffer.Span, DecodedCharacters.All));
         return context.Meter.TrySpend(path.Length) && GetRoutedRule(context.Search(merged)) is not null;
+    }
+
+    /// <summary>Returns whether an interpretation would have to pass the controls of further rules.</summary>
+    private bool AvoidsHiddenRules(ReadOnlySpan<char> path, PathSearchResult result)
+    {
+        if (IsBackendPath && result.Match is { } match && LeadsElsewhere(match.Rule, selected.Rule))
+            return false;
+        var search = HiddenRuleSearch.Run(context, listener, protections, path, result);
+        return (search?.Rules is { } rules && Avoids(rules.Protection)) || IsNearMiss(path, search);
+    }
+
+    /// <summary>Returns whether the selected rule and the rules that it hides lack one of some requirements.</summary>
+    private bool Avoids(Protection required)
+    {
+        var applied = protections.Get(listener, selected.Rule).And(Hidden?.Rules?.Protection ?? Protection.Open);
+        return !context.Meter.TrySpend(LookupSteps + applied.Size + required.Size) || !applied.Covers(required);
+    }
+
+    /// <summary>Returns whether a path is one of the <see cref="NearMisses"/> of a hidden rule.</summary>
+    private bool IsNearMiss(ReadOnlySpan<char> path, HiddenRuleSearch? search)
+    {
+        if (search is null)
+            return false;
+        var guard = this with { Behind = search };
+        foreach (var table in search.Tables)
+        {
+            if (table.NearMisses?.Contains(guard, path, winner: null) == true)
+                return true;
+        }
+
+        return false;
     }
 
     /// <summary>Returns whether a path is one of the <see cref="NearMisses"/> of a better protected rule.</summary>

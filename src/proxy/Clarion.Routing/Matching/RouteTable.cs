@@ -98,17 +98,55 @@ public sealed class RouteTable
         var result = context.Search(context.Request.Path);
         if (result.Match is not { } match)
             return default;
-        var guard = new PathGuard(context, table.Listener, GetProtections(policies), match);
+        var rules = GetProtections(policies);
+        var hidden = HiddenRuleSearch.Run(context, table.Listener, rules, context.Request.Path, result);
+        var guard = new PathGuard(context, table.Listener, rules, match) { Hidden = hidden };
         var spelling = guard.FindSafeSpelling(result);
         var forBackend = match.Rule.Backends.Count > 0 ? rewrites.ForBackend : null;
         if (forBackend is not null && !guard.IsSafeRewrite(forBackend))
             spelling = SafeSpelling.None;
         if (!meter.IsExhausted)
-            return new RouteSelection(match.Rule, spelling) { Rewritten = rewritten, ForBackend = forBackend };
+        {
+            return new RouteSelection(match.Rule, spelling)
+            {
+                Hidden = hidden?.Rules,
+                Rewritten = rewritten,
+                ForBackend = forBackend,
+            };
+        }
 
         // Fail closed: the undecided rule could be the one with the access controls.
         meter.ExhaustingRoute ??= match.Rule.Route;
         return default;
+    }
+
+    /// <summary>
+    /// Finds the rules whose access controls would apply to a request in flight if it were sent again, as far as they
+    /// have the namespace and a Service of the rule that serves it.
+    /// </summary>
+    /// <param name="serving">The rule that serves the request, from an earlier table.</param>
+    /// <param name="includesWinner">Whether the rule that would be selected counts, if it has another route.</param>
+    /// <returns>The rules, or null if there are none. The result is meaningless if the meter is exhausted.</returns>
+    public HiddenRules? FindHidden(
+        CanonicalRequest request, HttpRule serving, bool includesWinner,
+        IReadOnlyDictionary<string, ProxyPolicy> policies, MatchMeter meter)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        ArgumentNullException.ThrowIfNull(serving);
+        if (FindListenerTable(request.Host, meter) is not { } table)
+            return null;
+        request = request.ForListener(table.Listener);
+        var context = new MatchContext(request, table.Hosts, meter, new TenantFilter(port, request.Host));
+        var result = context.Search(request.Path);
+        if (result.Match is not { } winner || PathTable.GetMatches(serving) is not [{ Services: var services }, ..]
+            || !winner.Services.Overlaps(services))
+            return null;
+        var rules = GetProtections(policies);
+        var hidden = HiddenRuleSearch.Run(context, table.Listener, rules, request.Path, result)?.Rules?.Rules ?? [];
+        if (includesWinner && winner.Rule.Route != serving.Route)
+            hidden = hidden.Prepend(winner.Rule);
+        var entries = hidden.Select(rule => (rule, rules.GetControls(table.Listener, rule, services))).ToList();
+        return entries.Count > 0 ? new HiddenRules(entries) : null;
     }
 
     /// <summary>Whether the port or a trusted proxy in front of it can terminate TLS.</summary>
@@ -253,6 +291,9 @@ public sealed class RouteTable
 /// <param name="Rule">The rule, or null if there is none or the meter is exhausted.</param>
 public readonly record struct RouteSelection(HttpRule? Rule, SafeSpelling Spelling)
 {
+    /// <summary>The further rules whose access controls apply, or null.</summary>
+    public HiddenRules? Hidden { get; init; }
+
     /// <summary>The request after <see cref="GatewayListener.Rewrites"/>, or null if they did not change it.</summary>
     public CanonicalRequest? Rewritten { get; init; }
 

@@ -7,13 +7,31 @@ namespace Clarion.Routing.Matching;
 internal sealed class RuleProtections(GatewayPort port, IReadOnlyDictionary<string, ProxyPolicy> policies)
 {
     private readonly ConditionalWeakTable<GatewayListener, ConditionalWeakTable<HttpRule, Protection>> values = [];
+    private readonly ConditionalWeakTable<GatewayListener, ConditionalWeakTable<HttpRule, EffectivePolicy>> controls =
+        [];
+
     private readonly ConditionalWeakTable<PathTable, RouteId[]> signInRoutes = [];
 
     /// <summary>The value of <see cref="RoutingSnapshot.Policies"/>.</summary>
     public IReadOnlyDictionary<string, ProxyPolicy> Policies => policies;
 
+    /// <summary>Returns false if a rule requires no more than any other rule of its listener.</summary>
+    /// <remarks>Policies change without the rule. An Ingress can override what another Ingress inherits.</remarks>
+    public static bool CanDiffer(HttpRule rule) =>
+        rule.Policies is not null || rule.Backends.Count == 0 || rule.HasAuthFilter() || rule.Route.IsIngress;
+
     public Protection Get(GatewayListener listener, HttpRule rule) =>
         values.GetOrAdd(listener, _ => []).GetOrAdd(rule, _ => Protection.Create(policies, port, listener, rule));
+
+    /// <summary>Returns the access controls of a rule in a form that another rule can apply.</summary>
+    /// <param name="services">The Services of the other rule. They select the filters of the backends.</param>
+    public EffectivePolicy GetControls(GatewayListener listener, HttpRule rule, RuleServices services)
+    {
+        var shared = controls.GetOrAdd(listener, _ => []).GetOrAdd(rule, _ => CreateControls(listener, rule));
+        var servers = rule.Backends.Where(backend => backend.AuthServers is not null && services.Contains(backend.Name))
+            .SelectMany(backend => backend.AuthServers!);
+        return shared.AddControls(ToPolicies(rule, servers));
+    }
 
     /// <summary>Returns whether one of some policies has a sign-in.</summary>
     public bool HasSignIn(IReadOnlyList<string>? names) =>
@@ -25,4 +43,16 @@ internal sealed class RuleProtections(GatewayPort port, IReadOnlyDictionary<stri
 
     public EffectivePolicy GetPolicy(GatewayListener listener, HttpRule rule) =>
         EffectivePolicy.Create(policies, port, listener, rule.Policies);
+
+    private static IEnumerable<(string Name, ProxyPolicy Policy)> ToPolicies(
+        HttpRule rule, IEnumerable<AuthServer> servers) =>
+        servers.Select(server => (rule.Route.Text, new ProxyPolicy { ExternalAuth = server }));
+
+    /// <remarks>A rule that has Services but no backends has failed closed, unless it has its own response.</remarks>
+    private EffectivePolicy CreateControls(GatewayListener listener, HttpRule rule)
+    {
+        var result = EffectivePolicy.Empty
+            .AddControls([.. GetPolicy(listener, rule).Policies, .. ToPolicies(rule, rule.AuthServers ?? [])]);
+        return rule.Backends.Count == 0 ? result.AddControls([(rule.Route.Text, ProxyPolicy.DenyAll)]) : result;
+    }
 }

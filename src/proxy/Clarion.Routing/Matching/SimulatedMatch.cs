@@ -11,6 +11,9 @@ public sealed record SimulatedMatch(GatewayListener? Listener, HttpRule? Rule)
     /// <summary>Whether the proxy rejects the request, because a backend could read its path differently.</summary>
     public bool IsAmbiguous { get; private init; }
 
+    /// <inheritdoc cref="RouteSelection.Hidden"/>
+    public HiddenRules? Hidden { get; private init; }
+
     /// <summary>Selects the listener, checks the path and selects the rule, as a proxy does.</summary>
     /// <param name="policies">The value of <see cref="RoutingSnapshot.Policies"/>.</param>
     public static SimulatedMatch Find(
@@ -24,9 +27,11 @@ public sealed record SimulatedMatch(GatewayListener? Listener, HttpRule? Rule)
             return new SimulatedMatch(listener, Rule: null);
 
         request = request.ForListener(listener);
-        var (rule, spelling) = table.Select(request, policies, meter);
+        var selection = table.Select(request, policies, meter);
+        var (rule, spelling) = selection;
         return new SimulatedMatch(listener, rule)
         {
+            Hidden = selection.Hidden,
             IsAmbiguous = rule is not null && (request.LeavesNginxRoot || spelling == SafeSpelling.None),
         };
     }

@@ -69,6 +69,30 @@ public sealed class EffectivePolicy
     public T? Find<T>(Func<ProxyPolicy, T?> getSetting) =>
         Policies.Select(entry => getSetting(entry.Policy)).LastOrDefault(setting => setting is not null);
 
+    /// <summary>Returns these policies with the access controls of others that they do not already imply.</summary>
+    /// <param name="others">The policies of another rule, from the lowest precedence to the highest.</param>
+    /// <remarks>
+    /// The controls get the lowest precedence, and each sign-in brings its provider. Neither side can therefore
+    /// override a control of the other, or supply its provider.
+    /// </remarks>
+    public EffectivePolicy AddControls(IEnumerable<(string Name, ProxyPolicy Policy)> others)
+    {
+        ArgumentNullException.ThrowIfNull(others);
+        var added = new List<(string Name, ProxyPolicy Policy)>();
+        (string Name, ProxyPolicy Policy)[] provider = [];
+        foreach (var (name, policy) in others)
+        {
+            if (policy.IdentityProvider is { } rule)
+                provider = [(name, new ProxyPolicy { IdentityProvider = rule })];
+            (string Name, ProxyPolicy Policy)[] entries =
+                [.. policy.SignIn is null ? [] : provider, (name, policy.GetAccessControls())];
+            if (!Protection.Covers(Protection.Create(entries.Select(entry => entry.Policy))))
+                added.AddRange(entries);
+        }
+
+        return added.Count == 0 ? this : new EffectivePolicy([.. added, .. Policies]);
+    }
+
     /// <summary>Returns the policies without the allow lists that an Ingress may replace.</summary>
     public EffectivePolicy WithoutOverridableAllowLists() => new(
     [

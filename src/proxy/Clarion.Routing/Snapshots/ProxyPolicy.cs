@@ -95,4 +95,22 @@ public sealed record ProxyPolicy
     /// <summary>The <see cref="Overridable"/> controls of less specific policies that this policy replaces.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public OverridableControls Overrides { get; init; }
+
+    /// <summary>Returns only the settings that refuse clients. A direct response does so with an error.</summary>
+    public ProxyPolicy GetAccessControls()
+    {
+        const string Authorization = "Authorization";
+        var hidesPassword = BasicAuth is not null && RequestHeaders?.Remove?.Contains(Authorization) == true;
+        return new ProxyPolicy
+        {
+            DeniesAll = DeniesAll,
+            SourceRanges = SourceRanges,
+            BasicAuth = BasicAuth,
+            Jwt = Jwt,
+            SignIn = SignIn,
+            ExternalAuth = ExternalAuth,
+            DirectResponse = DirectResponse?.StatusCode >= 400 ? DirectResponse : null,
+            RequestHeaders = hidesPassword ? new HttpHeaderFilter { Remove = [Authorization] } : null,
+        };
+    }
 }

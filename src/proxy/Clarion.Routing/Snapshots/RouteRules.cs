@@ -28,6 +28,9 @@ public sealed record HttpRule(
     IReadOnlyList<HttpRouteFilter> Filters,
     IReadOnlyList<WeightedBackend> Backends) : IRouteRule
 {
+    /// <summary>The limit for <see cref="DeclaredServices"/>, which is Gateway API's limit for backends.</summary>
+    public const int MaxDeclaredServices = 16;
+
     /// <summary>The policies of the route and the rule, in the format of <see cref="GatewayPort.Policies"/>.</summary>
     public IReadOnlyList<string>? Policies { get; init; }
 
@@ -61,6 +64,12 @@ public sealed record HttpRule(
 
     /// <summary>The backend that replaces a selected backend which is invalid or has no endpoints, or null.</summary>
     public WeightedBackend? FallbackBackend { get; init; }
+
+    /// <summary>
+    /// The Services whose paths the rule is about, or null if they are those of <see cref="Backends"/>. With them, a
+    /// rule that fails closed still protects its paths from other rules of the same Service.
+    /// </summary>
+    public IReadOnlyList<BackendId>? DeclaredServices { get; init; }
 
     /// <summary>The zero-based index of the rule in its route.</summary>
     public int Index { get; init; }

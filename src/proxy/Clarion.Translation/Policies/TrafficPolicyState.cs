@@ -42,9 +42,6 @@ internal sealed record TrafficPolicyState(TrafficPolicy Policy)
     /// <inheritdoc cref="PolicyContext.Warnings"/>
     public IReadOnlyList<Diagnostic> Warnings { get; private init; } = [];
 
-    /// <inheritdoc cref="PolicyContext.IsLoading"/>
-    public bool IsLoading { get; private init; }
-
     /// <summary>The settings for the proxies, or null if there is an error.</summary>
     public PolicyPart? Part { get; private init; }
 
@@ -79,7 +76,6 @@ internal sealed record TrafficPolicyState(TrafficPolicy Policy)
             Errors = context.Errors,
             ReferenceErrors = context.ReferenceErrors,
             IgnoredReferences = context.IgnoredReferences,
-            IsLoading = context.IsLoading,
         };
         if (state.Errors.Count > 0)
             return state;
@@ -127,7 +123,6 @@ internal sealed record TrafficPolicyState(TrafficPolicy Policy)
             Provider = context.Errors.Count == 0 ? provider : null,
             IgnoredReferences = [.. IgnoredReferences, .. context.ReferenceErrors.Select(AddEffect)],
             Warnings = [.. Warnings, .. context.Errors.Except(context.ReferenceErrors).Select(AddEffect)],
-            IsLoading = IsLoading || context.IsLoading,
         };
 
         static Diagnostic AddEffect(Diagnostic error) => RoutingReason.PolicyNotEnforceable.ToDiagnostic(

@@ -144,10 +144,10 @@ public static class RoutingReasons
             "A path or the default backend of an Ingress receives no requests, because another one takes precedence.",
             "Remove one of the two, or use another host."),
         RoutingReason.ProtectedPathHidden => (
-            "Requests for a protected path go to another Ingress, which lacks that protection.",
-            "Change one of the two paths, or give both Ingresses the same protection."),
+            "Requests for a protected path go to another Ingress or route, which lacks that protection.",
+            "Change one of the two paths, or give both the same protection."),
         RoutingReason.ProtectionNotChecked => (
-            "Clarion cannot verify that a path is protected, because its host has too many regular expressions or "
+            "Clarion cannot verify that a path is protected, because its host has too many overlapping paths or "
             + "its auth-url selects the root path of that host.",
             "Test the protected paths yourself."),
         RoutingReason.HostNotServed => (

@@ -32,6 +32,21 @@ internal static class RouteGuard
         HasNoUsableRules = true,
     };
 
+    /// <summary>Returns <see cref="HttpRule.DeclaredServices"/> for a rule that lacks some of its backends.</summary>
+    /// <returns>The Services, or null if the rule has no access control.</returns>
+    public static List<BackendId>? FindServices(IRoute route, HttpRouteRule rule, TargetPolicies policies)
+    {
+        if (!IsNeeded(rule, policies) || rule.BackendRefs.Count == 0)
+            return null;
+        var ns = route.Metadata.Key.Namespace;
+        return
+        [
+            .. rule.BackendRefs.Where(backend => backend.Kind is null or "Service")
+                .Select(backend => BackendId.ForService(backend.Namespace ?? ns, backend.Name, null))
+                .Distinct().Take(HttpRule.MaxDeclaredServices),
+        ];
+    }
+
     /// <summary>Returns whether a rule has an access control.</summary>
     private static bool IsNeeded(HttpRouteRule rule, TargetPolicies policies) =>
         !policies.GetProtection(rule.Name).IsOpen || HasAccessFilter(rule);
@@ -49,6 +64,7 @@ internal static class RouteGuard
            {
                IsGrpc = route is GrpcRoute,
                Index = rule.Index,
+               DeclaredServices = FindServices(route, rule.Item, policies),
            },
     ];
 

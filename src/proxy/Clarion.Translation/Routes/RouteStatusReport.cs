@@ -50,7 +50,7 @@ internal static class RouteStatusReport
                 isAttached ? acceptedIfAttached : StatusConditions.Create("Accepted", generation, errors),
                 resolvedRefs,
                 .. StatusConditions.CreateSettingsIgnored(
-                    generation, [.. isAttached ? errors : [], .. policyWarnings, .. shadowWarning], ignored),
+                    generation, [.. isAttached ? errors : [], .. shadowWarning, .. policyWarnings], ignored),
                 .. foreign,
                 .. isAttached ? partiallyInvalid : [],
                 .. isAttached ? uncovered : [],

@@ -70,8 +70,14 @@ internal sealed class RuleReader(string kind, IRoute route, BackendResolver back
 
         // Fail closed: if a rule with its own access control has an unsupported match, the requests that it should
         // protect cannot be identified. Disable all backends of the route.
-        return CreateResult(
-            hasUnsupportedAuthMatch ? [.. translated.Select(rule => rule with { Backends = [] })] : translated);
+        if (hasUnsupportedAuthMatch)
+            translated = translated.ConvertAll(rule => rule with { Backends = [] });
+        return CreateResult(translated.ConvertAll(rule => LacksBackends(rule)
+            ? rule with { DeclaredServices = RouteGuard.FindServices(route, rules[rule.Index], trafficPolicies) }
+            : rule));
+
+        bool LacksBackends(HttpRule rule) =>
+            rule.Backends.Count == 0 ? ruleErrors.Count > 0 : rule.Backends.Any(backend => backend.Name is null);
     }
 
     private HttpRule ReadRule(HttpRouteRule rule, SessionRule? session) => new(

@@ -13,7 +13,7 @@ namespace Clarion.Translation.Routes;
 internal static class ShadowedStreams
 {
     /// <summary>Returns the traffic for which a route competes.</summary>
-    public static IEnumerable<(StreamTarget Target, StreamCandidate Candidate)> GetCandidates(RouteState route)
+    public static IEnumerable<(ListenerHost Target, StreamCandidate Candidate)> GetCandidates(RouteState route)
     {
         if (route.Part?.Streams is not [var rule, ..])
             return [];
@@ -23,7 +23,7 @@ internal static class ShadowedStreams
             where HostnameMatcher.Intersects(listener.Hostname, hostname)
             let effective = HostnameMatcher.GetNarrower(listener.Hostname, hostname)
             where listener.IsAssigned(route.Id.Key.Namespace, effective)
-            group hostname by new StreamTarget(listener.Id, effective) into names
+            group hostname by new ListenerHost(listener.Id, effective) into names
             let specificity = names.Max(GetSpecificity)
             select (names.Key, new StreamCandidate(route.Id, specificity, route.Part.CreatedAt, route.PartKey.Name));
     }
@@ -35,7 +35,7 @@ internal static class ShadowedStreams
 
     /// <summary>Returns a warning for each listener on which a route is shadowed.</summary>
     public static Dictionary<ListenerState, Diagnostic> FindWarnings(
-        RouteState route, Func<StreamTarget, ResourceId> getWinner)
+        RouteState route, Func<ListenerHost, ResourceId> getWinner)
     {
         var lost = GetCandidates(route).Select(entry => entry.Target).Where(target => getWinner(target) != route.Id)
             .ToLookup(target => target.Listener);
@@ -44,11 +44,11 @@ internal static class ShadowedStreams
     }
 
     /// <summary>Ranks hostnames that match the same host: an exact name first, then the longest wildcard.</summary>
-    private static int GetSpecificity(string hostname) =>
+    public static int GetSpecificity(string hostname) =>
         hostname.Length == 0 || hostname[0] == '*' ? hostname.Length : int.MaxValue;
 
     private static Diagnostic CreateWarning(
-        ListenerState listener, List<StreamTarget> lost, Func<StreamTarget, ResourceId> getWinner)
+        ListenerState listener, List<ListenerHost> lost, Func<ListenerHost, ResourceId> getWinner)
     {
         var winner = getWinner(lost[0]);
         var hostname = lost[0].Hostname.Length == 0 ? "" : $" for hostname {lost[0].Hostname}";
@@ -59,9 +59,5 @@ internal static class ShadowedStreams
     }
 }
 
-/// <summary>The traffic that only one route can receive.</summary>
-/// <param name="Hostname">The intersection of the listener's and a route's hostname. Empty for all hosts.</param>
-internal readonly record struct StreamTarget(ListenerId Listener, string Hostname);
-
-/// <summary>A route that competes for a <see cref="StreamTarget"/>.</summary>
+/// <summary>A route that competes for a <see cref="ListenerHost"/>.</summary>
 internal sealed record StreamCandidate(ResourceId Route, int Specificity, DateTimeOffset? CreatedAt, string PartName);

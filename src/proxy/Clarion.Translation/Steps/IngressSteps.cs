@@ -51,23 +51,13 @@ internal sealed class IngressSteps
         var merged = cache.ForEach(uses, (key, _) =>
             key.Host.Length > 0 ? users.Merge(key) : users.MergeCatchAll(key, hostsWithDefaultBackend.Find));
         var search = new HostSearch(users, selected.GetIngressClassNames, merged.Find, objects.Tenancy);
-        Hosts = cache.ForEach(merged, (key, host) =>
-        {
-            // Only linking shows whether an auth-url works. If it does not, its paths get the order of nginx.
-            var built = Build(key, host);
-            return host.Overrides.Exists(conflict => built.Closes(conflict.Winner.Ingress))
-                ? Build(key, new MergedHost(host.Name, host.All, host.Ingresses.Where(built.Closes).ToHashSet()))
-                : built;
-        });
-        Hostnames = cache.ForEach(uses, (key, _) =>
-            new AliasedHost(key.Host, [.. users.GetWithAlias(key)], name => Hosts.Find(key with { Host = name })));
-
-        IngressHost Build(HostKey key, MergedHost host) => new(
+        Hosts = cache.ForEach(merged, (key, host) => new IngressHost(
             GetClass(key.ClassName),
             host,
-            HostLinks.Resolve(host, name => search.FindInAllClasses(key with { Host = name })
-                .Select(found => found.Host == merged.Find(key) ? found with { Host = host } : found)),
-            () => merged.Find(key with { Host = HostKey.GetWildcard(key.Host) }));
+            HostLinks.Resolve(host, name => search.FindInAllClasses(key with { Host = name })),
+            () => merged.Find(key with { Host = HostKey.GetWildcard(key.Host) })));
+        Hostnames = cache.ForEach(uses, (key, _) =>
+            new AliasedHost(key.Host, [.. users.GetWithAlias(key)], name => Hosts.Find(key with { Host = name })));
     }
 
     public Table<ObjectKey, IngressClassState> Classes { get; }

@@ -91,9 +91,20 @@ internal sealed class StatusSteps
 
     private void ReportRoutesAndIngresses()
     {
-        var streamCandidates = cache.CreateIndex<StreamTarget, StreamCandidate>()
+        var streamCandidates = cache.CreateIndex<ListenerHost, StreamCandidate>()
             .From(routes, ShadowedStreams.GetCandidates);
         var streamWinners = cache.ForEach(streamCandidates, (_, group) => ShadowedStreams.SelectWinner(group.Items));
+
+        var routesByHost = cache.CreateIndex<ListenerHost, RouteState>()
+            .From(routes, route => HiddenProtections.GetHosts(route).Select(host => (host, route)));
+        var protectedHosts = cache.CreateIndex<ListenerHost, ResourceId>().From(routes, route =>
+            HiddenProtections.HasAccessControl(route)
+                ? HiddenProtections.GetHosts(route).Select(host => (host, route.Id))
+                : []);
+        var findingsByHost = cache.ForEach(
+            protectedHosts, (host, _) => HiddenProtections.Find(host, routesByHost[host]));
+        var hiddenProtections = cache.CreateIndex<ResourceId, HiddenProtection>()
+            .From(findingsByHost, findings => findings.Select(finding => (finding.Route, finding)));
 
         var routesWithPolicies = cache.CreateIndex<ResourceId, RouteState>().From(routes, route =>
             AttachedRule.FindWithPolicies(route).Any() ? [(route.Id, route)] : []);
@@ -106,7 +117,9 @@ internal sealed class StatusSteps
 
         var routeReports = cache.ForEach(routes, (id, route) => RouteStatusReport.Create(
             route,
-            ShadowedStreams.FindWarnings(route, target => streamWinners.Find(target)!.Route),
+            route.Route is StreamRoute
+                ? ShadowedStreams.FindWarnings(route, target => streamWinners.Find(target)!.Route)
+                : HiddenProtections.GetWarnings(route, hiddenProtections[id]),
             hasTooManyChecks.Find(id.Key.Namespace) && FindChecks(route).Any()
                 ? HealthChecks.CreateLimitWarning(id)
                 : null));

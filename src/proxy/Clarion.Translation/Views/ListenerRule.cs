@@ -1,3 +1,4 @@
+using Clarion.Routing.Matching;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 
@@ -6,6 +7,9 @@ namespace Clarion.Translation.Views;
 /// <summary>An HTTP rule or a stream rule of the snapshot, with a port and a listener that serve it.</summary>
 internal sealed record ListenerRule(GatewayPort Port, GatewayListener Listener, IRouteRule Rule)
 {
+    /// <summary>The further rules whose access controls apply to the request that is explained, or null.</summary>
+    public HiddenRules? Hidden { get; init; }
+
     /// <summary>The route or Ingress.</summary>
     public ObjectId Route => Rule.Route.ToObjectId(Rule switch
     {

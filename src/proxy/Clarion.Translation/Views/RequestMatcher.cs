@@ -31,7 +31,8 @@ internal static class RequestMatcher
             if (winner is not null)
             {
                 var result = match.IsAmbiguous ? MatchResult.AmbiguousPath : MatchResult.Selected;
-                results.Add((new ListenerRule(port, listener, SnippetResponses.Present(listener, winner)), result));
+                var selected = new ListenerRule(port, listener, SnippetResponses.Present(listener, winner));
+                results.Add((selected with { Hidden = match.Hidden }, result));
             }
 
             foreach (var rule in listener.Rules.Where(rule => !ReferenceEquals(rule, winner)).Take(MaxExplainedRules))

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Api.Policies;
+using Clarion.Routing.Matching;
 using Clarion.Routing.Paths;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
@@ -34,7 +35,7 @@ internal sealed class RuleDescriber(GatewayObjects objects, TranslationResult re
     {
         var (port, listener, rule) = attached;
         var http = rule as HttpRule;
-        var effective = GetEffectivePolicy(attached);
+        var effective = HiddenRules.AddTo(GetEffectivePolicy(attached), attached.Hidden);
         var behavior = RuleBehavior.Create(attached, effective);
         var isLocal = behavior.Action is RuleAction.Redirect or RuleAction.Respond;
         var backends = isLocal ? [] : http?.Backends ?? ((StreamRule)rule).Backends;
@@ -44,7 +45,7 @@ internal sealed class RuleDescriber(GatewayObjects objects, TranslationResult re
         var authServers = (listener.AuthServers ?? []).Concat(filtered?.AuthServers ?? [])
             .Concat(effective.GetAll(policy => policy.ExternalAuth).Select(entry => entry.Value)).ToList();
         var authBackends = authServers.Select(server => server.Name).OfType<BackendId>().Distinct().ToList();
-        var policyIds = explainer.Explain(GetPath(attached))
+        var policyIds = explainer.Explain(GetPath(attached)).Concat(ExplainHiddenControls(attached))
             .Select(field => field.Policy.ToObjectId("TrafficPolicy")).Distinct().ToList();
         var protection = AddPortSources(
             port, isLocal ? Protection.CreateForLocalResponse(effective, listener, filtered) : GetProtection(attached));
@@ -83,7 +84,13 @@ internal sealed class RuleDescriber(GatewayObjects objects, TranslationResult re
         if (attached.Route.Kind == IngressNames.Kind
             && result.Ingresses.Served.TryGetValue(GetKey(attached.Route), out var served))
             settings = IngressSettings.Merge(served.Ingress, effective, settings);
-        return new ServedScope(GetName(attached), settings);
+        var hidden =
+            from rule in attached.Hidden?.Rules ?? []
+            let other = attached with { Rule = rule, Hidden = null }
+            select new PolicySetting(
+                "protection", $"{other.Route.Kind} {GetKey(other.Route)}, which also matches the request",
+                JsonValue.Create(GetProtection(other).ToString()), false);
+        return new ServedScope(GetName(attached), [.. settings, .. hidden]);
     }
 
     /// <summary>Returns the effective policy of each listener, or nothing if the object is not a Gateway.</summary>
@@ -178,11 +185,15 @@ internal sealed class RuleDescriber(GatewayObjects objects, TranslationResult re
         result.Snapshot.Policies, attached.Port, attached.Listener,
         attached.Rule is HttpRule http ? http.Policies : ((StreamRule)attached.Rule).Policies);
 
+    private IEnumerable<EffectiveField> ExplainHiddenControls(ListenerRule attached) =>
+        (attached.Hidden?.Rules ?? []).SelectMany(rule => explainer.Explain(GetPath(attached with { Rule = rule })));
+
     private Protection GetProtection(ListenerRule attached)
     {
         var (port, listener, rule) = attached;
         return rule is HttpRule http
             ? Protection.Create(result.Snapshot.Policies, port, listener, http)
+                .And(attached.Hidden?.Protection ?? Protection.Open)
             : Protection.Create(result.Snapshot.Policies, port, listener, (StreamRule)rule);
     }
 

@@ -82,6 +82,30 @@ public sealed class DistributionTests : IAsyncDisposable
         Assert.Equal((true, isKept), (host.Listener.Rules[0].IsUnlogged, host.TlsListener!.Streams![0].IsUnlogged));
     }
 
+    [Theory]
+    [InlineData(4, 0)]
+    [InlineData(SnapshotFormat.Current, 3)]
+    public async Task Rule_with_declared_Services_stays_readable_for_an_older_proxy(int format, int kept)
+    {
+        HttpRule[] rules = [new HttpRule("a/www", [""], [], [], []) { DeclaredServices = ["a/web:"] }];
+        var listener = new GatewayListener("a", "a", rules);
+        SnapshotPart[] parts =
+        [
+            new(new PartKey(PartKind.Host, "a")) { Host = new("a/front", listener) { TlsListener = listener } },
+            new(new PartKey(PartKind.Route, "a"), Route: new RoutePart(null, [], rules, [])),
+        ];
+        var json = System.Text.Json.JsonSerializer.SerializeToUtf8Bytes(
+            new SnapshotChange(null, "1", parts, []), SnapshotJson.Default.SnapshotChange);
+
+        using var message = new MemoryStream(SnapshotFormat.Convert(SnapshotMessages.AddHeader(json), format));
+
+        var received = await SnapshotMessages.ReadAsync(
+            message, SnapshotJson.Default.SnapshotChange, SnapshotMessages.MaxSnapshotBytes, Cancellation);
+        var host = received!.Parts[0].Host!;
+        HttpRule[] all = [host.Listener.Rules[0], host.TlsListener!.Rules[0], received.Parts[1].Route!.Rules[0]];
+        Assert.Equal(kept, all.Count(rule => rule.DeclaredServices is not null));
+    }
+
     [Fact]
     public async Task Proxy_receives_and_acknowledges_every_version()
     {

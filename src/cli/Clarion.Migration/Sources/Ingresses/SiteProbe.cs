@@ -123,7 +123,8 @@ internal sealed class SiteProbe(TranslationResult result, ClassPlan plan)
         var (listener, rule) = match;
         if (table.FindStream(request.Host) is { } stream)
             rule = new HttpRule(stream.Route, [], [], [], stream.Backends) { Policies = stream.Policies };
-        var policy = EffectivePolicy.Create(result.Snapshot.Policies, port, listener, rule?.Policies);
+        var policy = HiddenRules.AddTo(
+            EffectivePolicy.Create(result.Snapshot.Policies, port, listener, rule?.Policies), match.Hidden);
         return new Response($"{scheme}://{host}{request.Target}", rule, policy)
         {
             LacksCertificate = scheme == "https" && listener is { Certificates: null, IsPassthrough: false },

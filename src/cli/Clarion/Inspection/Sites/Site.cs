@@ -133,7 +133,7 @@ internal sealed record Site(
         return this with { Rules = rules, Routes = [.. routes.Select(id => (id, objects[id]))] };
     }
 
-    /// <summary>Returns whether another Ingress gets the requests for a protected path of an Ingress.</summary>
+    /// <summary>Returns whether another Ingress or route gets the requests for a protected path of one.</summary>
     private static bool IsBypassed(GatewayView view, ObjectId id) =>
         view.Served.Find(id)?.Problems.Any(item => item.Code == nameof(RoutingReason.ProtectedPathHidden)) == true;
 

@@ -91,7 +91,10 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
             return false;
         if (!IsSubset(listener.AuthServers, old.Listener.AuthServers))
             return false;
-        var route = new RequestRoute(snapshot, port, table, listener, exchange.Rule);
+        var route = new RequestRoute(snapshot, port, table, listener, exchange.Rule)
+        {
+            Hidden = FindHiddenRules(exchange, table),
+        };
         return route.Rule is null ? IsAllowedByPolicies(exchange, route, null) : IsAllowedByRoute(exchange, route);
     }
 
@@ -137,6 +140,22 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
             .Where(name => rules.TrueForAll(rule => rule.Policies?.Contains(name) == true))
             .Except(FindRouteRules(exchange.Route.Table, exchange, oldRule).SelectMany(rule => rule.Policies ?? []));
 
+    /// <summary>Finds the other rules of a request's Service whose access controls now apply to its path.</summary>
+    private HiddenRules? FindHiddenRules(Exchange exchange, RouteTable table)
+    {
+        var old = exchange.Route;
+        if (old.Rule is not { } rule
+            || (table == old.Table && ReferenceEquals(snapshot.Policies, old.Snapshot.Policies)))
+            return old.Hidden;
+
+        // The route that takes over from a removed route is the subject of IsAllowedByReplacement.
+        var includesWinner =
+            old.Hidden is not null || table.FindRouteRules(exchange.RoutableRequest.Host, rule.Route).Any();
+        var meter = new MatchMeter(RuleSelector.MaxInlineSteps);
+        var hidden = table.FindHidden(new OriginalRequest(exchange), rule, includesWinner, snapshot.Policies, meter);
+        return meter.IsExhausted ? old.Hidden : hidden;
+    }
+
     private void ReviewRequest(Exchange exchange)
     {
         if (!IsAllowed(exchange))
@@ -172,16 +191,19 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
     /// <summary>Checks a request against the current policies of its port, its listener and its rule.</summary>
     private bool IsAllowedByPolicies(Exchange exchange, RequestRoute route, IReadOnlyList<string>? rulePolicies)
     {
-        var current = snapshot.GetPolicy(route.Port, route.Listener, rulePolicies);
+        var current = HiddenRules.AddTo(snapshot.GetPolicy(route.Port, route.Listener, rulePolicies), route.Hidden);
         if (current.Policies.IsEmpty)
             return true;
         var original = (exchange.Route with { Rule = route.Rule }).GetPolicy();
         var required = current.WithoutSkippedLogins(skip => LoginSkips.Applies(exchange, route.Port, skip));
         var passed = original.WithoutSkippedLogins(skip => LoginSkips.Applies(exchange, exchange.Route.Port, skip));
+        var backend = exchange.Backend?.Name;
         return current.AllowsClient(exchange.Client.Value)
             && policyReview.IsAuthenticated(exchange, passed, required)
             && PolicyReview.AllowsUpgrade(exchange.Upgrade, original, current)
-            && IsSubset(GetAuthServers(required), GetAuthServers(passed));
+            && IsSubset(
+                GetAuthServers(required),
+                GetAuthServers(passed).Concat(route.Rule is { } rule ? GetAuthServers(rule, backend) : []));
     }
 
     /// <summary>Returns the policies of a removed rule that still exist. They still apply to its requests.</summary>

@@ -2,7 +2,6 @@ using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Configuration;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Matching;
-using Clarion.Routing.Matching;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
 
@@ -58,19 +57,5 @@ internal static class RouteReview
             return false;
         var isReplacement = isNewRoute && route.Namespace.SequenceEqual(oldRoute.Namespace);
         return route == oldRoute || isReplacement || backends.Any(backend => backend.Name == oldBackend);
-    }
-
-    /// <summary>A request with the headers of its client, which filters may have changed or removed since.</summary>
-    private sealed class OriginalRequest(Exchange exchange)
-        : CanonicalRequest(exchange.RoutableRequest.Method, exchange.Host, exchange.RoutableRequest.Target)
-    {
-        public override bool IsGrpc => exchange.RoutableRequest.IsGrpc;
-
-        public override bool IsGrpcWeb => exchange.RoutableRequest.IsGrpcWeb;
-
-        /// <summary>The proxy and the listener's authorization servers add headers that can select a rule.</summary>
-        public override string? GetHeader(string name) => exchange.ReceivedHeaders.TryGetValue(name, out var values)
-            ? values.ToString()
-            : exchange.RoutableRequest.GetHeader(name);
     }
 }

@@ -45,9 +45,6 @@ internal sealed class AnnotationSecrets
     /// <summary>Whether all required Secrets are usable. Otherwise the Ingress must fail closed.</summary>
     public bool AreUsable { get; private set; } = true;
 
-    /// <inheritdoc cref="PolicyContext.IsLoading"/>
-    public bool IsLoading { get; private set; }
-
     public List<Diagnostic> Errors { get; } = [];
 
     public BasicAuthRule? BasicAuth { get; }
@@ -88,7 +85,6 @@ internal sealed class AnnotationSecrets
         }
 
         AreUsable &= !isRequired;
-        IsLoading |= context.IsLoading;
 
         // A pending Secret is loaded within moments, so it is not worth an Event.
         if (content != ObjectContent.Pending)

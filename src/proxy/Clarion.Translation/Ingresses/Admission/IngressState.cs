@@ -82,10 +82,6 @@ internal sealed class IngressState : DeclaredIngress
     /// <summary>Whether the Ingress is admitted and its annotations can be enforced.</summary>
     public bool IsUsable => references is { IsUsable: true };
 
-    /// <summary>Whether the Ingress has an access control, and waits for a Secret or ConfigMap to be loaded.</summary>
-    public bool IsLoading => DeclaresProtection && references?.Secrets is { } secrets
-        && (secrets.IsLoading || TrafficPolicies.Bindings.Any(binding => binding.Policy.IsLoading));
-
     /// <summary>The policies for the annotations. Null if the Ingress is unusable or a canary.</summary>
     public IngressPolicies? Policies { get; }
 

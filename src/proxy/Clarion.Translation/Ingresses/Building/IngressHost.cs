@@ -85,9 +85,6 @@ internal sealed class IngressHost
         let open = conflict.Loser
         select new PathOverride(Host.Description, conflict.Winner.Description, open.Ingress.Key, open.Description);
 
-    /// <summary>Returns whether an Ingress rejects all requests because of the other Ingresses.</summary>
-    public bool Closes(IngressState ingress) => FindHostError(ingress) is not null;
-
     private static bool IsAcmeRule(HttpRule rule) => PathSpec.IsAcmePath(rule.Matches[0].Path!.Value!);
 
     private List<string>? GetListenerPolicies(bool redirectsToHttps)
@@ -119,7 +116,8 @@ internal sealed class IngressHost
     private Dictionary<IngressState, string> AddHostPolicies()
     {
         var names = new Dictionary<IngressState, string>();
-        foreach (var ingress in Host.Locations.Select(location => location.Ingress).Distinct())
+        var locations = Host.Locations.Concat(Host.Services.Duplicates.SelectMany(duplicates => duplicates));
+        foreach (var ingress in locations.Select(location => location.Ingress).Distinct())
         {
             var auth = FindAuth(ingress);
             if (FindHostError(ingress) is { } error)

@@ -15,6 +15,8 @@ internal sealed class RuleBuilder(MergedHost host, Dictionary<IngressState, stri
     private readonly bool hasSnippetExpressions =
         host.Locations.Exists(location => location is { Snippet.IsScoped: false, IsExpression: true });
 
+    private readonly bool hasProtection = host.WithRules.Exists(ingress => ingress.IsProtected || ingress.DeniesPaths);
+
     private HashSet<string?> ExactPaths =>
         field ??= [.. host.Locations.Where(location => location.IsExact).Select(location => location.Match.Value)];
 
@@ -24,7 +26,8 @@ internal sealed class RuleBuilder(MergedHost host, Dictionary<IngressState, stri
         .. from location in host.Locations
            where !location.IsUnreachable
            let main = Build(location)
-           from rule in canaries?.Split(main, location) ?? [main]
+           let served = (canaries?.Split(main, location) ?? [main]).Select(rule => AddServices(rule, location))
+           from rule in served.Concat(BuildDuplicates(location, main))
            select rule,
     ];
 
@@ -41,6 +44,24 @@ internal sealed class RuleBuilder(MergedHost host, Dictionary<IngressState, stri
                select new RewriteBlock([.. steps], steps.Key.Route),
         ];
         return blocks.Count > 0 ? blocks : null;
+    }
+
+    /// <summary>Returns the rules that follow an identical rule, and only add their access controls to it.</summary>
+    private IEnumerable<HttpRule> BuildDuplicates(Location winner, HttpRule served) =>
+        from duplicate in host.Conflicts.Count > 0 && winner.Forwards ? host.Services.Duplicates[winner.Path] : []
+        let rule = Build(duplicate) with { Matches = served.Matches, PrefixPrecedence = served.PrefixPrecedence }
+        select AddServices(rule, duplicate);
+
+    /// <summary>Sets <see cref="HttpRule.DeclaredServices"/> where it matters and the backends differ.</summary>
+    private HttpRule AddServices(HttpRule rule, Location location)
+    {
+        if (!hasProtection || host.Locations.Count + host.Conflicts.Count == 1)
+            return rule;
+        var declared = Array.ConvertAll(
+            host.Services.Get(location), service => BackendId.ForService(service.Namespace, service.Name, null));
+        var actual = rule.Backends.Select(backend => backend.Name?.Service ?? default);
+        var isImplied = actual.SequenceEqual(declared.Select(backend => backend.Service));
+        return isImplied || location.Path.LeadsToSolver ? rule : rule with { DeclaredServices = declared };
     }
 
     private HttpRule CreateAction(Location location)

@@ -45,13 +45,30 @@ internal static class HiddenPaths
     private static IEnumerable<IngressProblem> FindHiddenSnippets(MergedHost host, MatchMeter steps) =>
         from location in host.Locations
         where location is { Snippet.IsScoped: false, IsExpression: false }
-        where location.IsUnreachable || host.FindLocation(location.LiteralStart, steps)?.Kind == LocationKind.Backend
+        where location.IsUnreachable || IsHiddenSnippet(host, location, steps)
         select new IngressProblem(
             location.Ingress,
             RoutingReason.SettingIgnored,
             $"As in ingress-nginx, the paths of the Ingresses on {host.Description} take precedence over location "
                 + $"{UserText.Quote(location.LiteralStart)} of the server-snippet.",
             "Make the location a regular expression, or remove the path that equals it.");
+
+    private static bool IsHiddenSnippet(MergedHost host, Location snippet, MatchMeter steps) =>
+        host.FindLocation(snippet.LiteralStart, steps) is { Kind: LocationKind.Backend } winner
+        && !host.Services.IsEnforced(FindCause(host, new(snippet, winner), snippet.LiteralStart, steps));
+
+    /// <summary>
+    /// Behind a catch-all, the proxies follow the locations of its Service. Returns the conflict with the one that
+    /// keeps them from reaching the loser, or else the given conflict.
+    /// </summary>
+    private static LocationConflict FindCause(MergedHost host, LocationConflict conflict, string path, MatchMeter steps)
+    {
+        if (!host.Services.IsEnforced(conflict))
+            return conflict;
+        return host.Locations.TakeWhile(other => !ReferenceEquals(other, conflict.Loser) && !steps.IsExhausted)
+            .Where(other => other.Matches(path, steps)).Select(other => conflict with { Winner = other })
+            .FirstOrDefault(other => host.Services.SharesService(other) && !host.Services.IsEnforced(other), conflict);
+    }
 
     /// <summary>Without expressions, only the same path with another type can hide a path.</summary>
     private static IEnumerable<Location> GetCandidates(MergedHost host)
@@ -85,8 +102,11 @@ internal static class HiddenPaths
 
             // A path that spells out the whole sample is a deliberate exception, such as "/api$" next to "/api".
             conflict = new LocationConflict(location, winner);
-            if (winner.LiteralStart.Length < sample.Length && host.LosesProtection(conflict))
-                return conflict;
+            if (!host.LosesProtection(conflict))
+                continue;
+            var cause = FindCause(host, conflict, sample, steps);
+            if (cause.Winner.LiteralStart.Length < sample.Length && !host.Services.IsEnforced(cause))
+                return cause;
         }
 
         return receivesRequests || steps.IsExhausted ? null : conflict;

@@ -15,6 +15,10 @@ internal sealed record Location(LocationKind Kind, IngressState Ingress, PathSpe
     /// <summary>Whether the location comes from <c>spec.defaultBackend</c>.</summary>
     public bool IsDefaultBackend => Path == Ingress.DefaultBackend;
 
+    /// <summary>Whether the location is meant to send its requests to an application.</summary>
+    public bool Forwards => Kind == LocationKind.Backend && !Ingress.Settings.RedirectsAll
+        && Path is { Service: not null, LeadsToSolver: false };
+
     /// <summary>The source of a location of the kind <see cref="LocationKind.Snippet"/>, or null.</summary>
     public HostSnippetRule? Snippet { get; init; }
 
@@ -25,7 +29,10 @@ internal sealed record Location(LocationKind Kind, IngressState Ingress, PathSpe
     public PathExpression? Expression { get; init; }
 
     /// <summary>Whether the location is a snippet's prefix on a host whose root is an expression.</summary>
-    public bool IsUnreachable => Precedence < 0;
+    public bool FollowsAllPaths => Precedence < 0;
+
+    /// <summary>Whether the location has no effect. A denial applies even to the requests that it loses.</summary>
+    public bool IsUnreachable => FollowsAllPaths && !Snippet!.Rule.IsDenial;
 
     /// <summary>The length with which the location competes for precedence, in characters.</summary>
     public int Length => Precedence ?? Match.Type switch

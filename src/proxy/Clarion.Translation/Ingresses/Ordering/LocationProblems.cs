@@ -42,19 +42,19 @@ internal static class LocationProblems
         var fix = winner.Path.Pattern != loser.Path.Pattern && winner.IsExpression
             ? "Make this path the longer expression, or change the other path."
             : "Remove one of the two, or use another host.";
-        if (host.LosesProtection(conflict))
+        var losesProtection = host.LosesProtection(conflict);
+        if (losesProtection && !host.Services.IsEnforced(conflict))
         {
             var detail = $"Requests for the protected {loser.Description} on {host.Description} go to {rival}, which "
                 + "lacks that protection.";
-            if (loser.Ingress.OwnProtection.IsClosed && loser.Path.Service == winner.Path.Service)
-                fix = "Correct the access control of this Ingress. Until then, these requests are served without it.";
             return new IngressProblem(loser.Ingress, RoutingReason.ProtectedPathHidden, detail, fix);
         }
 
         return new IngressProblem(
             loser.Ingress,
             RoutingReason.PathNotServed,
-            $"The {loser.Description} is not served for {host.Description}, because {rival} takes precedence.",
+            $"The {loser.Description} is not served for {host.Description}, because {rival} takes precedence."
+                + (losesProtection ? " Its requests must pass the access controls of both Ingresses." : ""),
             fix);
     }
 

@@ -8,9 +8,7 @@ namespace Clarion.Translation.Ingresses.Ordering;
 internal sealed class MergedHost
 {
     /// <param name="ingresses">The Ingresses that have a spec for the host, oldest first.</param>
-    /// <param name="closed">The Ingresses that reject all requests because of other Ingresses, if known.</param>
-    public MergedHost(
-        string name, IEnumerable<IngressState> ingresses, IReadOnlyCollection<IngressState>? closed = null)
+    public MergedHost(string name, IEnumerable<IngressState> ingresses)
     {
         Name = name;
         All = [.. ingresses];
@@ -20,7 +18,7 @@ internal sealed class MergedHost
         ClientValidator = WithRules.Find(ingress => ingress.ValidatesClients);
         UsesRegex = RegexHosts.UsesRegex(name, WithRules);
         Snippets = new HostSnippets(WithRules);
-        var protectedPaths = new ProtectedPathOrder(this, closed ?? []);
+        var protectedPaths = new ProtectedPathOrder(this);
         (Locations, Conflicts) = LocationOrder.Create(this, protectedPaths);
         Overrides = protectedPaths.Overrides;
     }
@@ -70,6 +68,8 @@ internal sealed class MergedHost
     /// <inheritdoc cref="ProtectedPathOrder.Overrides"/>
     public List<LocationConflict> Overrides { get; }
 
+    public LocationServices Services => field ??= new LocationServices(this);
+
     private Protection ClientProtection => field ??= Protection.Create(ClientValidator?.ClientValidation);
 
     private List<IngressState> WithDistinctProtections =>
@@ -88,7 +88,7 @@ internal sealed class MergedHost
     public bool HasWeakerIngress(IngressState ingress) =>
         !ingress.Protection.IsOpen && WithDistinctProtections.Exists(other => !Covers(other, ingress));
 
-    /// <summary>Returns whether the winner's backend gets requests that the loser would have rejected.</summary>
+    /// <summary>Returns whether the winner's own controls admit requests that the loser would have rejected.</summary>
     public bool LosesProtection(LocationConflict conflict) =>
         conflict.Winner.Kind == LocationKind.Backend && !Covers(conflict.Winner.Ingress, conflict.Loser.Ingress);
 

@@ -6,12 +6,11 @@ using Clarion.Translation.Ingresses.Parsing;
 namespace Clarion.Translation.Ingresses.Ordering;
 
 /// <summary>
-/// Makes the only exception from the order of nginx: a path with a working login or source ranges precedes an open path
-/// to the same Service that is identical, or that is a literal prefix of it followed by a catch-all.
+/// Makes the only exception from the order of nginx: a path with a login or source ranges precedes an open path to the
+/// same Service that is identical, or that is a literal prefix of it followed by a catch-all.
 /// </summary>
 /// <remarks>Only requests that the open path would get change their location, and they stay in its namespace.</remarks>
-/// <param name="excluded">The Ingresses whose access controls do not work on this host.</param>
-internal sealed class ProtectedPathOrder(MergedHost host, IReadOnlyCollection<IngressState> excluded)
+internal sealed class ProtectedPathOrder(MergedHost host)
 {
     /// <summary>
     /// The limit for the comparisons in one namespace, whose number is quadratic. It suffices for 2,000 paths. Beyond
@@ -61,12 +60,12 @@ internal sealed class ProtectedPathOrder(MergedHost host, IReadOnlyCollection<In
         return [.. entries.OrderBy(entry => entry.Position).Select(entry => entry.Location)];
     }
 
-    private static bool Forwards(Location location) => location is
-    {
-        Kind: LocationKind.Backend,
-        Ingress.Settings.RedirectsAll: false,
-        Path: { Service: not null, LeadsToSolver: false },
-    };
+    /// <summary>A broken access control counts, so that a mistake does not change where requests go.</summary>
+    private static bool IsProtected(Location location) =>
+        location is { Forwards: true, IsDefaultBackend: false, Ingress: { OwnProtection.IsOpen: false } ingress }
+        && (ingress.IsUsable
+            ? ingress.PolicyParts.All(part => part.Policy.DirectResponse is null)
+            : ingress.DeclaresProtection);
 
     /// <summary>Returns whether a catch-all starts with a literal prefix of an entry, and takes its requests.</summary>
     private static bool Overlaps(Entry entry, Entry catchAll)
@@ -167,15 +166,7 @@ internal sealed class ProtectedPathOrder(MergedHost host, IReadOnlyCollection<In
         return result;
     }
 
-    /// <summary>
-    /// An access control that admits no client does not count, because it would close a working site. One whose Secret
-    /// is still loading does, so that a switch to another Secret does not open the path for a moment.
-    /// </summary>
-    private bool IsProtected(Location location) =>
-        location is { IsDefaultBackend: false, Ingress: { OwnProtection.IsOpen: false } ingress }
-        && (!ingress.OwnProtection.IsClosed || ingress.IsLoading) && Forwards(location) && !excluded.Contains(ingress);
-
-    private bool IsOpen(Location location) => location.Ingress.OwnProtection.IsOpen && Forwards(location)
+    private bool IsOpen(Location location) => location.Ingress.OwnProtection.IsOpen && location.Forwards
         && !host.Snippets.DeniesOwnPaths(location.Ingress);
 
     /// <param name="position">The index in the order of nginx, or that of the catch-all that it precedes.</param>
@@ -194,6 +185,6 @@ internal sealed class ProtectedPathOrder(MergedHost host, IReadOnlyCollection<In
         };
 
         /// <summary>A range that contains all paths that the location matches.</summary>
-        public PathRange Bounds => field ??= Range ?? PathRange.Enclose(location.Path.Expression);
+        public PathRange Bounds => field ??= Range ?? PathRange.Enclose(location.Path.Pattern);
     }
 }

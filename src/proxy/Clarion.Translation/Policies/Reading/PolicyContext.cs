@@ -49,9 +49,6 @@ internal sealed class PolicyContext(string kind, ObjectMeta metadata, TrackedObj
     /// <summary>The problems of the referenced Secrets that are used nevertheless.</summary>
     public IReadOnlyList<Diagnostic> Warnings => warnings;
 
-    /// <summary>Whether a referenced Secret or ConfigMap has not been loaded yet.</summary>
-    public bool IsLoading { get; private set; }
-
     /// <summary>Reads a field that controls no access, so that an unresolved reference disables nothing else.</summary>
     /// <returns>The value, or null if one of its references cannot be resolved.</returns>
     public T? ReadOptional<T>(string field, Func<T?> read)
@@ -170,7 +167,6 @@ internal sealed class PolicyContext(string kind, ObjectMeta metadata, TrackedObj
         }
         else if (content == ObjectContent.Pending)
         {
-            IsLoading = true;
             RejectReference($"{subject} has not been loaded yet.", "Wait a few seconds.");
         }
         else if (content == ObjectContent.NotFound)

@@ -34,6 +34,42 @@ public sealed class PolicyRevocationTests : AccessFilterTest
     }
 
     [Theory]
+    [InlineData("a/login", "a/web:80", false)]
+    [InlineData("a/login", "a/api:80", true)]
+    [InlineData("b/login", "a/web:80", true)]
+    public async Task Login_of_a_hidden_rule_closes_only_the_WebSockets_of_its_Service(
+        string route, string service, bool staysOpen)
+    {
+        var open = CreateRule() with { DeclaredServices = ["a/web:80"] };
+        await ServeAsync(CreatePort(open));
+        using var socket = await OpenWebSocketAsync(First);
+
+        var policies = AddPolicy(CreateBasicAuth(("ann", "a")));
+        await ServeAsync(
+            CreatePort(open, CreateRule() with { Route = route, DeclaredServices = [service], Policies = policies }));
+
+        Assert.Equal(staysOpen, await EchoesAsync(socket));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task User_of_a_hidden_rule_keeps_a_WebSocket_until_the_user_is_removed(bool keepsWinner)
+    {
+        var open = CreateRule() with { DeclaredServices = ["a/web:80"] };
+        var hidden = open with { Route = "a/login", Policies = AddPolicy(CreateBasicAuth(("ann", "a"), ("bob", "b"))) };
+        await ServeAsync(CreatePort(open, hidden));
+        using var ann = await OpenWebSocketAsync(First, Basic("ann", "a"));
+        using var bob = await OpenWebSocketAsync(First, Basic("bob", "b"));
+
+        AddPolicy(CreateBasicAuth(("ann", "a")));
+        await ServeAsync(keepsWinner ? CreatePort(open, hidden) : CreatePort(hidden));
+
+        Assert.True(await EchoesAsync(ann));
+        Assert.False(await EchoesAsync(bob));
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Removed_user_and_changed_password_close_only_the_WebSockets_of_that_user(bool keepsRule)

@@ -200,6 +200,11 @@ public sealed class LocationFuzzTests : AnnotationTest
                 if (hasSnippets && (nginx.Status, proxy.Status) is (403, 404 or 400))
                     continue;
 
+                // Unlike in nginx, a denied prefix also applies to its Ingress's paths if those are expressions.
+                var matched = model.Rewrite(MatchedPaths.GetValueOrDefault(target, target).Split('?')[0]);
+                if (proxy.Status is 403 or 404 or 410 && model.HidesSnippetPrefix(matched))
+                    continue;
+
                 // A client must pass the source ranges before an annotation or a missing slash redirects it.
                 var isRedirectOfIngress = ingresses.Exists(item => item.Redirect == nginx.Detail)
                     || (nginx.Status == 301 && nginx.Detail.EndsWith('/'))

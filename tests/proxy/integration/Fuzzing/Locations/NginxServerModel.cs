@@ -108,6 +108,10 @@ internal sealed class NginxServerModel
         })
         .Any(pattern => Regex.IsMatch(path, pattern, RegexOptions.IgnoreCase));
 
+    /// <summary>Returns whether a path starts with a plain prefix of the snippet, which expressions precede.</summary>
+    public bool HidesSnippetPrefix(string path) => UsesRegex
+        && SnippetLocations.Any(item => item.Modifier == "" && path.StartsWith(item.Path, StringComparison.Ordinal));
+
     /// <summary>Splits a plain prefix into a location with a slash and, unless it exists, an exact location.</summary>
     private static List<Location> Expand(Location location, List<Location> declared)
     {

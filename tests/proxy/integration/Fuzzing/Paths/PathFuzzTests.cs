@@ -10,7 +10,8 @@ namespace Clarion.Tests.Integration.Proxy.Fuzzing.Paths;
 /// Sends disguised requests for a protected resource through the proxy. For each target that the proxy forwards, the
 /// <see cref="PathOracles"/> decide which resource it names. Each seed then removes the difference in protection to
 /// find needless rejections. Odd seeds use a listener that reads paths as nginx does. Raw bytes above 127 must have
-/// the same result as their percent-encoding.
+/// the same result as their percent-encoding. Some seeds hide the protected rule behind an open catch-all or an open
+/// copy of itself.
 /// </summary>
 [NeedsTools]
 public sealed class PathFuzzTests : ProxyTest
@@ -40,7 +41,21 @@ public sealed class PathFuzzTests : ProxyTest
     private static bool UsesNginxPaths(int seed) => int.IsOddInteger(seed);
 
     private static HttpRule CreateRule(HttpPathMatch path) =>
-        CreateRule() with { Matches = [new HttpRouteMatch(path)] };
+        CreateRule() with { Matches = [new HttpRouteMatch(path)], DeclaredServices = ["a/web:80"] };
+
+    /// <summary>Returns the matches that precede or surround a protected match, and admit the client.</summary>
+    private static HttpPathMatch[] CreateOpenMatches(int seed, string areaPath, HttpPathMatch guarded)
+    {
+        var prefix = new HttpPathMatch("PathPrefix", $"{areaPath}/");
+        var catchAll = new HttpPathMatch("RegularExpression", $"{areaPath}(/|$)(.*)");
+        return Math.Abs(seed / 6 % 4) switch
+        {
+            0 => [prefix],
+            1 => [catchAll],
+            2 => [prefix, guarded],
+            _ => [catchAll, guarded],
+        };
+    }
 
     /// <summary>Compares paths as a lenient application does, which ignores case and a trailing slash.</summary>
     private static bool Covers(string? type, string resource, string path) => type switch
@@ -67,11 +82,10 @@ public sealed class PathFuzzTests : ProxyTest
         Assert.Equal((await oracles.InterpretAsync("/")).Keys, resources.Keys);
 
         var (admitting, refusing) = CreateControls(seed);
+        var open = CreateOpenMatches(seed, areaPath, match)
+            .Select(path => CreateRule(path) with { Policies = admitting });
         await ServeRulesAsync(
-            seed,
-            CreateRule(new HttpPathMatch("PathPrefix", $"{areaPath}/")) with { Policies = admitting },
-            CreateRule(match) with { Policies = refusing },
-            CreateRule() with { Policies = refusing });
+            seed, [.. open, CreateRule(match) with { Policies = refusing }, CreateRule() with { Policies = refusing }]);
         var forwardedCount = 0;
         for (var i = 0; i < RequestsPerSeed; i++)
         {

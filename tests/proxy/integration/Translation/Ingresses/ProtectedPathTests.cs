@@ -2,7 +2,7 @@ using static Clarion.Tests.Integration.Proxy.Support.IngressCluster;
 
 namespace Clarion.Tests.Integration.Proxy.Translation.Ingresses;
 
-/// <summary>Tests when a protected path precedes an open path that is older or longer.</summary>
+/// <summary>Tests the protected paths that would lose requests to an older or longer path.</summary>
 public sealed class ProtectedPathTests : AnnotationTest
 {
     private const string Shop = "http://shop.example/";
@@ -170,8 +170,6 @@ public sealed class ProtectedPathTests : AnnotationTest
     [InlineData("b/open", "Prefix /(.*) web", "b/web")]
     [InlineData("a/open", "Prefix /api api", "a/api")]
     [InlineData("a/open", "Prefix /(.*) api", "a/api")]
-    [InlineData("a/open", "Prefix /api/ web", "a/web")]
-    [InlineData("a/open", "Prefix /api/(.*) web", "a/web")]
     [InlineData("a/open", @"Prefix /.*\.json web", "a/web")]
     [InlineData("a/open", "Prefix /(api|v1)/(.*) web", "a/web")]
     public async Task Other_overlap_keeps_its_order_and_is_reported(string name, string open, string outcome)
@@ -182,6 +180,93 @@ public sealed class ProtectedPathTests : AnnotationTest
 
         await AssertOutcomesAsync($"{Shop}api/users.json -> {outcome}");
         Assert.Equal([Hidden], GetCodes("a/login"));
+    }
+
+    [Theory]
+    [InlineData("/api/")]
+    [InlineData("/api/(.*)")]
+    public async Task Login_applies_behind_a_catch_all_that_only_adds_a_slash(string open)
+    {
+        Cluster.ConfigureClass("nginx-compatible=true");
+        Put("a/open", $"Prefix {open} web", UseRegex);
+        Put("a/login", "Prefix /api web", Login);
+
+        await AssertOutcomesAsync($"{Shop}api/users -> 401");
+        Assert.Empty(GetCodes("a/login"));
+    }
+
+    [Theory]
+    [InlineData("/api", "false")]
+    [InlineData("/api", "true")]
+    [InlineData("/(.*)", "false")]
+    [InlineData("/(.*)", "true")]
+    public async Task Request_must_pass_the_controls_of_both_paths(string other, string isNginx)
+    {
+        Cluster.ConfigureClass($"nginx-compatible={isNginx}");
+        string[] settings = ["denylist-source-range=127.0.0.2", "x-forwarded-prefix=/other", UseRegex];
+        Put("a/other", $"ImplementationSpecific {other} web", [.. settings, "rewrite-target=/new"]);
+        Put("a/login", "ImplementationSpecific /api web", [.. Login, UseRegex]);
+        Put("a/public", "ImplementationSpecific /api/ping web", UseRegex);
+
+        await AssertOutcomesAsync($"{Shop}api/users -> 401", $"{Shop}api/ping -> a/web");
+        var lines = await GetLinesAsync($"{Shop}api/users", LogIn);
+        Assert.StartsWith("GET /new", lines[0], StringComparison.Ordinal);
+        Assert.DoesNotContain(lines, line => line.StartsWith("Authorization", StringComparison.OrdinalIgnoreCase));
+        Assert.Equal([NotServed], GetCodes("a/login"));
+        AssertProblem("a/login", "must pass the access controls of both");
+
+        ClientAddress = "127.0.0.2";
+        Assert.Equal("403", await GetOutcomeAsync($"{Shop}api/users", LogIn));
+
+        ClientAddress = "127.0.0.1";
+        Put("a/login", "ImplementationSpecific /api web", "auth-type=basic", "auth-secret=deleted", UseRegex);
+        await AssertOutcomesAsync($"{Shop}api/users -> 500", $"{Shop}api/ping -> a/web");
+    }
+
+    [Theory]
+    [InlineData("/api")]
+    [InlineData("/(.*)")]
+    public async Task Canary_of_a_weaker_path_does_not_avoid_the_login(string other)
+    {
+        Put("a/other", $"Prefix {other} web", "denylist-source-range=192.0.2.1", UseRegex);
+        Put("a/canary", $"Prefix {other} api", "canary=true", "canary-by-header=Beta", UseRegex);
+        Put("a/login", "Prefix /api web", [.. Login, UseRegex]);
+
+        Assert.Equal("401", await GetOutcomeAsync($"{Shop}api/users", Header("Beta", "always")));
+    }
+
+    [Theory]
+    [InlineData("b/open", "Prefix /api web", "b/web")]
+    [InlineData("b/open", "Prefix /(.*) web", "b/web")]
+    [InlineData("a/open", "Prefix /(.*) api", "a/api")]
+    public async Task Broken_login_denies_no_requests_of_another_Service(string name, string open, string outcome)
+    {
+        Cluster.ConfigureClass("nginx-compatible=true");
+        Put(name, open, UseRegex);
+        Put("a/login", "Prefix /api web", "auth-type=basic", "auth-secret=deleted");
+
+        await AssertOutcomesAsync($"{Shop}api/users -> {outcome}");
+        Assert.Contains(Hidden, GetCodes("a/login"));
+    }
+
+    [Theory]
+    [InlineData("a/docs", "Prefix /docs web", "403")]
+    [InlineData("b/docs", "Prefix /docs web", "403")]
+    [InlineData("a/docs", "Prefix /(.*) web", "403")]
+    [InlineData("a/docs", "Prefix /api/users web", "a/web")]
+    [InlineData("b/docs", "Prefix /(.*) web", "b/web")]
+    public async Task Denied_location_stays_denied_when_the_paths_become_expressions(
+        string name, string path, string outcome)
+    {
+        Cluster.ConfigureClass("nginx-compatible=true");
+        PutSite("server-snippet=location /api { deny all; }");
+        await AssertOutcomesAsync($"{Shop}api/users -> 403");
+
+        Put(name, path, "rewrite-target=/");
+
+        await AssertOutcomesAsync($"{Shop}api/users -> {outcome}");
+        Assert.EndsWith("/web", await GetOutcomeAsync($"{Shop}news"), StringComparison.Ordinal);
+        Assert.Equal(outcome == "b/web", GetCodes("a/site").Contains("SettingIgnored"));
     }
 
     [Fact]
@@ -208,13 +293,13 @@ public sealed class ProtectedPathTests : AnnotationTest
     [Theory]
     [InlineData("allowlist-source-range=127.0.0.0/8")]
     [InlineData("configuration-snippet=location /private { deny all; }")]
-    public async Task Path_with_another_access_control_keeps_its_precedence(string annotation)
+    public async Task Path_with_another_access_control_keeps_its_precedence_and_gains_the_login(string annotation)
     {
         PutSite(annotation);
         Put("a/login", "Prefix / web", Login);
 
-        await AssertOutcomesAsync($"{Shop} -> a/web");
-        Assert.Equal([Hidden], GetCodes("a/login"));
+        await AssertOutcomesAsync($"{Shop} -> 401");
+        Assert.Equal([NotServed], GetCodes("a/login"));
     }
 
     [Theory]
@@ -224,8 +309,7 @@ public sealed class ProtectedPathTests : AnnotationTest
     [InlineData("auth-url=http://missing.a.svc.cluster.local/verify")]
     [InlineData("auth-url=http://$host/verify")]
     [InlineData("auth-url=http://shop.example/verify")]
-    [InlineData("auth-type=basic", "auth-secret=users", "permanent-redirect=https://new.example/")]
-    public async Task Access_control_that_does_not_work_takes_no_requests_from_a_site(params string[] annotations)
+    public async Task Broken_access_control_denies(params string[] annotations)
     {
         Cluster.ConfigureClass("nginx-compatible=true");
         foreach (var open in (string[])["/", "/(.*)"])
@@ -233,18 +317,20 @@ public sealed class ProtectedPathTests : AnnotationTest
             Put("a/open", $"Prefix {open} web", UseRegex);
             Put("a/login", "Prefix / web", annotations);
 
-            await AssertOutcomesAsync($"{Shop}cart -> a/web");
-            Assert.Contains(Hidden, GetCodes("a/login"));
+            await AssertOutcomesAsync($"{Shop}cart -> 500");
+            Assert.DoesNotContain(Hidden, GetCodes("a/login"));
         }
     }
 
     [Fact]
-    public void Invalid_login_behind_an_open_path_reports_that_requests_are_served()
+    public async Task Login_in_front_of_a_redirect_takes_no_requests_from_a_site()
     {
-        Put("a/open", "Prefix / web");
-        Put("a/login", "Prefix / web", "auth-type=basic", "auth-secret=deleted");
+        Cluster.ConfigureClass("nginx-compatible=true");
+        Put("a/open", "Prefix /(.*) web", UseRegex);
+        Put("a/login", "Prefix / web", [.. Login, "permanent-redirect=https://new.example/"]);
 
-        AssertProblem("a/login", "Until then, these requests are served without it.");
+        await AssertOutcomesAsync($"{Shop}cart -> a/web");
+        Assert.Contains(Hidden, GetCodes("a/login"));
     }
 
     [Fact]
@@ -265,7 +351,7 @@ public sealed class ProtectedPathTests : AnnotationTest
     }
 
     [Fact]
-    public async Task Login_server_on_the_same_host_counts_once_it_is_served()
+    public async Task Login_server_on_the_same_host_denies_until_it_is_served()
     {
         await StartServiceAsync("a/auth", handler: context =>
         {
@@ -274,7 +360,7 @@ public sealed class ProtectedPathTests : AnnotationTest
         });
         PutSite();
         Put("a/login", "Prefix / web", "auth-url=http://$host/oauth2/auth");
-        await AssertOutcomesAsync($"{Shop} -> a/web");
+        await AssertOutcomesAsync($"{Shop} -> 500");
 
         Put("a/auth", "Prefix /oauth2 auth");
 
@@ -283,9 +369,10 @@ public sealed class ProtectedPathTests : AnnotationTest
 
     [Theory]
     [InlineData("sourceRanges: {allow: [192.0.2.1/32]}", "403")]
-    [InlineData("directResponse: {statusCode: 404}", "a/web")]
+    [InlineData("directResponse: {statusCode: 404}", "404")]
+    [InlineData("directResponse: {statusCode: 204}", "a/web")]
     [InlineData("compression: {}", "a/web")]
-    public async Task TrafficPolicy_counts_if_it_admits_some_clients(string policy, string outcome)
+    public async Task TrafficPolicy_counts_if_it_refuses_clients(string policy, string outcome)
     {
         Put("a/open", "Prefix /(.*) web", UseRegex);
         Put("a/api", "Prefix /api web");
@@ -298,8 +385,8 @@ public sealed class ProtectedPathTests : AnnotationTest
 
     [Theory]
     [InlineData("auth-type=basic auth-secret=users", "401")]
-    [InlineData("allowlist-source-range=192.0.2.0/24", "a/web")]
-    public async Task Protection_of_the_class_counts_for_neither_path(string annotations, string outcome)
+    [InlineData("allowlist-source-range=192.0.2.0/24", "403")]
+    public async Task Protection_of_the_class_does_not_hide_that_of_a_path(string annotations, string outcome)
     {
         Cluster.PutPolicy(
             "edge/all", null, "sourceRanges: {allow: [127.0.0.0/8]}, ingressOverrides: {allowList: true}");

@@ -114,12 +114,17 @@ public sealed class ProtectionClassificationTests
             "BasicAuth" => ProtectionTests.CreateLogin("A", "ann").BasicAuth,
             "ExternalAuth" => new AuthServer("a/login", new HttpExternalAuth("HTTP", new BackendReference(""))),
             "SignIn" => new SignInRule([new AllowedUser(AnyUser: true)]),
+            "DirectResponse" => new DirectResponseRule(403),
             _ when type == typeof(bool) => true,
             _ when type.IsInterface => Array.CreateInstance(type.GenericTypeArguments[0], 1),
             _ => RuntimeHelpers.GetUninitializedObject(type),
         };
         var policy = new ProxyPolicy();
         property.SetValue(policy, value);
-        return !Protection.Create([policy]).IsOpen;
+        var protection = Protection.Create([policy]);
+
+        // Otherwise, a hidden rule would lose the setting.
+        Assert.Equal(protection, Protection.Create([policy.GetAccessControls()]));
+        return !protection.IsOpen;
     }
 }

@@ -1,6 +1,4 @@
-using Clarion.Routing.Patterns;
-
-namespace Clarion.Translation.Ingresses.Parsing;
+namespace Clarion.Routing.Patterns;
 
 /// <summary>All request paths with the same start. Like the expressions of a host, a range ignores case.</summary>
 /// <param name="EndsSegment">Whether a slash or the end of the path must follow the start.</param>
@@ -36,10 +34,10 @@ internal sealed record PathRange(string Start, bool EndsSegment)
     }
 
     /// <summary>Returns a range that contains every path that an expression matches.</summary>
-    public static PathRange Enclose(PathExpression expression) =>
-        expression.Text is [.. var literal, '$'] && RegexPrefixes.IsSimple(literal)
+    public static PathRange Enclose(string pattern) =>
+        pattern is [.. var literal, '$'] && RegexPrefixes.IsSimple(literal)
             ? Create(literal, endsSegment: true)
-            : Create(expression.LiteralPrefix, endsSegment: false);
+            : Create(RegexPrefixes.GetLiteralPrefix(pattern), endsSegment: false);
 
     public bool Contains(PathRange other)
     {
