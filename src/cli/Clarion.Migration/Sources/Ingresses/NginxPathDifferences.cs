@@ -9,13 +9,16 @@ internal static class NginxPathDifferences
     /// <summary>Returns the differences that affect an Ingress.</summary>
     public static IEnumerable<LostSetting> Find(IngressResult served, NginxSettings settings)
     {
-        foreach (var (host, path, openIngress, openPath) in served.PathOverrides)
+        foreach (var (host, path, otherIngress, otherPath, precedes) in served.PathOverrides)
         {
             yield return LostSetting.Create("spec.rules",
                 $"Requests for the {path} on {host} would have to pass the access control of this Ingress. "
-                    + $"ingress-nginx sends them to the open {openPath} of Ingress {openIngress}.",
-                "Check that their clients have access, and that they need no annotation of that Ingress, such as "
-                    + "rewrite-target.",
+                    + $"ingress-nginx sends them to the {(precedes ? "open " : "")}{otherPath} of Ingress "
+                    + $"{otherIngress}.",
+                precedes
+                    ? "Check that their clients have access, and that they need no annotation of that Ingress, such "
+                        + "as rewrite-target."
+                    : "Check that their clients have access.",
                 LossImpact.StopsWorking);
         }
 

@@ -211,8 +211,8 @@ internal sealed class GatewayValidator
         nameof(RoutingReason.AddressNotAssigned) or nameof(RoutingReason.AddressNotUsable)
             or nameof(RoutingReason.NoResources) => true,
         // These problems can result from the stand-in Gateway.
-        nameof(RoutingReason.RouteShadowed) or nameof(RoutingReason.NoMatchingListenerHostname) =>
-            routesWithoutParent.Contains(manifest),
+        nameof(RoutingReason.RouteShadowed) or nameof(RoutingReason.NoMatchingListenerHostname)
+            or nameof(RoutingReason.ProtectedPathHidden) => routesWithoutParent.Contains(manifest),
         // The diagnostics of the policy have the cause.
         nameof(RoutingReason.PolicyNotEnforceable) => diagnostic.Related.Kind == Kinds.TrafficPolicy.Kind,
         // On an Ingress, a warning names each acknowledged annotation.

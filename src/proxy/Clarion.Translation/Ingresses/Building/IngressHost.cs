@@ -75,15 +75,18 @@ internal sealed class IngressHost
     /// <summary>Whether a copy of the listeners takes at most <see cref="MaxAliasBytes"/>.</summary>
     public bool FitsIntoAlias => fitsIntoAlias ??= MeasureCopy() <= MaxAliasBytes;
 
-    private ILookup<IngressState, LocationConflict> OverridesByWinner =>
-        field ??= Host.Overrides.ToLookup(conflict => conflict.Winner.Ingress);
+    private ILookup<IngressState, PathOverride> Overrides => field ??= Host.Overrides
+        .Select(conflict => (Protected: conflict.Winner, Other: conflict.Loser, Precedes: true))
+        .Concat(links.Enforced.Select(conflict => (Protected: conflict.Loser, Other: conflict.Winner, Precedes: false)))
+        .ToLookup(
+            entry => entry.Protected.Ingress,
+            entry => new PathOverride(
+                Host.Description, entry.Protected.Description, entry.Other.Ingress.Key, entry.Other.Description,
+                entry.Precedes));
 
     public AuthResolution? FindAuth(IngressState ingress) => links.AuthServers.GetValueOrDefault(ingress);
 
-    public IEnumerable<PathOverride> GetOverrides(IngressState ingress) =>
-        from conflict in OverridesByWinner[ingress]
-        let open = conflict.Loser
-        select new PathOverride(Host.Description, conflict.Winner.Description, open.Ingress.Key, open.Description);
+    public IEnumerable<PathOverride> GetOverrides(IngressState ingress) => Overrides[ingress];
 
     private static bool IsAcmeRule(HttpRule rule) => PathSpec.IsAcmePath(rule.Matches[0].Path!.Value!);
 

@@ -2,6 +2,7 @@ using Clarion.Api.Meta;
 
 namespace Clarion.Translation.Ingresses.Building;
 
-/// <summary>States that a protected path gets requests which nginx sends to an open path.</summary>
+/// <summary>A case in which a path's access controls apply to requests that nginx sends to another path.</summary>
 /// <param name="Host">The name of the host in messages. The paths have the same format.</param>
-public sealed record PathOverride(string Host, string Path, ObjectKey OpenIngress, string OpenPath);
+/// <param name="Precedes">Whether the protected path also serves those requests.</param>
+public sealed record PathOverride(string Host, string Path, ObjectKey OtherIngress, string OtherPath, bool Precedes);

@@ -19,7 +19,8 @@ internal static class HiddenPaths
     /// <summary>The steps for parsing a character or visiting an instruction.</summary>
     private const int StepsPerSymbol = 16;
 
-    public static List<IngressProblem> Find(MergedHost host)
+    /// <param name="enforced">Receives the conflicts in which the loser's access controls still apply.</param>
+    public static List<IngressProblem> Find(MergedHost host, HashSet<LocationConflict> enforced)
     {
         var problems = new List<IngressProblem>();
         var steps = new MatchMeter(Math.Min((long)host.Locations.Count * StepsPerLocation, MaxSteps));
@@ -31,21 +32,23 @@ internal static class HiddenPaths
         {
             var isAtRisk = atRisk.Contains(location.Ingress);
             var isOvertaken = overtaken.Contains(location.Path);
-            var conflict = steps.IsExhausted ? null : FindConflict(host, location, isAtRisk, isOvertaken, steps);
+            var conflict =
+                steps.IsExhausted ? null : FindConflict(host, location, isAtRisk, isOvertaken, steps, enforced);
             if (conflict is not null)
                 problems.Add(LocationProblems.Describe(host, conflict));
             else if (steps.IsExhausted && isAtRisk)
                 problems.Add(CreateUncheckedWarning(host, location.Ingress));
         }
 
-        return [.. problems, .. FindHiddenSnippets(host, steps)];
+        return [.. problems, .. FindHiddenSnippets(host, steps, enforced)];
     }
 
     /// <summary>Finds the prefixes of snippets that lose to a path, as they do in nginx.</summary>
-    private static IEnumerable<IngressProblem> FindHiddenSnippets(MergedHost host, MatchMeter steps) =>
+    private static IEnumerable<IngressProblem> FindHiddenSnippets(
+        MergedHost host, MatchMeter steps, HashSet<LocationConflict> enforced) =>
         from location in host.Locations
         where location is { Snippet.IsScoped: false, IsExpression: false }
-        where location.IsUnreachable || IsHiddenSnippet(host, location, steps)
+        where location.IsUnreachable || IsHiddenSnippet(host, location, steps, enforced)
         select new IngressProblem(
             location.Ingress,
             RoutingReason.SettingIgnored,
@@ -53,9 +56,17 @@ internal static class HiddenPaths
                 + $"{UserText.Quote(location.LiteralStart)} of the server-snippet.",
             "Make the location a regular expression, or remove the path that equals it.");
 
-    private static bool IsHiddenSnippet(MergedHost host, Location snippet, MatchMeter steps) =>
-        host.FindLocation(snippet.LiteralStart, steps) is { Kind: LocationKind.Backend } winner
-        && !host.Services.IsEnforced(FindCause(host, new(snippet, winner), snippet.LiteralStart, steps));
+    private static bool IsHiddenSnippet(
+        MergedHost host, Location snippet, MatchMeter steps, HashSet<LocationConflict> enforced)
+    {
+        if (host.FindLocation(snippet.LiteralStart, steps) is not { Kind: LocationKind.Backend } winner)
+            return false;
+        var cause = FindCause(host, new LocationConflict(snippet, winner), snippet.LiteralStart, steps);
+        if (!host.Services.IsEnforced(cause))
+            return true;
+        enforced.Add(cause);
+        return false;
+    }
 
     /// <summary>
     /// Behind a catch-all, the proxies follow the locations of its Service. Returns the conflict with the one that
@@ -84,7 +95,8 @@ internal static class HiddenPaths
     /// <param name="isAtRisk">Whether the loss of only some requests matters, because it removes a protection.</param>
     /// <param name="isOvertaken">Whether a protected path was moved in front of the location.</param>
     private static LocationConflict? FindConflict(
-        MergedHost host, Location location, bool isAtRisk, bool isOvertaken, MatchMeter steps)
+        MergedHost host, Location location, bool isAtRisk, bool isOvertaken, MatchMeter steps,
+        HashSet<LocationConflict> enforced)
     {
         var samples = GetSamples(location, steps).SelectMany(path => new[] { path, $"{path.TrimEnd('/')}/z" })
             .Concat(isAtRisk ? GetOverlapSamples(host, location, steps) : []);
@@ -105,7 +117,9 @@ internal static class HiddenPaths
             if (!host.LosesProtection(conflict))
                 continue;
             var cause = FindCause(host, conflict, sample, steps);
-            if (cause.Winner.LiteralStart.Length < sample.Length && !host.Services.IsEnforced(cause))
+            if (host.Services.IsEnforced(cause))
+                enforced.Add(cause);
+            else if (cause.Winner.LiteralStart.Length < sample.Length)
                 return cause;
         }
 

@@ -267,6 +267,10 @@ public sealed class ProtectedPathTests : AnnotationTest
         await AssertOutcomesAsync($"{Shop}api/users -> {outcome}");
         Assert.EndsWith("/web", await GetOutcomeAsync($"{Shop}news"), StringComparison.Ordinal);
         Assert.Equal(outcome == "b/web", GetCodes("a/site").Contains("SettingIgnored"));
+
+        // The migration report lists this difference from ingress-nginx.
+        var site = Cluster.Translate().Ingresses.Served[new Api.Meta.ObjectKey("a", "site")];
+        Assert.Equal(outcome != "b/web", site.PathOverrides.Any(entry => !entry.Precedes));
     }
 
     [Fact]
