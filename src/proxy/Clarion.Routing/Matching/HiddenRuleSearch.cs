@@ -55,7 +55,7 @@ internal sealed class HiddenRuleSearch
         if (result.Match is not { Rule.Backends.Count: > 0 } winner)
             return null;
         HiddenRuleSearch? search = null;
-        if (result.Table!.CanHide(winner))
+        if (result.Table!.CanHide(winner) && protections.Protects(result.Table, winner))
         {
             search = new HiddenRuleSearch(context, listener, protections, result);
             search.Visit(result.Table, path);
@@ -66,7 +66,7 @@ internal sealed class HiddenRuleSearch
             && context.Hosts.FindNext(context.Request.Host, ref position, context.Meter) is { } table)
         {
             // A route with several matching hostnames can have the same table for them.
-            if (!table.CanProtect || table == result.Table)
+            if (table == result.Table || !protections.Protects(table, winner))
                 continue;
             search ??= new HiddenRuleSearch(context, listener, protections, result);
             search.Visit(table, path);
@@ -77,7 +77,7 @@ internal sealed class HiddenRuleSearch
 
     /// <summary>Returns whether the winner could hide a match from a request that both match.</summary>
     public bool IsCandidate(CompiledMatch match) =>
-        context.Meter.TrySpend(1 + (winner.Services.Count * match.Services.Count))
+        context.Meter.TrySpend(1 + (winner.Services.Keys.Length * match.Services.Keys.Length))
         && !ReferenceEquals(match.Rule, winner.Rule) && !match.Rule.IsScoped
         && winner.Services.Overlaps(match.Services) && context.Meter.TrySpend(ComparisonSteps) && winner.Hides(match);
 

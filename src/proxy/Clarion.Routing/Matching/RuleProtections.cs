@@ -11,6 +11,7 @@ internal sealed class RuleProtections(GatewayPort port, IReadOnlyDictionary<stri
         [];
 
     private readonly ConditionalWeakTable<PathTable, RouteId[]> signInRoutes = [];
+    private readonly ConditionalWeakTable<PathTable, HashSet<(string, ObjectId)>> protectedServices = [];
 
     /// <summary>The value of <see cref="RoutingSnapshot.Policies"/>.</summary>
     public IReadOnlyDictionary<string, ProxyPolicy> Policies => policies;
@@ -22,6 +23,21 @@ internal sealed class RuleProtections(GatewayPort port, IReadOnlyDictionary<stri
 
     public Protection Get(GatewayListener listener, HttpRule rule) =>
         values.GetOrAdd(listener, _ => []).GetOrAdd(rule, _ => Protection.Create(policies, port, listener, rule));
+
+    /// <summary>Returns false if all rules of a table for the Services of a match only inherit their controls.</summary>
+    public bool Protects(PathTable table, CompiledMatch match)
+    {
+        if (!table.CanProtect)
+            return false;
+        var services = protectedServices.GetOrAdd(table, static (key, self) => self.FindProtectedServices(key), this);
+        foreach (var key in services.Count > 0 ? match.Services.Keys : [])
+        {
+            if (services.Contains(key))
+                return true;
+        }
+
+        return false;
+    }
 
     /// <summary>Returns the access controls of a rule in a form that another rule can apply.</summary>
     /// <param name="services">The Services of the other rule. They select the filters of the backends.</param>
@@ -47,6 +63,18 @@ internal sealed class RuleProtections(GatewayPort port, IReadOnlyDictionary<stri
     private static IEnumerable<(string Name, ProxyPolicy Policy)> ToPolicies(
         HttpRule rule, IEnumerable<AuthServer> servers) =>
         servers.Select(server => (rule.Route.Text, new ProxyPolicy { ExternalAuth = server }));
+
+    private HashSet<(string, ObjectId)> FindProtectedServices(PathTable table)
+    {
+        var none = new ProxyPolicy();
+        var rules = table.Rules.Where(rule =>
+            rule.Backends.Count == 0 || rule.HasAuthFilter() || rule.Policies?.Any(ChangesAccess) == true);
+        var matches = rules.SelectMany(rule => PathTable.GetMatches(rule).Take(1));
+        return [.. matches.SelectMany(match => match.Services.Keys)];
+
+        bool ChangesAccess(string name) => !policies.TryGetValue(name, out var policy)
+            || policy.GetAccessControls() != none || (policy.Overrides & ~OverridableControls.BodySize) != 0;
+    }
 
     /// <remarks>A rule that has Services but no backends has failed closed, unless it has its own response.</remarks>
     private EffectivePolicy CreateControls(GatewayListener listener, HttpRule rule)

@@ -8,29 +8,15 @@ namespace Clarion.Routing.Matching;
 /// </summary>
 internal sealed class RuleServices(HttpRule rule)
 {
-    private readonly string ns = rule.Route.Namespace.ToString();
-
-    private readonly ObjectId[] services =
+    /// <summary>Each Service with the namespace of the rule.</summary>
+    public (string Namespace, ObjectId Service)[] Keys { get; } =
     [
         .. (rule.DeclaredServices ?? rule.Backends.Select(backend => backend.Name).OfType<BackendId>())
-            .Select(backend => backend.Service).Where(service => service != default).Distinct(),
+            .Select(backend => backend.Service).Where(service => service != default).Distinct()
+            .Select(service => (rule.Route.Namespace.ToString(), service)),
     ];
 
-    /// <summary>The number of Services. The work of a comparison is proportional to it.</summary>
-    public int Count => services.Length;
+    public bool Contains(BackendId? backend) => Array.Exists(Keys, key => key.Service == backend?.Service);
 
-    public bool Contains(BackendId? backend) => backend is not null && services.Contains(backend.Service);
-
-    public bool Overlaps(RuleServices other)
-    {
-        if (ns != other.ns)
-            return false;
-        foreach (var service in services)
-        {
-            if (other.services.Contains(service))
-                return true;
-        }
-
-        return false;
-    }
+    public bool Overlaps(RuleServices other) => Keys.AsSpan().ContainsAny(other.Keys);
 }

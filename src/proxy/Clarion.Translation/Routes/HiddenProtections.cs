@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Patterns;
 using Clarion.Routing.Snapshots;
@@ -20,11 +21,14 @@ internal sealed class HiddenProtections
     /// <summary>The limit for one hostname. The work is quadratic in the number of rules with the same path.</summary>
     private const int MaxSteps = 3_000_000;
 
-    /// <summary>The steps for comparing two overlapping rules, or for creating the sample of an expression.</summary>
+    /// <summary>The steps for comparing two overlapping rules.</summary>
     private const int ComparisonSteps = 20;
 
     /// <summary>The end of a path that only a catch-all is likely to match.</summary>
     private const string ArbitrarySuffix = "/Q-7/z_0.q";
+
+    /// <summary>The sample of each expression, which is kept for as long as that version of its route.</summary>
+    private static readonly ConditionalWeakTable<CompiledMatch, string> Samples = [];
 
     private readonly ListenerHost host;
     private readonly List<Entry> entries;
@@ -170,7 +174,7 @@ internal sealed class HiddenProtections
 
         /// <summary>A path that the match accepts, or its stem if none was found.</summary>
         public string Sample => field ??= match.IsPattern
-            ? PatternSamples.FindPath(match.Path) ?? match.Scope.Stem
+            ? Samples.GetOrAdd(match, static key => PatternSamples.FindPath(key.Path) ?? key.Scope.Stem)
             : match.Path.PadRight(1, '/');
 
         public Protection Protection => field ??= CreateProtection();

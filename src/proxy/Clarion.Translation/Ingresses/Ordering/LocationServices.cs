@@ -1,3 +1,4 @@
+using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Patterns;
@@ -12,6 +13,8 @@ namespace Clarion.Translation.Ingresses.Ordering;
 /// </summary>
 internal sealed class LocationServices(MergedHost host)
 {
+    private readonly Dictionary<HttpPathMatch, PathScope> scopes = new(ReferenceEqualityComparer.Instance);
+
     /// <summary>The identical locations that are not served but have further access controls, by winner.</summary>
     public ILookup<PathSpec, Location> Duplicates => field ??= host.Conflicts
         .Where(conflict => SharesService(conflict) && host.LosesProtection(conflict))
@@ -56,6 +59,15 @@ internal sealed class LocationServices(MergedHost host)
         conflict is { Winner.Forwards: true, Loser.IsDefaultBackend: false }
         && Get(conflict.Winner) is [var service] && Get(conflict.Loser).Contains(service);
 
-    private static PathScope GetScope(Location location) =>
-        PathScope.Create(location.Match.Type, location.Match.Value!);
+    private PathScope GetScope(Location location)
+    {
+        var match = location.Match;
+        if (!scopes.TryGetValue(match, out var scope))
+        {
+            scope = PathScope.Create(match.Type, match.Value!);
+            scopes.Add(match, scope);
+        }
+
+        return scope;
+    }
 }

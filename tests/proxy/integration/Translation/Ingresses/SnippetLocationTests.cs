@@ -193,12 +193,13 @@ public sealed class SnippetLocationTests : AnnotationTest
     }
 
     [Fact]
-    public async Task Denial_that_loses_to_a_path_as_in_nginx_is_reported()
+    public async Task Prefix_that_loses_to_the_expressions_still_denies_and_is_otherwise_reported()
     {
-        PutSite("use-regex=true", "server-snippet=location /admin { deny all; }");
+        PutSite("use-regex=true", "server-snippet=location /admin { deny all; } location /old { return 301 /new; }");
 
-        await AssertOutcomesAsync($"{Url}/admin -> a/web");
-        AssertProblem("a/site", "take precedence over location");
+        await AssertOutcomesAsync($"{Url}/admin -> 403", $"{Url}/ADMIN -> 400", $"{Url}/old -> a/web");
+        Assert.Single(Cluster.GetProblems("a/site"));
+        AssertProblem("a/site", "take precedence over location \"/old\"");
     }
 
     [Fact]

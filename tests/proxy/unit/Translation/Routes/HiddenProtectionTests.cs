@@ -141,7 +141,7 @@ public sealed class HiddenProtectionTests
     [Fact]
     public void Controls_of_all_hidden_rules_add_to_those_of_the_winner()
     {
-        Add("all", "~/(.*)(.*)", "'sourceRanges': {'deny': ['10.1.0.1/32']}");
+        Add("all", "~^/(.*)$", "'sourceRanges': {'deny': ['10.1.0.1/32']}");
         Add("admin", "~/a/.*", "'sourceRanges': {'deny': ['10.1.0.2/32']}");
         Add("older", "/a/b");
         Add("newer", "/a/b", Office);
@@ -252,6 +252,24 @@ public sealed class HiddenProtectionTests
 
         Assert.Equal("a/all external authorization", Select("/p1234/a"));
         Assert.Empty(GetWarnings());
+    }
+
+    [Fact]
+    public void Request_for_an_unprotected_Service_allocates_nothing_for_the_search()
+    {
+        Add("all", "~/.*", "'compression': {}");
+        Add("static", "/static");
+        cluster.AddRoute("login", "front", [], CreateRule("/admin", "api"));
+        var snapshot = cluster.AddTrafficPolicy("login", Office, "HTTPRoute/login").Translate().Snapshot;
+        var table = new RouteTable(snapshot.Ports[0]);
+        var request = new CanonicalRequest("GET", Host, "/static/a.css");
+        var meter = new MatchMeter(long.MaxValue);
+        table.Select(request, snapshot.Policies, meter);
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        table.Select(request, snapshot.Policies, meter);
+
+        Assert.Equal(before, GC.GetAllocatedBytesForCurrentThread());
     }
 
     private static HttpRouteRule CreateRule(string text, string service = "web", string? ns = null)
