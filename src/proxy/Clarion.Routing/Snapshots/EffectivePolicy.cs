@@ -78,18 +78,23 @@ public sealed class EffectivePolicy
     public EffectivePolicy AddControls(IEnumerable<(string Name, ProxyPolicy Policy)> others)
     {
         ArgumentNullException.ThrowIfNull(others);
-        var added = new List<(string Name, ProxyPolicy Policy)>();
-        (string Name, ProxyPolicy Policy)[] provider = [];
+        var controls = new List<(string Group, (string Name, ProxyPolicy Policy) Entry)>();
+        (string Name, ProxyPolicy Policy)? provider = null;
         foreach (var (name, policy) in others)
         {
             if (policy.IdentityProvider is { } rule)
-                provider = [(name, new ProxyPolicy { IdentityProvider = rule })];
-            (string Name, ProxyPolicy Policy)[] entries =
-                [.. policy.SignIn is null ? [] : provider, (name, policy.GetAccessControls())];
-            if (!Protection.Covers(Protection.Create(entries.Select(entry => entry.Policy))))
-                added.AddRange(entries);
+                provider = (name, new ProxyPolicy { IdentityProvider = rule });
+
+            // The entries of a group have a meaning only together.
+            var group = name;
+            if (policy.SignIn is not null && provider is { } nearest)
+                controls.Add((group, nearest));
+            controls.Add((group, (name, policy.GetAccessControls())));
         }
 
+        var added = controls.GroupBy(control => control.Group, control => control.Entry)
+            .Where(entries => !Protection.Covers(Protection.Create(entries.Select(entry => entry.Policy))))
+            .SelectMany(entries => entries).ToList();
         return added.Count == 0 ? this : new EffectivePolicy([.. added, .. Policies]);
     }
 
