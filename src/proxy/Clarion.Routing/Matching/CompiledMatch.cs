@@ -121,7 +121,7 @@ internal sealed class CompiledMatch
 
         // The conditions of an Ingress's rule only select its canary.
         return other.Scope.Stem.Length > Scope.Stem.Length
-            || (!hasNarrowerHost && (Rule.Route.IsIngress || HasOnlyConditionsOf(other)));
+            || (!hasNarrowerHost && (Rule.Route.IsIngress || HasNoFurtherConditionsThan(other)));
     }
 
     /// <summary>Returns whether no request has the method, the headers and the parameters of both matches.</summary>
@@ -237,7 +237,7 @@ internal sealed class CompiledMatch
         return false;
     }
 
-    private bool HasOnlyConditionsOf(CompiledMatch other) =>
+    private bool HasNoFurtherConditionsThan(CompiledMatch other) =>
         (method is null || method == other.method) && (!Rule.IsGrpc || other.Rule.IsGrpc)
         && (suffix.Length == 0 || suffix == other.suffix)
         && IsSubset(source.Headers, other.source.Headers, StringComparer.OrdinalIgnoreCase)

@@ -24,7 +24,7 @@ internal sealed class RuleProtections(GatewayPort port, IReadOnlyDictionary<stri
     public Protection Get(GatewayListener listener, HttpRule rule) =>
         values.GetOrAdd(listener, _ => []).GetOrAdd(rule, _ => Protection.Create(policies, port, listener, rule));
 
-    /// <summary>Returns false if all rules of a table for the Services of a match only inherit their controls.</summary>
+    /// <summary>Returns false if a table's rules for the Services of a match only inherit their controls.</summary>
     public bool Protects(PathTable table, CompiledMatch match)
     {
         if (!table.CanProtect)

@@ -177,7 +177,8 @@ public sealed class HiddenProtectionTests
         string listener, string open, string guarded, string expected)
     {
         cluster.ModifyListeners(entry => entry with { Hostname = listener.Length > 0 ? listener : null });
-        cluster.AddRoute("login", "front", [], CreateRule(guarded)).AddTrafficPolicy("login", Office, "HTTPRoute/login");
+        cluster.AddRoute("login", "front", [], CreateRule(guarded));
+        cluster.AddTrafficPolicy("login", Office, "HTTPRoute/login");
         Add("open", open);
 
         Assert.Equal($"a/open {expected}", Select("/admin"));
@@ -236,7 +237,8 @@ public sealed class HiddenProtectionTests
         var winner = view.Matches![0].Rule;
         Assert.Equal(("all", Protected), (winner.Route.Name, winner.Protection));
         Assert.Equal("login", Assert.Single(winner.Policies!).Name);
-        Assert.StartsWith("HTTPRoute a/login", Assert.Single(view.Scopes![0].Settings).Origin, StringComparison.Ordinal);
+        var setting = Assert.Single(view.Scopes![0].Settings);
+        Assert.StartsWith("HTTPRoute a/login", setting.Origin, StringComparison.Ordinal);
     }
 
     [Fact]
