@@ -19,7 +19,8 @@ internal static class HiddenPaths
     /// <summary>The steps for parsing a character or visiting an instruction.</summary>
     private const int StepsPerSymbol = 16;
 
-    public static List<IngressProblem> Find(MergedHost host)
+    /// <param name="enforced">Receives the conflicts in which the loser's access controls still apply.</param>
+    public static List<IngressProblem> Find(MergedHost host, HashSet<LocationConflict> enforced)
     {
         var problems = new List<IngressProblem>();
         var steps = new MatchMeter(Math.Min((long)host.Locations.Count * StepsPerLocation, MaxSteps));
@@ -31,27 +32,54 @@ internal static class HiddenPaths
         {
             var isAtRisk = atRisk.Contains(location.Ingress);
             var isOvertaken = overtaken.Contains(location.Path);
-            var conflict = steps.IsExhausted ? null : FindConflict(host, location, isAtRisk, isOvertaken, steps);
+            var conflict =
+                steps.IsExhausted ? null : FindConflict(host, location, isAtRisk, isOvertaken, steps, enforced);
             if (conflict is not null)
                 problems.Add(LocationProblems.Describe(host, conflict));
             else if (steps.IsExhausted && isAtRisk)
                 problems.Add(CreateUncheckedWarning(host, location.Ingress));
         }
 
-        return [.. problems, .. FindHiddenSnippets(host, steps)];
+        return [.. problems, .. FindHiddenSnippets(host, steps, enforced)];
     }
 
     /// <summary>Finds the prefixes of snippets that lose to a path, as they do in nginx.</summary>
-    private static IEnumerable<IngressProblem> FindHiddenSnippets(MergedHost host, MatchMeter steps) =>
+    private static IEnumerable<IngressProblem> FindHiddenSnippets(
+        MergedHost host, MatchMeter steps, HashSet<LocationConflict> enforced) =>
         from location in host.Locations
         where location is { Snippet.IsScoped: false, IsExpression: false }
-        where location.IsUnreachable || host.FindLocation(location.LiteralStart, steps)?.Kind == LocationKind.Backend
+        where location.IsUnreachable || IsHiddenSnippet(host, location, steps, enforced)
         select new IngressProblem(
             location.Ingress,
             RoutingReason.SettingIgnored,
             $"As in ingress-nginx, the paths of the Ingresses on {host.Description} take precedence over location "
                 + $"{UserText.Quote(location.LiteralStart)} of the server-snippet.",
             "Make the location a regular expression, or remove the path that equals it.");
+
+    private static bool IsHiddenSnippet(
+        MergedHost host, Location snippet, MatchMeter steps, HashSet<LocationConflict> enforced)
+    {
+        if (host.FindLocation(snippet.LiteralStart, steps) is not { Kind: LocationKind.Backend } winner)
+            return false;
+        var cause = FindCause(host, new LocationConflict(snippet, winner), snippet.LiteralStart, steps);
+        if (!host.Services.IsEnforced(cause))
+            return true;
+        enforced.Add(cause);
+        return false;
+    }
+
+    /// <summary>
+    /// Behind a catch-all, the proxies follow the locations of its Service. Returns the conflict with the one that
+    /// keeps them from reaching the loser, or else the given conflict.
+    /// </summary>
+    private static LocationConflict FindCause(MergedHost host, LocationConflict conflict, string path, MatchMeter steps)
+    {
+        if (!host.Services.IsEnforced(conflict))
+            return conflict;
+        return host.Locations.TakeWhile(other => !ReferenceEquals(other, conflict.Loser) && !steps.IsExhausted)
+            .Where(other => other.Matches(path, steps)).Select(other => conflict with { Winner = other })
+            .FirstOrDefault(other => host.Services.SharesService(other) && !host.Services.IsEnforced(other), conflict);
+    }
 
     /// <summary>Without expressions, only the same path with another type can hide a path.</summary>
     private static IEnumerable<Location> GetCandidates(MergedHost host)
@@ -67,7 +95,8 @@ internal static class HiddenPaths
     /// <param name="isAtRisk">Whether the loss of only some requests matters, because it removes a protection.</param>
     /// <param name="isOvertaken">Whether a protected path was moved in front of the location.</param>
     private static LocationConflict? FindConflict(
-        MergedHost host, Location location, bool isAtRisk, bool isOvertaken, MatchMeter steps)
+        MergedHost host, Location location, bool isAtRisk, bool isOvertaken, MatchMeter steps,
+        HashSet<LocationConflict> enforced)
     {
         var samples = GetSamples(location, steps).SelectMany(path => new[] { path, $"{path.TrimEnd('/')}/z" })
             .Concat(isAtRisk ? GetOverlapSamples(host, location, steps) : []);
@@ -85,8 +114,13 @@ internal static class HiddenPaths
 
             // A path that spells out the whole sample is a deliberate exception, such as "/api$" next to "/api".
             conflict = new LocationConflict(location, winner);
-            if (winner.LiteralStart.Length < sample.Length && host.LosesProtection(conflict))
-                return conflict;
+            if (!host.LosesProtection(conflict))
+                continue;
+            var cause = FindCause(host, conflict, sample, steps);
+            if (host.Services.IsEnforced(cause))
+                enforced.Add(cause);
+            else if (cause.Winner.LiteralStart.Length < sample.Length)
+                return cause;
         }
 
         return receivesRequests || steps.IsExhausted ? null : conflict;
