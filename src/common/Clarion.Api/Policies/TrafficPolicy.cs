@@ -100,6 +100,10 @@ public sealed record TrafficPolicySpec
 
     /// <summary>Lets Ingresses override some access controls of this policy. For IngressClasses only.</summary>
     public IngressOverridesPolicy? IngressOverrides { get; init; }
+
+    /// <summary>Returns the number of logins that the policy has.</summary>
+    public int CountLogins() =>
+        new object?[] { BasicAuth, Jwt, SignIn, ExternalAuth }.Count(login => login is not null);
 }
 
 /// <summary>An object to which a TrafficPolicy applies.</summary>

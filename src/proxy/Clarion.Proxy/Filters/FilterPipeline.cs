@@ -4,9 +4,7 @@ using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Configuration;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Filters.Access;
-using Clarion.Proxy.Filters.Access.BasicAuth;
 using Clarion.Proxy.Filters.Access.ExternalAuth;
-using Clarion.Proxy.Filters.Access.Jwt;
 using Clarion.Proxy.Filters.Access.RateLimits;
 using Clarion.Proxy.Filters.Access.SignIn;
 using Clarion.Proxy.Filters.Content;
@@ -133,15 +131,12 @@ internal sealed class FilterPipeline : IDisposable
     private IFilter?[] CreateLoginFilters(RequestRoute route, EffectivePolicy policy, RateLimitFilter? userRateLimit)
     {
         var cors = route.Rule is null ? null : CorsFilter.Create(route.Rule);
+        var context = new LoginContext(route, access, cors, admission);
         return
         [
             cors,
             userRateLimit is null ? null : new RejectedRequestFilter(userRateLimit),
-            BasicAuthFilter.Create(policy, access, admission),
-            JwtFilter.Create(policy, access, admission),
-            .. SignInFilter.Create(route, policy, access.Providers, cors, admission),
-            ClientTimeoutFilter.Create(policy),
-            ExternalAuthFilter.Create(policy, admission),
+            .. Logins.CreateFilters(policy, context, beforeServers: ClientTimeoutFilter.Create(policy)),
         ];
     }
 

@@ -45,8 +45,10 @@ public sealed record LimitKey(string? Header = null, int StatusCode = 429, IRead
 
 /// <summary>The settings for HTTP Basic authentication (RFC 7617).</summary>
 /// <param name="Users">The text of each user's <see cref="HtpasswdHash"/>, by <see cref="GetUserKey"/>.</param>
-public sealed record BasicAuthRule(string Realm, IReadOnlyDictionary<string, string> Users)
+public sealed record BasicAuthRule(string Realm, IReadOnlyDictionary<string, string> Users) : ILoginRule
 {
+    LoginKind ILoginRule.Kind => LoginKind.BasicAuth;
+
     /// <summary>The clients that need no password, or null.</summary>
     public LoginSkip? Skip { get; init; }
 
@@ -68,8 +70,12 @@ public sealed record JwtRule(
     IReadOnlyList<string>? Audiences = null,
     string? Jwks = null,
     string? JwksUrl = null,
-    IReadOnlyList<JwtClaimHeader>? ClaimsToHeaders = null)
+    IReadOnlyList<JwtClaimHeader>? ClaimsToHeaders = null) : ILoginRule
 {
+    LoginKind ILoginRule.Kind => LoginKind.Jwt;
+
+    IEnumerable<string> ILoginRule.IdentityHeaders => (ClaimsToHeaders ?? []).Select(claim => claim.Header);
+
     /// <summary>The ranges in which the URL may lead to a private address, or null for none.</summary>
     public IReadOnlyList<Prefix>? PrivateJwksRanges { get; init; }
 

@@ -21,6 +21,9 @@ public sealed class EffectivePolicy
 
     public Protection Protection => field ??= Protection.Create(Policies.Select(entry => entry.Policy));
 
+    /// <summary>The logins of all kinds, the least specific first.</summary>
+    public IReadOnlyList<BoundLogin> Logins => field ??= BoundLogin.FindAll(Policies);
+
     /// <summary>The sign-ins, the least specific first. Each has a usable provider.</summary>
     public IEnumerable<BoundSignIn> SignIns => BoundSignIn.FindAll(Policies);
 
@@ -77,15 +80,12 @@ public sealed class EffectivePolicy
     ]);
 
     /// <summary>Returns the policies without the logins that a client skips.</summary>
-    public EffectivePolicy WithoutSkippedLogins(Func<LoginSkip?, bool> isSkipped) => new(
-    [
-        .. Policies.Select(entry => (entry.Name, entry.Policy with
-        {
-            BasicAuth = isSkipped(entry.Policy.BasicAuth?.Skip) ? null : entry.Policy.BasicAuth,
-            SignIn = isSkipped(entry.Policy.SignIn?.Skip) ? null : entry.Policy.SignIn,
-            ExternalAuth = isSkipped(entry.Policy.ExternalAuth?.Skip) ? null : entry.Policy.ExternalAuth,
-        })),
-    ]);
+    public EffectivePolicy WithoutSkippedLogins(Func<LoginSkip?, bool> isSkipped) =>
+        WithoutLogins((_, rule) => isSkipped(rule.Skip));
+
+    /// <param name="isRemoved">Receives the key of a policy and one of its logins.</param>
+    public EffectivePolicy WithoutLogins(Func<string, ILoginRule, bool> isRemoved) => new(
+        [.. Policies.Select(entry => (entry.Name, entry.Policy.WithoutLogins(rule => isRemoved(entry.Name, rule))))]);
 
     /// <remarks>In <see cref="Create"/>, the closure would also be allocated for routes without policies.</remarks>
     private static EffectivePolicy Resolve(IReadOnlyDictionary<string, ProxyPolicy> policies, string[] names)

@@ -93,7 +93,7 @@ public sealed class Protection : IEquatable<Protection>
             overrides |= policy.Overrides;
         }
 
-        return result.And(Combine(BoundSignIn.FindAll(effective).Select(CreateForSignIn)));
+        return result.And(Combine(BoundLogin.FindAll(effective).Select(CreateForLogin)));
     }
 
     /// <param name="validation">The settings for client certificates, or null if there are none.</param>
@@ -146,15 +146,20 @@ public sealed class Protection : IEquatable<Protection>
     private static Protection GetOrCreate<T>(T? setting, Func<T, Protection> create)
         where T : class => setting is null ? Open : BySetting.GetValue(setting, _ => create(setting));
 
-    private static Protection CreateForPolicy(ProxyPolicy policy)
+    /// <summary>Returns the requirements of a policy apart from its logins.</summary>
+    private static Protection CreateForPolicy(ProxyPolicy policy) =>
+        policy.DeniesAll || policy.DirectResponse is not null
+            ? Closed
+            : GetOrCreate(policy.SourceRanges, CreateForRanges);
+
+    private static Protection CreateForLogin(BoundLogin login) => login.Rule switch
     {
-        if (policy.DeniesAll || policy.DirectResponse is not null)
-            return Closed;
-        return GetOrCreate(policy.SourceRanges, CreateForRanges)
-            .And(GetOrCreate(policy.BasicAuth, CreateForUsers))
-            .And(GetOrCreate(policy.Jwt, CreateForTokens))
-            .And(GetOrCreate(policy.ExternalAuth, CreateForServer));
-    }
+        BasicAuthRule users => GetOrCreate(users, CreateForUsers),
+        JwtRule tokens => GetOrCreate(tokens, CreateForTokens),
+        SignInRule => CreateForSignIn(login.SignIn!),
+        AuthServer server => GetOrCreate(server, CreateForServer),
+        _ => Closed,
+    };
 
     /// <summary>Returns the requirements of a listener and a rule that do not come from a policy.</summary>
     private static Protection CreateForFilters(GatewayListener listener, HttpRule? rule) =>
@@ -179,18 +184,18 @@ public sealed class Protection : IEquatable<Protection>
     }
 
     private static Protection CreateForUsers(BasicAuthRule auth) => CreateIdentity(
-        "Basic authentication", EncodeSet(auth.Users.Select(user => Encode([user.Key, user.Value]))),
+        LoginKind.BasicAuth.Term, EncodeSet(auth.Users.Select(user => Encode([user.Key, user.Value]))),
         Encode(auth.Skip));
 
-    private static Protection CreateForTokens(JwtRule jwt) =>
-        CreateForAllowList("JWT", Encode([jwt.Issuer, EncodeSet(jwt.Audiences), jwt.Jwks, jwt.JwksUrl]), jwt.Allow);
+    private static Protection CreateForTokens(JwtRule jwt) => CreateForAllowList(
+        LoginKind.Jwt.Term, Encode([jwt.Issuer, EncodeSet(jwt.Audiences), jwt.Jwks, jwt.JwksUrl]), jwt.Allow);
 
     /// <summary>The provider is null if only a part of the policies is compared.</summary>
     private static Protection CreateForSignIn(BoundSignIn signIn)
     {
         var (_, rule, _, provider) = signIn;
         var login = Encode([provider?.Issuer, provider?.ClientId, provider?.CaCertificates, Encode(rule.Skip)]);
-        return CreateForAllowList("sign-in", login, rule.Allow);
+        return CreateForAllowList(LoginKind.SignIn.Term, login, rule.Allow);
     }
 
     /// <summary>The list is a second requirement, so that a login for some users covers the one for all.</summary>
@@ -211,7 +216,7 @@ public sealed class Protection : IEquatable<Protection>
             return Closed;
         var settings = server.Settings;
         return CreateIdentity(
-            "external authorization", server.Name.Text, settings.Protocol, settings.Http?.Path,
+            LoginKind.ExternalAuth.Term, server.Name.Text, settings.Protocol, settings.Http?.Path,
             $"{server.HasFixedPath}", EncodeSet(settings.Http?.AllowedHeaders),
             EncodeSet(settings.Grpc?.AllowedHeaders), $"{settings.ForwardBody?.MaxSize}", server.Subrequest?.Target,
             server.Subrequest?.Host, server.Subrequest?.Method ?? "GET", EncodeSet(server.Subrequest?.Headers?.Remove),

@@ -95,4 +95,27 @@ public sealed record ProxyPolicy
     /// <summary>The <see cref="Overridable"/> controls of less specific policies that this policy replaces.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public OverridableControls Overrides { get; init; }
+
+    /// <summary>Returns the logins in the order in which a request passes them.</summary>
+    public IEnumerable<ILoginRule> GetLogins() =>
+        this is { BasicAuth: null, Jwt: null, SignIn: null, ExternalAuth: null }
+            ? []
+            : new ILoginRule?[] { BasicAuth, Jwt, SignIn, ExternalAuth }.OfType<ILoginRule>();
+
+    /// <summary>Returns the policy without some of its logins.</summary>
+    public ProxyPolicy WithoutLogins(Func<ILoginRule, bool> isRemoved)
+    {
+        return GetLogins().Any(isRemoved)
+            ? this with
+            {
+                BasicAuth = Keep(BasicAuth),
+                Jwt = Keep(Jwt),
+                SignIn = Keep(SignIn),
+                ExternalAuth = Keep(ExternalAuth),
+            }
+            : this;
+
+        T? Keep<T>(T? login)
+            where T : class, ILoginRule => login is null || isRemoved(login) ? null : login;
+    }
 }

@@ -143,8 +143,12 @@ public sealed record AuthServer(
     BackendId? Name,
     HttpExternalAuth Settings,
     bool UsesHttp2 = false,
-    bool HasFixedPath = false)
+    bool HasFixedPath = false) : ILoginRule
 {
+    LoginKind ILoginRule.Kind => LoginKind.ExternalAuth;
+
+    IEnumerable<string> ILoginRule.IdentityHeaders => Settings.Http?.AllowedResponseHeaders ?? [];
+
     /// <summary>
     /// The absolute URL or the path to which a client is redirected if the server responds with 401, or null to return
     /// the server's response. The URL that the client requested is added as the query parameter <c>rd</c>, unless the

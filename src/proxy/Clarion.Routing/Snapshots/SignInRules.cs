@@ -46,7 +46,10 @@ public sealed record SessionKey(DateTimeOffset NotBefore, string Secret)
 /// <summary>Requires a user of an identity provider.</summary>
 /// <param name="Allow">The entries of which the user must match at least one.</param>
 /// <param name="Skip">The clients that need not sign in, or null.</param>
-public sealed record SignInRule(IReadOnlyList<AllowedUser> Allow, LoginSkip? Skip = null);
+public sealed record SignInRule(IReadOnlyList<AllowedUser> Allow, LoginSkip? Skip = null) : ILoginRule
+{
+    LoginKind ILoginRule.Kind => LoginKind.SignIn;
+}
 
 /// <summary>The clients that skip a login.</summary>
 /// <param name="Nodes">

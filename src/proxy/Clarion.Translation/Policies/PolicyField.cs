@@ -42,11 +42,11 @@ internal sealed record PolicyField(string Name, TargetFeatures Needs, Func<Traff
     public static IReadOnlyList<PolicyField> All { get; } =
     [
         CreateAccessControl("sourceRanges", None, spec => spec.SourceRanges),
-        CreateAccessControl("basicAuth", Http, spec => spec.BasicAuth) with { IsAuthentication = true },
-        CreateAccessControl("jwt", Http, spec => spec.Jwt) with { IsAuthentication = true },
+        CreateLogin(LoginKind.BasicAuth, spec => spec.BasicAuth),
+        CreateLogin(LoginKind.Jwt, spec => spec.Jwt),
         IdentityProvider,
-        CreateAccessControl("signIn", Http, spec => spec.SignIn) with { IsAuthentication = true },
-        CreateAccessControl("externalAuth", Http, spec => spec.ExternalAuth) with { IsAuthentication = true },
+        CreateLogin(LoginKind.SignIn, spec => spec.SignIn),
+        CreateLogin(LoginKind.ExternalAuth, spec => spec.ExternalAuth),
         CreateClientLimit("rateLimit", Http, spec => spec.RateLimit),
         CreateClientLimit("connectionLimit", Tcp, spec => FindConnectionLimit(spec, isByAddress: true)),
         CreateClientLimit("connectionLimit", Http, spec => FindConnectionLimit(spec, isByAddress: false)),
@@ -119,6 +119,9 @@ internal sealed record PolicyField(string Name, TargetFeatures Needs, Func<Traff
     private static PolicyField CreateAccessControl(
         string name, TargetFeatures needs, Func<TrafficPolicySpec, object?> getValue) =>
         new(name, needs, getValue) { IsCumulative = true, IsAccessControl = true };
+
+    private static PolicyField CreateLogin(LoginKind kind, Func<TrafficPolicySpec, object?> getValue) =>
+        CreateAccessControl(kind.Field, Http, getValue) with { IsAuthentication = true };
 
     private static PolicyField CreateClientLimit(
         string name, TargetFeatures needs, Func<TrafficPolicySpec, object?> getValue) =>

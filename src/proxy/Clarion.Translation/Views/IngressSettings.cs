@@ -90,7 +90,7 @@ internal static class IngressSettings
     }
 
     private static LoginSkip? FindSkip(ProxyPolicy policy) =>
-        policy.BasicAuth?.Skip ?? policy.ExternalAuth?.Skip ?? policy.SignIn?.Skip;
+        policy.GetLogins().Select(login => login.Skip).FirstOrDefault(skip => skip is not null);
 
     private static HttpHeaderFilter? FindHeaders(ProxyPolicy policy) =>
         policy.RequestHeaders?.Set is null ? policy.ResponseHeaders ?? policy.SuccessHeaders : policy.RequestHeaders;

@@ -1,4 +1,3 @@
-using Clarion.Api.Policies;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Translation.Views;
@@ -12,32 +11,22 @@ internal sealed class LoginIndex(HashSet<string> policies)
     public List<ServedLogin> Logins { get; } = [];
 
     /// <summary>Adds the logins of a rule, and returns their indexes.</summary>
-    public List<int> Add(EffectivePolicy effective)
-    {
-        var result = new List<int>();
-        foreach (var (name, policy) in effective.Policies)
-        {
-            if (policy.BasicAuth?.Skip is { } passwordSkip)
-                result.Add(Add(name, "Basic authentication", allow: null, passwordSkip));
-            if (policy.Jwt?.Allow is { } allow)
-                result.Add(Add(name, "JWT", allow, skip: null));
-            if (policy.ExternalAuth?.Skip is { } serverSkip)
-                result.Add(Add(name, "external authorization", allow: null, serverSkip));
-        }
+    public List<int> Add(EffectivePolicy effective) =>
+    [
+        .. effective.Logins.Where(login => login.Rule is not { Allow: null, Skip: null })
+            .OrderBy(login => login.SignIn is not null).Select(Add),
+    ];
 
-        foreach (var signIn in effective.SignIns)
-            result.Add(Add(signIn.Name, "sign-in", signIn.Rule.Allow, signIn.Rule.Skip, signIn));
-        return result;
-    }
-
-    private int Add(
-        string policy, string kind, IReadOnlyList<AllowedUser>? allow, LoginSkip? skip, BoundSignIn? signIn = null)
+    private int Add(BoundLogin login)
     {
-        var key = (policy, kind, signIn?.ProviderName);
+        var (policy, rule) = login;
+        var signIn = login.SignIn;
+        var key = (policy, rule.Kind.Term, signIn?.ProviderName);
         if (indexes.TryAdd(key, Logins.Count))
         {
-            var users = allow?.Select(entry => entry.ToString()).ToList();
-            Logins.Add(new ServedLogin(kind, users, skip?.Ranges.Select(range => range.ToString()).ToList())
+            var users = rule.Allow?.Select(entry => entry.ToString()).ToList();
+            var ranges = rule.Skip?.Ranges.Select(range => range.ToString()).ToList();
+            Logins.Add(new ServedLogin(rule.Kind.Term, users, ranges)
             {
                 Policy = policies.Contains(policy) ? new QualifiedName(policy).ToObjectId("TrafficPolicy") : default,
                 Provider = signIn?.ProviderName is { } name

@@ -52,8 +52,7 @@ internal static class TrafficPolicyFindings
         where problem is { Code: nameof(RoutingReason.TargetNotFound), Related.IsEmpty: false }
         let intended = objects.FirstOrDefault(id => Resembles(view, problem.Related, id))
         where !intended.IsEmpty
-        let protects = !hasLogin
-            && policy.Spec is not { SourceRanges: null, BasicAuth: null, Jwt: null, SignIn: null, ExternalAuth: null }
+        let protects = !hasLogin && (policy.Spec.SourceRanges is not null || policy.Spec.CountLogins() > 0)
         select new Diagnostic(
             RoutingReasons.Catalog[RoutingReason.TargetNotFound],
             $"{problem.Message} The policy therefore does not apply to {intended}.")

@@ -30,8 +30,6 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
     /// <summary>The JSON of matches, by reference. Records that contain lists cannot be compared directly.</summary>
     private readonly Dictionary<object, string> serialized = new(ReferenceEqualityComparer.Instance);
 
-    private readonly PolicyReview policyReview = new();
-
     public void Run(IEnumerable<ClientConnection> connections)
     {
         Action<IRequestInFlight> review = request => ReviewRequest((Exchange)request);
@@ -123,11 +121,6 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
         .SelectMany(backend => backend.AuthServers ?? [])
         .Concat(rule.AuthServers ?? []);
 
-    /// <summary>The skipped ranges are left out, because they do not affect a client that a server allows.</summary>
-    private static IEnumerable<AuthServer> GetAuthServers(EffectivePolicy policy) => policy
-        .GetAll(entry => entry.ExternalAuth)
-        .Select(entry => entry.Value.Skip is null ? entry.Value : entry.Value with { Skip = null });
-
     /// <summary>
     /// Returns the policies that were attached to the whole route after a request started. All rules have them now, and
     /// no rule had them before.
@@ -176,12 +169,9 @@ internal sealed class AccessReview(ServedSnapshot snapshot)
         if (current.Policies.IsEmpty)
             return true;
         var original = (exchange.Route with { Rule = route.Rule }).GetPolicy();
-        var required = current.WithoutSkippedLogins(skip => LoginSkips.Applies(exchange, route.Port, skip));
-        var passed = original.WithoutSkippedLogins(skip => LoginSkips.Applies(exchange, exchange.Route.Port, skip));
         return current.AllowsClient(exchange.Client.Value)
-            && policyReview.IsAuthenticated(exchange, passed, required)
-            && PolicyReview.AllowsUpgrade(exchange.Upgrade, original, current)
-            && IsSubset(GetAuthServers(required), GetAuthServers(passed));
+            && PolicyReview.IsAuthenticated(exchange, original, current, route.Port)
+            && PolicyReview.AllowsUpgrade(exchange.Upgrade, original, current);
     }
 
     /// <summary>Returns the policies of a removed rule that still exist. They still apply to its requests.</summary>

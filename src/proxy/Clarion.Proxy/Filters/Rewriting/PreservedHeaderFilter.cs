@@ -12,12 +12,10 @@ internal sealed class PreservedHeaderFilter(List<string> names) : IFilter
     public static PreservedHeaderFilter? Create(EffectivePolicy policy, GatewayListener? listener, HttpRule rule)
     {
         // A header that is declared as an identity stays absent if the token or the server supplies no value.
-        var servers = policy.GetAll(entry => entry.ExternalAuth).Select(entry => entry.Value)
-            .Concat(listener?.AuthServers ?? []).Concat(rule.AuthServers ?? [])
+        var servers = (listener?.AuthServers ?? []).Concat(rule.AuthServers ?? [])
             .Concat(rule.Backends.SelectMany(backend => backend.AuthServers ?? []));
-        var claims = policy.GetAll(entry => entry.Jwt?.ClaimsToHeaders).SelectMany(entry => entry.Value);
-        var identities = servers.SelectMany(server => server.Settings.Http?.AllowedResponseHeaders ?? [])
-            .Concat(claims.Select(claim => claim.Header));
+        var identities = policy.Logins.Select(login => login.Rule).Concat(servers)
+            .SelectMany(login => login.IdentityHeaders);
         var names = policy.GetAll(entry => entry.PreservedHeaders).SelectMany(entry => entry.Value)
             .Except(identities, StringComparer.OrdinalIgnoreCase).ToList();
         return names.Count > 0 ? new PreservedHeaderFilter(names) : null;

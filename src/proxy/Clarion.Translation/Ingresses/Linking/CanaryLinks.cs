@@ -87,8 +87,7 @@ internal sealed class CanaryLinks
             return IngressAuthUrl.Field;
         if (own.SignIn is { } allowed && main.Settings.SignIn?.All(allowed.Contains) != true)
             return $"annotation {Annotations.SignIn}";
-        var hasLogin = own is not { BasicAuth: null, ExternalAuth: null, SignIn: null };
-        if (hasLogin && (main.Settings.SkippedSources ?? []).Except(own.SkippedSources ?? []).Any())
+        if (own.LoginCount > 0 && (main.Settings.SkippedSources ?? []).Except(own.SkippedSources ?? []).Any())
             return "a login for the clients that skip the login of the main Ingress";
         var authHeaders = own.ExternalAuth?.RequestHeaders?.Set ?? [];
         if (authHeaders.Except(main.Settings.ExternalAuth?.RequestHeaders?.Set ?? []).Any())

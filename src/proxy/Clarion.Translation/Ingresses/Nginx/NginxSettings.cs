@@ -63,6 +63,9 @@ public sealed record NginxSettings
     /// <summary>The users who may sign in, or null if there is no sign-in.</summary>
     public IReadOnlyList<AllowedUser>? SignIn { get; init; }
 
+    /// <summary>The number of logins that the annotations declare.</summary>
+    public int LoginCount => new object?[] { BasicAuth, ExternalAuth, SignIn }.Count(login => login is not null);
+
     /// <summary>The clients that skip the only login, because of <c>satisfy: any</c>, or null.</summary>
     public IReadOnlyList<Prefix>? SkippedSources { get; init; }
 

@@ -57,9 +57,7 @@ internal static class SignInAnnotations
     {
         if (reader.Take(Satisfy) is null or "" or "all")
             return settings;
-        object?[] logins = [settings.BasicAuth, settings.ExternalAuth, settings.SignIn];
-        var loginCount = logins.Count(login => login is not null);
-        var isConvertible = loginCount == 1 && !settings.IsPassthrough
+        var isConvertible = settings.LoginCount == 1 && !settings.IsPassthrough
             && settings.Snippets.All(snippet => snippet.Ranges is null);
         if (reader.Take(Satisfy) == "any" && isConvertible
             && settings.AnnotatedRanges is { Allow: { } ranges, Deny: null })

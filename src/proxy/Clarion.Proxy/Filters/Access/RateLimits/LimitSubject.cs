@@ -1,9 +1,7 @@
 using Clarion.Proxy.Capacity;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Filters.Access.ExternalAuth;
-using Clarion.Proxy.Protocols.Http;
 using Clarion.Routing.Addresses;
-using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Proxy.Filters.Access.RateLimits;
@@ -41,22 +39,13 @@ internal sealed record LimitSubject(LimitKey Key, string? HeaderLogin = null)
     {
         IEnumerable<string?> logins =
         [
-            .. from entry in policy.GetAll(entry => entry.Jwt)
-               from claim in entry.Value.ClaimsToHeaders ?? []
-               where CanonicalHeaderName.Comparer.Equals(claim.Header, header)
-               select entry.Name,
-            .. from signIn in policy.SignIns
-               where HeaderName.Get(header).IsSignInIdentity
-               select signIn.ProviderName,
-            .. from entry in policy.GetAll(entry => entry.ExternalAuth)
-               where HttpAuth.CanSet(entry.Value, header)
-               select entry.Name,
+            .. Logins.Sort(policy.Logins).Select(login => Logins.Get(login).FindHeaderOwner(login, header)),
             .. from backend in rule?.Backends ?? []
                from server in (rule!.AuthServers ?? []).Concat(backend.AuthServers ?? [])
                where HttpAuth.CanSet(server, header)
                select rule!.Route.Text,
         ];
-        return logins.LastOrDefault();
+        return logins.LastOrDefault(login => login is not null);
     }
 }
 

@@ -1,0 +1,34 @@
+using Clarion.Proxy.Exchanges;
+using Clarion.Routing.Snapshots;
+
+namespace Clarion.Proxy.Filters.Access;
+
+/// <summary>One kind of login. It has no state, and <see cref="Logins"/> lists the implementations.</summary>
+internal interface ILogin
+{
+    LoginKind Kind { get; }
+
+    /// <summary>Whether another server makes the decision.</summary>
+    bool IsRemote => false;
+
+    /// <summary>
+    /// Creates the check for all logins of this kind in some policies. The filters either record the verified user in
+    /// <see cref="Authentication"/> and continue, or send the challenge or the refusal.
+    /// </summary>
+    IEnumerable<IFilter?> CreateFilters(EffectivePolicy policy, LoginContext context);
+
+    /// <summary>Returns the key of the policy whose users a header names, or null if a login cannot set it.</summary>
+    string? FindHeaderOwner(BoundLogin login, string header);
+
+    /// <summary>
+    /// Returns whether a login of a new snapshot accepts what was verified for a request in flight. A request that is
+    /// still waiting for that check is accepted, because it is reviewed again before it is forwarded.
+    /// </summary>
+    /// <param name="passed">The logins of this kind that the request had to pass.</param>
+    bool IsStillAccepted(Authentication? verified, BoundLogin required, List<BoundLogin> passed);
+}
+
+/// <summary>What the logins of one rule need from the proxy.</summary>
+/// <param name="Cors">The rule's CORS filter, or null.</param>
+internal sealed record LoginContext(
+    RequestRoute Route, AccessState State, CorsFilter? Cors, RequestAdmission Admission);

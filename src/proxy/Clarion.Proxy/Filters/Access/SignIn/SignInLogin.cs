@@ -1,0 +1,28 @@
+using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Protocols.Http;
+using Clarion.Routing.Snapshots;
+
+namespace Clarion.Proxy.Filters.Access.SignIn;
+
+/// <summary>The login with a session of an identity provider.</summary>
+internal sealed class SignInLogin : ILogin
+{
+    public LoginKind Kind => LoginKind.SignIn;
+
+    public IEnumerable<IFilter?> CreateFilters(EffectivePolicy policy, LoginContext context) =>
+        SignInFilter.Create(context.Route, policy, context.State.Providers, context.Cors, context.Admission);
+
+    public string? FindHeaderOwner(BoundLogin login, string header) =>
+        HeaderName.Get(header).IsSignInIdentity ? login.SignIn!.ProviderName : null;
+
+    public bool IsStillAccepted(Authentication? verified, BoundLogin required, List<BoundLogin> passed)
+    {
+        var signIn = required.SignIn!;
+        if (Array.Find(verified?.Sessions ?? [], entry => entry.ProviderName == signIn.ProviderName) is not { } session)
+            return passed.Exists(login => login.SignIn!.ProviderName == signIn.ProviderName);
+        var before = session.Provider;
+        var now = signIn.Provider!;
+        return before.Issuer == now.Issuer && before.ClientId == now.ClientId && before.ClientSecret == now.ClientSecret
+            && session.Claims.Matches(signIn.Rule.Allow);
+    }
+}
