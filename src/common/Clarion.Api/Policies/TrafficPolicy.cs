@@ -21,6 +21,9 @@ public sealed record TrafficPolicy : ApiObject
 }
 
 /// <summary>The targets and settings of a TrafficPolicy.</summary>
+[Rule(1, "!has(self.satisfy) || self.satisfy == 'All' || [has(self.signIn), has(self.basicAuth), has(self.jwt), "
+    + "has(self.externalAuth)].filter(isSet, isSet).size() > 1",
+    "satisfy Any requires at least two of signIn, basicAuth, jwt and externalAuth in the same policy")]
 public sealed record TrafficPolicySpec
 {
     /// <summary>
@@ -54,6 +57,13 @@ public sealed record TrafficPolicySpec
 
     /// <summary>Makes an authorization server allow or deny each request.</summary>
     public ExternalAuthPolicy? ExternalAuth { get; init; }
+
+    /// <summary>
+    /// With Any, a request needs only one of signIn, basicAuth, jwt and externalAuth of this policy. Its other access
+    /// controls and all other policies still apply. Defaults to All.
+    /// </summary>
+    [OneOf("All", "Any")]
+    public string? Satisfy { get; init; }
 
     /// <summary>Limits the rate of each client's HTTP requests. Each proxy counts separately.</summary>
     public RateLimitPolicy? RateLimit { get; init; }

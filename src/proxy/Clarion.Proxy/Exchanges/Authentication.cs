@@ -18,6 +18,15 @@ internal sealed class Authentication
     /// <summary>The sessions that the sign-ins have accepted so far, one for each provider.</summary>
     public VerifiedSession[] Sessions { get; set; } = [];
 
+    /// <summary>The login that has admitted the request, for each group of alternatives that it has passed.</summary>
+    public BoundLogin[] AcceptedAlternatives { get; private set; } = [];
+
+    /// <summary>The refusals of an authorization server that the challenge of another login replaces.</summary>
+    public ReplacedRefusals ReplacedRefusals { get; set; }
+
+    /// <summary>Whether an authorization server has left the response to another login.</summary>
+    public bool IsRefusalReplaced { get; set; }
+
     /// <summary>The headers that authorization servers, sign-ins and token claims have set.</summary>
     public HashSet<string> TrustedHeaders => field ??= new HashSet<string>(CanonicalHeaderName.Comparer);
 
@@ -35,6 +44,19 @@ internal sealed class Authentication
     public void AddUser(string policy, string? name) =>
         User ??= string.IsNullOrEmpty(name) ? null : new VerifiedUser(policy, name);
 
+    /// <summary>Records the login of a group that has admitted the request.</summary>
+    public void AcceptAlternative(BoundLogin login)
+    {
+        // The logins of one policy have different users.
+        if (User is { } user && user.Policy == login.Name)
+            User = user with { Policy = $"{login.Name} {login.Rule.Kind.Field}" };
+        AcceptedAlternatives = [.. AcceptedAlternatives, login];
+    }
+
+    /// <summary>Returns whether a login belongs to a group in which another login has admitted the request.</summary>
+    public bool HasBypassed(BoundLogin login) => AcceptedAlternatives.Any(
+        accepted => accepted.Group == login.Group && accepted.Rule.Kind != login.Rule.Kind);
+
     /// <summary>Runs <see cref="RejectionLimit"/>. A login calls this method before it sends a response body.</summary>
     /// <returns>True if the reply of a rate limit replaces the refusal.</returns>
     public bool TryLimitRejection(Exchange exchange)
@@ -43,6 +65,18 @@ internal sealed class Authentication
         RejectionLimit = null;
         return limit?.Invoke(exchange) == true;
     }
+}
+
+/// <summary>The refusals of an authorization server that a client does not receive.</summary>
+internal enum ReplacedRefusals
+{
+    None,
+
+    /// <summary>401 and 403, unless the client is sent to the server's own login page.</summary>
+    WithoutRedirect,
+
+    /// <summary>401, 403 and redirects.</summary>
+    All,
 }
 
 /// <summary>A user whom a login has verified.</summary>

@@ -32,5 +32,7 @@ internal sealed class FilterChain
         return chain;
     }
 
+    public FilterChain Prepend(IFilter filter) => new(filter, this);
+
     public Task RunAsync(Exchange exchange) => first is null ? Task.CompletedTask : first.InvokeAsync(exchange, rest!);
 }

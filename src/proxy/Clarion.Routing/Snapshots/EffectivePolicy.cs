@@ -24,6 +24,9 @@ public sealed class EffectivePolicy
     /// <summary>The logins of all kinds, the least specific first.</summary>
     public IReadOnlyList<BoundLogin> Logins => field ??= BoundLogin.FindAll(Policies);
 
+    /// <summary>Whether a login is an alternative to another one.</summary>
+    public bool HasLoginGroups => Policies.Any(entry => entry.Policy.LoginGroup is not null);
+
     /// <summary>The sign-ins, the least specific first. Each has a usable provider.</summary>
     public IEnumerable<BoundSignIn> SignIns => BoundSignIn.FindAll(Policies);
 
@@ -79,10 +82,7 @@ public sealed class EffectivePolicy
             (entry.Name, RemoveControls(entry.Policy, entry.Policy.Overridable & OverridableControls.AllowList))),
     ]);
 
-    /// <summary>Returns the policies without the logins that a client skips.</summary>
-    public EffectivePolicy WithoutSkippedLogins(Func<LoginSkip?, bool> isSkipped) =>
-        WithoutLogins((_, rule) => isSkipped(rule.Skip));
-
+    /// <summary>Returns the policies without some of their logins.</summary>
     /// <param name="isRemoved">Receives the key of a policy and one of its logins.</param>
     public EffectivePolicy WithoutLogins(Func<string, ILoginRule, bool> isRemoved) => new(
         [.. Policies.Select(entry => (entry.Name, entry.Policy.WithoutLogins(rule => isRemoved(entry.Name, rule))))]);
@@ -120,8 +120,9 @@ public sealed class EffectivePolicy
 
         if (controls.HasFlag(OverridableControls.BodySize))
             policy = policy with { MaxBodyBytes = null };
+        // A request that is exempt from one login of a group needs none of the others.
         if (controls.HasFlag(OverridableControls.ExternalAuth))
-            policy = policy with { ExternalAuth = null, SignIn = null };
+            policy = policy.WithoutLogins(login => login is AuthServer or SignInRule || policy.LoginGroup is not null);
         return policy;
     }
 }

@@ -18,13 +18,20 @@ public sealed class Protection : IEquatable<Protection>
     /// <summary>The checks that a client must all pass.</summary>
     private readonly HashSet<(string Kind, string Digest)> identities;
 
+    /// <summary>The groups of logins, of each of which a client must pass one. They have only identities.</summary>
+    private readonly Protection[][] choices;
+
     private readonly AddressSet deniedClients;
 
-    private Protection(IEnumerable<(string Kind, string Digest)> identities, AddressSet deniedClients)
+    private Protection(
+        IEnumerable<(string Kind, string Digest)> identities, AddressSet deniedClients, Protection[][]? choices = null)
     {
         IsClosed = deniedClients.Contains(AddressSet.All);
         this.identities = IsClosed ? [] : [.. identities];
+        this.choices = IsClosed ? [] : choices ?? [];
         this.deniedClients = deniedClients;
+        Size = this.identities.Count + deniedClients.IntervalCount
+            + this.choices.Sum(choice => choice.Sum(login => login.Size));
     }
 
     public static Protection Open { get; } = new([], AddressSet.Empty);
@@ -35,12 +42,12 @@ public sealed class Protection : IEquatable<Protection>
     public bool IsClosed { get; }
 
     /// <summary>Whether a client needs a password, a token, a session, a certificate or a server's approval.</summary>
-    public bool RequiresIdentity => identities.Count > 0;
+    public bool RequiresIdentity => identities.Count > 0 || choices.Length > 0;
 
     public bool IsOpen => Size == 0;
 
     /// <summary>The number of requirements. The work of a comparison is proportional to it.</summary>
-    internal int Size => identities.Count + deniedClients.IntervalCount;
+    internal int Size { get; }
 
     /// <summary>Returns the protection of a rule, including what it inherits from its port and its listener.</summary>
     /// <param name="policies">The value of <see cref="RoutingSnapshot.Policies"/>.</param>
@@ -93,7 +100,7 @@ public sealed class Protection : IEquatable<Protection>
             overrides |= policy.Overrides;
         }
 
-        return result.And(Combine(BoundLogin.FindAll(effective).Select(CreateForLogin)));
+        return result.And(Combine(BoundLogin.GetRequirements(BoundLogin.FindAll(effective)).Select(CreateForAny)));
     }
 
     /// <param name="validation">The settings for client certificates, or null if there are none.</param>
@@ -115,7 +122,9 @@ public sealed class Protection : IEquatable<Protection>
             return this;
         if (IsOpen)
             return other;
-        return new Protection(identities.Concat(other.identities), deniedClients.Union(other.deniedClients));
+        return new Protection(
+            identities.Concat(other.identities), deniedClients.Union(other.deniedClients),
+            [.. choices, .. other.choices]);
     }
 
     /// <summary>Returns whether another protection admits every client that this one admits.</summary>
@@ -123,14 +132,17 @@ public sealed class Protection : IEquatable<Protection>
     {
         ArgumentNullException.ThrowIfNull(other);
         return IsClosed
-            || (other.identities.IsSubsetOf(identities) && deniedClients.Contains(other.deniedClients));
+            || (other.identities.IsSubsetOf(identities) && deniedClients.Contains(other.deniedClients)
+                && CoversChoices(other));
     }
 
     public bool Equals(Protection? other) => other is not null && Covers(other) && other.Covers(this);
 
     public override bool Equals(object? obj) => Equals(obj as Protection);
 
-    public override int GetHashCode() => identities.Aggregate(Size, (hash, entry) => hash ^ entry.GetHashCode());
+    /// <remarks>The choices are left out, because one that another requirement implies makes no difference.</remarks>
+    public override int GetHashCode() =>
+        identities.Aggregate(deniedClients.IntervalCount, (hash, entry) => hash ^ entry.GetHashCode());
 
     /// <summary>Names the kinds of requirements, without any of their settings.</summary>
     public override string ToString()
@@ -138,10 +150,14 @@ public sealed class Protection : IEquatable<Protection>
         if (IsClosed)
             return "admits no client";
         var kinds = identities.Select(entry => entry.Kind).Distinct().Order(StringComparer.OrdinalIgnoreCase).ToList();
+        kinds.AddRange(choices.Select(DescribeChoice).Distinct().Order(StringComparer.OrdinalIgnoreCase));
         if (deniedClients.IntervalCount > 0)
             kinds.Add("source ranges");
         return IsOpen ? "open" : string.Join(", ", kinds);
     }
+
+    private static string DescribeChoice(Protection[] choice) =>
+        string.Join(" or ", choice.Select(login => login.ToString()).Order(StringComparer.OrdinalIgnoreCase));
 
     private static Protection GetOrCreate<T>(T? setting, Func<T, Protection> create)
         where T : class => setting is null ? Open : BySetting.GetValue(setting, _ => create(setting));
@@ -151,6 +167,14 @@ public sealed class Protection : IEquatable<Protection>
         policy.DeniesAll || policy.DirectResponse is not null
             ? Closed
             : GetOrCreate(policy.SourceRanges, CreateForRanges);
+
+    private static Protection CreateForAny(BoundLogin[] logins) =>
+        logins.Select(CreateForLogin).Where(login => !login.IsClosed).ToArray() switch
+        {
+            [] => Closed,
+            [var only] => only,
+            var choice => new Protection([], AddressSet.Empty, [choice]),
+        };
 
     private static Protection CreateForLogin(BoundLogin login) => login.Rule switch
     {
@@ -250,4 +274,18 @@ public sealed class Protection : IEquatable<Protection>
     /// <summary>Prefixes each value with its length, so that different lists have different results.</summary>
     private static string Encode(IEnumerable<string?> values) =>
         string.Concat(values.Select(value => $"{value?.Length}:{value}"));
+
+    /// <summary>A choice is weaker than each of its logins, and than a choice among fewer or stricter logins.</summary>
+    private bool CoversChoices(Protection other)
+    {
+        foreach (var required in other.choices)
+        {
+            if (!HasOneOf(required) && !choices.Any(own => own.All(login => login.HasOneOf(required))))
+                return false;
+        }
+
+        return true;
+    }
+
+    private bool HasOneOf(Protection[] logins) => logins.Any(login => login.identities.IsSubsetOf(identities));
 }

@@ -43,6 +43,12 @@ public sealed record ProxyPolicy
 
     public AuthServer? ExternalAuth { get; init; }
 
+    /// <summary>
+    /// The name of the logins of which a request needs only one, or null if it needs all logins of this policy. The
+    /// annotations of an Ingress become several policies, which then have the same name here.
+    /// </summary>
+    public string? LoginGroup { get; init; }
+
     /// <summary>The maximum request body size in bytes. It is positive.</summary>
     public long? MaxBodyBytes { get; init; }
 

@@ -47,6 +47,7 @@ internal sealed record PolicyField(string Name, TargetFeatures Needs, Func<Traff
         IdentityProvider,
         CreateLogin(LoginKind.SignIn, spec => spec.SignIn),
         CreateLogin(LoginKind.ExternalAuth, spec => spec.ExternalAuth),
+        new PolicyField("satisfy", Http, spec => spec.Satisfy) { IsCumulative = true },
         CreateClientLimit("rateLimit", Http, spec => spec.RateLimit),
         CreateClientLimit("connectionLimit", Tcp, spec => FindConnectionLimit(spec, isByAddress: true)),
         CreateClientLimit("connectionLimit", Http, spec => FindConnectionLimit(spec, isByAddress: false)),

@@ -72,7 +72,7 @@ internal sealed record TrafficPolicyState(TrafficPolicy Policy)
         var context = new PolicyContext(Kinds.TrafficPolicy.Kind, policy.Metadata, objects, backends);
         if (policy.Metadata.Unreadable is { } path)
             context.Reject(path, "cannot be read", "Correct the type of the value.");
-        var proxyPolicy = PolicyReader.Read(policy.Spec, context);
+        var proxyPolicy = PolicyReader.Read(policy, context);
         var portSettings = ConnectionReader.ReadPortSettings(policy.Spec, context);
         var state = new TrafficPolicyState(policy)
         {

@@ -20,8 +20,8 @@ internal static class RouteStatusReport
     {
         var route = state.Route;
         var policyWarnings = AttachedRule.FindWithPolicies(state)
-            .Select(rule => SignInProviders.FindError(rule.Policies)).Distinct()
-            .Concat([AuthenticationConflicts.Find(state), DroppedHeaderMatches.Find(state), healthCheckWarning])
+            .Select(rule => SignInProviders.FindError(rule.Policies) ?? LoginConflicts.Find(rule.Policies)).Distinct()
+            .Concat([DroppedHeaderMatches.Find(state), healthCheckWarning])
             .OfType<Diagnostic>().ToList();
         var ignoredSettings = IgnoredRouteFields.Find(state.Id.Kind, route).ToList();
         var hostnames = HostnameMatcher.Normalize(route.Hostnames);

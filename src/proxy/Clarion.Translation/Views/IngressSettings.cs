@@ -20,6 +20,7 @@ internal static class IngressSettings
             "sourceRanges", policy => policy.SourceRanges, ["allowlist-", "whitelist-", "denylist-"], true),
         new AnnotatedField("basicAuth", policy => policy.BasicAuth, ["auth-type", "auth-secret", "auth-realm"], true),
         new AnnotatedField("externalAuth", policy => policy.ExternalAuth, ["auth-url", "auth-signin"], true),
+        new AnnotatedField("satisfy", policy => policy.LoginGroup, ["satisfy"], true),
         new AnnotatedField("skipSourceRanges", FindSkip, ["satisfy", "allowlist-", "whitelist-"], true),
         new AnnotatedField("rateLimit", policy => policy.RateLimits, ["limit-rp", "limit-burst"], true),
         new AnnotatedField("connectionLimit", policy => policy.ConnectionLimit, ["limit-connections"], true),

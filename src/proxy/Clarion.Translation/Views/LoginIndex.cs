@@ -7,13 +7,14 @@ namespace Clarion.Translation.Views;
 internal sealed class LoginIndex(HashSet<string> policies)
 {
     private readonly Dictionary<(string Policy, string Kind, string? Provider), int> indexes = [];
+    private readonly Dictionary<string, int> groups = [];
 
     public List<ServedLogin> Logins { get; } = [];
 
     /// <summary>Adds the logins of a rule, and returns their indexes.</summary>
     public List<int> Add(EffectivePolicy effective) =>
     [
-        .. effective.Logins.Where(login => login.Rule is not { Allow: null, Skip: null })
+        .. effective.Logins.Where(login => login is not { Rule: { Allow: null, Skip: null }, Group: null })
             .OrderBy(login => login.SignIn is not null).Select(Add),
     ];
 
@@ -24,6 +25,8 @@ internal sealed class LoginIndex(HashSet<string> policies)
         var key = (policy, rule.Kind.Term, signIn?.ProviderName);
         if (indexes.TryAdd(key, Logins.Count))
         {
+            if (login.Group is { } group)
+                groups.TryAdd(group, groups.Count);
             var users = rule.Allow?.Select(entry => entry.ToString()).ToList();
             var ranges = rule.Skip?.Ranges.Select(range => range.ToString()).ToList();
             Logins.Add(new ServedLogin(rule.Kind.Term, users, ranges)
@@ -32,6 +35,7 @@ internal sealed class LoginIndex(HashSet<string> policies)
                 Provider = signIn?.ProviderName is { } name
                     ? new QualifiedName(name).ToObjectId("TrafficPolicy")
                     : default,
+                Group = login.Group is null ? null : groups.GetValueOrDefault(login.Group),
                 Issuer = signIn?.Provider?.Issuer,
                 RedirectHost = signIn?.Provider?.RedirectUrl is { } url ? new Uri(url).Host : null,
             });

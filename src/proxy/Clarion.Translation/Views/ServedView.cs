@@ -180,7 +180,7 @@ public sealed record ServedRule(
     };
 }
 
-/// <summary>A login that has an allow list or skipped ranges. Many rules can share it.</summary>
+/// <summary>A login that has an allow list, skipped ranges or an alternative. Many rules can share it.</summary>
 /// <param name="Kind">The term for the login in <see cref="ServedRule.Protection"/>.</param>
 /// <param name="Allow">The entries in the syntax of the annotation, or null if the login admits all its users.</param>
 /// <param name="SkippedRanges">The CIDRs of the clients that skip the login, or null.</param>
@@ -197,6 +197,9 @@ public sealed record ServedLogin(string Kind, IReadOnlyList<string>? Allow, IRea
 
     /// <summary>The host of that provider's <c>redirectURL</c>, or null.</summary>
     public string? RedirectHost { get; init; }
+
+    /// <summary>The number that the logins share of which one is enough, or null if this login is required.</summary>
+    public int? Group { get; init; }
 
     [JsonIgnore]
     public bool IsSignIn => !Provider.IsEmpty;

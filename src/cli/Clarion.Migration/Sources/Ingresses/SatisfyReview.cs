@@ -12,15 +12,16 @@ internal static class SatisfyReview
     /// <summary>Returns the losses of an Ingress. The differences that depend on the request become a note.</summary>
     public static List<LostSetting> FindLosses(IngressCandidate site, ClassPlan plan, SiteProbe probe)
     {
-        if (site.Settings.SkippedSources is null)
+        if (!site.Settings.SatisfiesAny)
             return [];
+        var hasAllowList = site.Settings.SkippedSources is not null;
         var port = probe.GetPort(site);
 
         // The policy Cluster is the default of both Kubernetes and ingress-nginx's chart.
         var hidesClientIP = plan.KeptServices.Exists(
             service => service.Type != "ClusterIP" && service.Spec.GetString("externalTrafficPolicy") != "Local");
         var losses = new List<LostSetting>();
-        if ((port with { HidesClientIP = hidesClientIP }).LoginSkipObstacle is { } obstacle)
+        if (hasAllowList && (port with { HidesClientIP = hidesClientIP }).LoginSkipObstacle is { } obstacle)
         {
             losses.Add(LostSetting.Create(
                 Field, $"The clients in the allow list must log in, because {obstacle}.",
@@ -36,8 +37,14 @@ internal static class SatisfyReview
                 LossImpact.StopsWorking));
         }
 
-        site.Report.Notes.Add("With satisfy: any, a client in the allow list must still log in if it is a node, or if "
-            + "it sends a header such as X-Forwarded-For and is not in clientIP.trustedProxies.");
+        if (hasAllowList)
+        {
+            site.Report.Notes.Add("With satisfy: any, a client in the allow list must still log in if it is a node, or "
+                + "if it sends a header such as X-Forwarded-For and is not in clientIP.trustedProxies.");
+        }
+
+        if (site.Settings is { BasicAuth: not null, LoginCount: > 1 })
+            site.Report.Notes.Add("With satisfy: any, a wrong password gets 401 even if another login would succeed.");
         return losses;
     }
 }

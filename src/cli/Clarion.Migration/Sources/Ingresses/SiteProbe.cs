@@ -28,10 +28,13 @@ internal sealed class SiteProbe(TranslationResult result, ClassPlan plan)
     /// <summary>Returns the cleartext port of the class of an Ingress.</summary>
     public GatewayPort GetPort(IngressCandidate site) => FindPort(site, "http").Port;
 
-    /// <summary>Returns what a client that skips the logins of an Ingress must still pass, or null.</summary>
+    /// <summary>Returns what a client that passes the annotated logins of an Ingress must still pass, or null.</summary>
     public Protection? FindUnskippedProtection(IngressCandidate site) => site.GetPaths()
-        .Select(path => Send(site, path, "http").Policy.WithoutSkippedLogins(skip => skip is not null).Protection)
+        .Select(path => Send(site, path, "http").Policy.WithoutLogins((name, _) => IsAnnotated(site, name)).Protection)
         .FirstOrDefault(protection => protection is { IsOpen: false, IsClosed: false });
+
+    private static bool IsAnnotated(IngressCandidate site, string policy) =>
+        policy.StartsWith(IngressNames.GetName(site.Key).Text, StringComparison.Ordinal);
 
     private static bool IsOwn(IngressCandidate site, HostedPath path, Response response) =>
         response.Rule is { WinsTies: false } rule

@@ -39,7 +39,7 @@ internal static class LoginTable
 
     private static Cell[] CreateRow(GatewayView view, ServedLogin login, List<ServedRule> rules) =>
     [
-        login.Kind,
+        login.Group is null ? login.Kind : $"{login.Kind} (alternative)",
         Cell.FromList(rules.SelectMany(rule => rule.Hosts).Distinct()),
         Cell.FromList(login.Allow ?? []),
         Cell.FromList(login.SkippedRanges ?? []),

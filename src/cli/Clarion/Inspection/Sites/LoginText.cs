@@ -14,8 +14,14 @@ internal static class LoginText
         {
             [] => rule.Protection,
             [var only] when only.Kind == rule.Protection => Describe(only),
-            var logins => $"{rule.Protection} ({string.Join("; ", logins.Select(Describe))})",
+            var logins => DescribeDetails(rule, logins),
         };
+    }
+
+    private static string DescribeDetails(ServedRule rule, List<ServedLogin> logins)
+    {
+        var details = logins.Where(login => Describe(login) != login.Kind).Select(Describe).ToList();
+        return details.Count == 0 ? rule.Protection : $"{rule.Protection} ({string.Join("; ", details)})";
     }
 
     private static string Describe(ServedLogin login)

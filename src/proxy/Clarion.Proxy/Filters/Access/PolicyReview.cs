@@ -15,13 +15,17 @@ internal static class PolicyReview
     public static bool IsAuthenticated(
         Exchange exchange, EffectivePolicy original, EffectivePolicy current, GatewayPort port)
     {
-        var passed = original.Logins
-            .Where(login => !LoginSkips.Applies(exchange, exchange.Route.Port, login.Rule.Skip)).ToList();
-        return current.Logins.All(IsSatisfied);
+        // A request that has yet to pass a group is reviewed again before it is forwarded.
+        var verified = exchange.Authentication;
+        if (BoundLogin.GetGroups(original.Logins).Count() > (verified?.AcceptedAlternatives.Length ?? 0))
+            return true;
+        var passed = original.Logins.Where(login => verified?.HasBypassed(login) != true
+            && !LoginSkips.Applies(exchange, exchange.Route.Port, login.Rule.Skip)).ToList();
+        return BoundLogin.GetRequirements(current.Logins).All(logins => logins.Any(IsSatisfied));
 
         bool IsSatisfied(BoundLogin login) => LoginSkips.Applies(exchange, port, login.Rule.Skip)
             || Logins.Get(login).IsStillAccepted(
-                exchange.Authentication, login, passed.FindAll(other => other.Rule.Kind == login.Rule.Kind));
+                verified, login, passed.FindAll(other => other.Rule.Kind == login.Rule.Kind));
     }
 
     /// <summary>Returns false if a change excludes all clients or the protocol of an upgrade.</summary>

@@ -16,6 +16,18 @@ internal static class AuthHeaders
             ? value.AsSpan(scheme.Length).TrimStart(' ').ToString()
             : null;
 
+    /// <summary>Returns whether a backend could read any <c>Authorization</c> value as one of a scheme.</summary>
+    public static bool HasScheme(IHeaderDictionary headers, string scheme)
+    {
+        foreach (var value in headers.Authorization)
+        {
+            if (value.AsSpan().TrimStart().StartsWith(scheme, StringComparison.OrdinalIgnoreCase))
+                return true;
+        }
+
+        return false;
+    }
+
     /// <summary>Returns the start of a <c>WWW-Authenticate</c> value, to which parameters can be appended.</summary>
     public static string CreateChallenge(string scheme, string realm)
     {

@@ -39,7 +39,11 @@ internal class DeclaredIngress
         TrafficPolicies = binder.Bind(IngressNames.Kind, Key, features, _ => null);
         LoginSkip = objects.CreateLoginSkip(Settings.SkippedSources);
         if (Settings.SignIn is { } users)
-            SignIn = new PolicyPart($"{Name}/signin", new ProxyPolicy { SignIn = new(users, LoginSkip) }, []);
+        {
+            var policy = new ProxyPolicy { SignIn = new SignInRule(users, LoginSkip), LoginGroup = LoginGroup };
+            SignIn = new PolicyPart($"{Name}/signin", policy, []);
+        }
+
         Overrides = IsCanary ? default : ClassDefaults.FindOverrides(Class, Settings);
         DeclaresProtection = !Class.MinimumProtection.Covers(GetProtection(DeclaredControls, null).WithClass);
 
@@ -85,6 +89,9 @@ internal class DeclaredIngress
 
     /// <summary>The clients that skip the login of the annotations, or null.</summary>
     public LoginSkip? LoginSkip { get; }
+
+    /// <summary>The <see cref="ProxyPolicy.LoginGroup"/> of the annotated logins.</summary>
+    public string? LoginGroup => Settings is { SatisfiesAny: true, LoginCount: > 1 } ? Name.Text : null;
 
     /// <summary>The annotated sign-in, or null. It follows the TrafficPolicies, which can have its provider.</summary>
     public PolicyPart? SignIn { get; }

@@ -28,6 +28,7 @@ internal sealed class IngressPolicies
         {
             BasicAuth = references.Secrets!.BasicAuth is { } users ? users with { Skip = ingress.LoginSkip } : null,
             ExternalAuth = references.AuthUrl?.FixedServer,
+            LoginGroup = ingress.LoginGroup,
             ErrorPages = CreateErrorPages(references.Fallback),
             RequestHeaders = CreateRequestHeaders(settings),
         };

@@ -56,6 +56,7 @@ internal sealed class IngressState : DeclaredIngress
     [
         .. HostErrors, .. references?.Errors ?? [rejection!.Error], .. Policies?.Errors ?? [],
         .. RoutingDiagnostics.ToList(SignInProviders.FindError([.. Class.PolicyParts, .. PolicyParts])),
+        .. RoutingDiagnostics.ToList(FindLoginConflict()),
     ];
 
     /// <inheritdoc cref="IngressReferences.AuthUrl"/>
@@ -142,6 +143,10 @@ internal sealed class IngressState : DeclaredIngress
             "Correct the type of that field's value.");
         return new Rejection(error);
     }
+
+    private Diagnostic? FindLoginConflict() => Policies is { AccessControls: var annotations } && !OnlyRedirects
+        ? LoginConflicts.Find([.. Class.PolicyParts, new PolicyPart(Name.Text, annotations, []), .. PolicyParts])
+        : null;
 }
 
 /// <summary>The ways in which an Ingress takes part in the snapshot.</summary>

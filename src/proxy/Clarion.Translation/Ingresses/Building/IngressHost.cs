@@ -130,7 +130,8 @@ internal sealed class IngressHost
             else if (auth is not null)
             {
                 var key = new PartKey(PartKind.Policy, $"{ingress.Name}/auth-url {ingressClass.Name} {Host.Name}");
-                Policies.Add(new SnapshotPart(key, Policy: new ProxyPolicy { ExternalAuth = auth.Server }));
+                var policy = new ProxyPolicy { ExternalAuth = auth.Server, LoginGroup = ingress.LoginGroup };
+                Policies.Add(new SnapshotPart(key, Policy: policy));
                 names.Add(ingress, key.Name);
                 if (auth.Warning is { } warning)
                     Problems.Add(new IngressProblem(ingress, warning));

@@ -89,6 +89,9 @@ internal sealed class CanaryLinks
             return $"annotation {Annotations.SignIn}";
         if (own.LoginCount > 0 && (main.Settings.SkippedSources ?? []).Except(own.SkippedSources ?? []).Any())
             return "a login for the clients that skip the login of the main Ingress";
+        var hasSameChoice = own.SatisfiesAny && own.LoginCount == main.Settings.LoginCount;
+        if (own.LoginCount > 0 && main.LoginGroup is not null && !hasSameChoice)
+            return "a login that is only one of the alternatives of the main Ingress";
         var authHeaders = own.ExternalAuth?.RequestHeaders?.Set ?? [];
         if (authHeaders.Except(main.Settings.ExternalAuth?.RequestHeaders?.Set ?? []).Any())
             return $"annotation {NginxAnnotations.Prefix}auth-snippet";

@@ -107,8 +107,9 @@ public static class NginxAnnotationCatalog
         Support("auth-realm", "Sets the realm of the login prompt.", requires: "auth-type"),
         Support(
             "satisfy",
-            "With any, the clients in allowlist-source-range skip the login, and all others must log in. It needs "
-                + "exactly one login, and no other source ranges.",
+            "With any, one of the annotated logins is enough, and the clients in allowlist-source-range need none. A "
+                + "wrong password is refused. It needs a login, and no other source ranges. TrafficPolicies "
+                + "still apply.",
             restrictsAccess: true),
         Support(
             "auth-url",

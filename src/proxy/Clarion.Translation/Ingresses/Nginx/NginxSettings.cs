@@ -66,7 +66,10 @@ public sealed record NginxSettings
     /// <summary>The number of logins that the annotations declare.</summary>
     public int LoginCount => new object?[] { BasicAuth, ExternalAuth, SignIn }.Count(login => login is not null);
 
-    /// <summary>The clients that skip the only login, because of <c>satisfy: any</c>, or null.</summary>
+    /// <summary>Whether one of the annotated logins is enough, because of <c>satisfy: any</c>.</summary>
+    public bool SatisfiesAny { get; init; }
+
+    /// <summary>The clients that skip the annotated logins, because of <c>satisfy: any</c>, or null.</summary>
     public IReadOnlyList<Prefix>? SkippedSources { get; init; }
 
     public NginxClientValidation? ClientValidation { get; init; }

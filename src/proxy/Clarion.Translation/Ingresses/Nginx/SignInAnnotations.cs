@@ -5,7 +5,7 @@ using Clarion.Translation.Policies.Reading;
 
 namespace Clarion.Translation.Ingresses.Nginx;
 
-/// <summary>Reads <see cref="Annotations.SignIn"/>, and <c>satisfy</c>, with which clients skip a login.</summary>
+/// <summary>Reads <see cref="Annotations.SignIn"/>, and <c>satisfy</c>, which makes logins alternatives.</summary>
 internal static class SignInAnnotations
 {
     private const string Satisfy = "satisfy";
@@ -52,19 +52,26 @@ internal static class SignInAnnotations
         }
     }
 
-    /// <summary>Turns the allow list into the ranges that skip the login, for <c>satisfy: any</c>.</summary>
+    /// <summary>Makes the logins alternatives, which the clients in the allow list skip.</summary>
     private static NginxSettings ReadSatisfy(AnnotationReader reader, NginxSettings settings)
     {
         if (reader.Take(Satisfy) is null or "" or "all")
             return settings;
-        var isConvertible = settings.LoginCount == 1 && !settings.IsPassthrough
-            && settings.Snippets.All(snippet => snippet.Ranges is null);
-        if (reader.Take(Satisfy) == "any" && isConvertible
-            && settings.AnnotatedRanges is { Allow: { } ranges, Deny: null })
-            return settings with { SkippedSources = ranges, Policy = settings.Policy with { SourceRanges = null } };
+        var isConvertible = settings is { LoginCount: > 0, IsPassthrough: false }
+            && settings.AnnotatedRanges?.Deny is null && settings.Snippets.All(snippet => snippet.Ranges is null);
+        if (reader.Take(Satisfy) == "any" && isConvertible)
+        {
+            return settings with
+            {
+                SatisfiesAny = true,
+                SkippedSources = settings.AnnotatedRanges?.Allow,
+                Policy = settings.Policy with { SourceRanges = null },
+            };
+        }
+
         reader.ReportUnsupported(
-            Satisfy, "Clarion supports only \"any\" with one login and allowlist-source-range",
-            "Remove the other logins and source ranges, or remove satisfy so that all of them apply.");
+            Satisfy, "Clarion supports only \"any\" with logins and, optionally, allowlist-source-range",
+            "Add a login and remove the other source ranges, or remove satisfy so that all controls apply.");
         return settings;
     }
 }

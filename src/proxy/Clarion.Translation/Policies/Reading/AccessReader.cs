@@ -1,4 +1,5 @@
 using Clarion.Api.Gateways;
+using Clarion.Api.Meta;
 using Clarion.Api.Policies;
 using Clarion.Routing.Snapshots;
 
@@ -88,13 +89,8 @@ internal sealed class AccessReader(PolicyContext context)
             context.CheckWritableHeader(name, $"{Field}.responseHeaders");
         if (auth.SignInUrl is { } url && !ValueReader.IsUrlOrPath(url))
             context.RejectUrl($"{Field}.signInURL", url, "Use a percent-encoded path or HTTP URL.");
-        if (auth.SkipSourceRanges is not null && (auth.Protocol == "GRPC" || auth.ResponseHeaders is null))
-        {
-            context.Reject(
-                $"{Field}.skipSourceRanges", "would let clients forge the headers that the server sets",
-                "Use the protocol HTTP, and list those headers in responseHeaders.");
-        }
-
+        if (auth.SkipSourceRanges is not null)
+            CheckHeadersAreListed(auth, $"{Field}.skipSourceRanges");
         var service = auth.BackendRef?.ToBackendReference() ?? new BackendReference("");
         var backend = context.ResolveBackend(service, $"{Field}.backendRef");
         var settings = auth.Protocol == "GRPC"
@@ -106,6 +102,39 @@ internal sealed class AccessReader(PolicyContext context)
             SignInUrl = auth.SignInUrl,
             Skip = ReadSkip(auth.SkipSourceRanges, Field),
         };
+    }
+
+    /// <summary>Returns the value of <see cref="ProxyPolicy.LoginGroup"/>.</summary>
+    public string? ReadLoginGroup(TrafficPolicySpec spec, ObjectKey policy)
+    {
+        const string Field = "spec.satisfy";
+        if (spec.Satisfy is null or "All")
+            return null;
+        if (spec.Satisfy != "Any")
+        {
+            context.RejectValue(Field, spec.Satisfy, "Use All or Any.");
+        }
+        else if (spec.CountLogins() < 2)
+        {
+            context.Reject(
+                Field, "is Any, but the policy does not have two logins to choose from",
+                "Put all alternatives into this policy. The logins of other policies and annotations always apply.");
+        }
+
+        if (spec.ExternalAuth is { } auth)
+            CheckHeadersAreListed(auth, Field);
+        return policy.ToString();
+    }
+
+    /// <summary>The proxy must remove a server's headers from the requests for which it does not query it.</summary>
+    private void CheckHeadersAreListed(ExternalAuthPolicy auth, string field)
+    {
+        if (auth.Protocol == "GRPC" || auth.ResponseHeaders is null)
+        {
+            context.Reject(
+                field, "would let clients forge the headers that the server sets",
+                "Use the protocol HTTP, and list those headers in responseHeaders.");
+        }
     }
 
     private LoginSkip? ReadSkip(IReadOnlyList<string>? ranges, string field) =>

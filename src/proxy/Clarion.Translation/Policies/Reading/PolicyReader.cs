@@ -14,15 +14,16 @@ internal static class PolicyReader
     private const long MaxBodyBytes = 1L << 50;
 
     /// <returns>The policy, which must not be used if the context has an error afterward.</returns>
-    public static ProxyPolicy Read(TrafficPolicySpec spec, PolicyContext context)
+    public static ProxyPolicy Read(TrafficPolicy policy, PolicyContext context)
     {
+        var spec = policy.Spec;
         var access = new AccessReader(context);
         var content = new TransformReader(context);
-        if (spec is { BasicAuth: not null, Jwt: not null })
+        if (spec is { BasicAuth: not null, Jwt: not null, Satisfy: not "Any" })
         {
             context.Reject(
                 "spec.basicAuth", "cannot be combined with spec.jwt, because both use the Authorization header",
-                "Remove one of the fields.");
+                "Set satisfy: Any to accept either, or remove one of the fields.");
         }
 
         foreach (var pattern in spec.BlockedUserAgents ?? [])
@@ -41,6 +42,7 @@ internal static class PolicyReader
             Jwt = spec.Jwt is { } jwt ? access.Read(jwt) : null,
             SignIn = spec.SignIn is { } signIn ? access.Read(signIn) : null,
             ExternalAuth = spec.ExternalAuth is { } externalAuth ? access.Read(externalAuth) : null,
+            LoginGroup = access.ReadLoginGroup(spec, policy.Metadata.Key),
             MaxBodyBytes = context.ReadSize(spec.Limits?.BodySize, "spec.limits.bodySize", 1, MaxBodyBytes),
             BodyTimeout = context.ReadDuration(spec.Limits?.BodyTimeout, "spec.limits.bodyTimeout", "1s", "720h"),
             RegexRedirect = spec.RegexRedirect is { } redirect ? content.Read(redirect) : null,

@@ -96,7 +96,7 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
             return isUnrecorded && logins.Exists(login => login.IsSignIn) ? Doubt(VisitFault.LoginNotRecorded) : null;
         }
 
-        if (logins.Exists(login => login.IsSignIn && !IsSkipped(login, record.Client)))
+        if (logins.Exists(login => login.IsSignIn && !IsAvoidable(login)))
             return BlameOpenLogin(VisitFault.SignInAdmitsAnonymous, entry);
         return logins.Exists(login => IsSkipped(login, record.Client))
             ? BlameRoute(VisitFault.LoginSkipped, FindingReason.SiteUnverified, entry) with
@@ -104,6 +104,9 @@ internal sealed class VisitEvaluator(ClusterSnapshot snapshot, GatewayView view,
                 Impact = VisitImpact.Notice,
             }
             : null;
+
+        bool IsAvoidable(ServedLogin login) => IsSkipped(login, record.Client) || (login.Group is not null
+            && logins.Exists(other => other.Group == login.Group && IsSkipped(other, record.Client)));
     }
 
     /// <summary>Returns false if a rule with another protection may have matched the first request.</summary>

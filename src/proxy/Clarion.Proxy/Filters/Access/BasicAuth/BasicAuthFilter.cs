@@ -8,16 +8,24 @@ namespace Clarion.Proxy.Filters.Access.BasicAuth;
 /// <summary>Implements HTTP Basic authentication (RFC 7617). All policies must accept the credentials.</summary>
 internal sealed class BasicAuthFilter(List<BasicAuthFilter.Login> logins, RequestAdmission admission) : IFilter
 {
-    private const string Scheme = "Basic";
+    public const string Scheme = "Basic";
 
     private readonly bool hasSkips = logins.Exists(login => login.Rule.Skip is not null);
+
+    /// <summary>Whether <see cref="UnusedLoginFilter"/> removes an unverified password later.</summary>
+    private bool KeepsPassword { get; init; }
 
     public static BasicAuthFilter? Create(EffectivePolicy policy, AccessState state, RequestAdmission admission)
     {
         var logins = policy.GetAll(entry => entry.BasicAuth)
             .ConvertAll(entry => new Login(entry.Name, entry.Value, state.GetPasswordVerifier(entry.Name)));
-        return logins.Count > 0 ? new BasicAuthFilter(logins, admission) : null;
+        return logins.Count > 0
+            ? new BasicAuthFilter(logins, admission) { KeepsPassword = policy.HasLoginGroups }
+            : null;
     }
+
+    public static string CreateChallenge(BasicAuthRule rule) =>
+        $"{AuthHeaders.CreateChallenge(Scheme, rule.Realm)}, charset=\"UTF-8\"";
 
     public Task InvokeAsync(Exchange exchange, FilterChain next)
     {
@@ -26,7 +34,7 @@ internal sealed class BasicAuthFilter(List<BasicAuthFilter.Login> logins, Reques
         if (required.Count == 0)
         {
             // A backend can take the user's name from the header, which no policy has verified.
-            if (headers.Authorization.Any(value => value!.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase)))
+            if (!KeepsPassword && AuthHeaders.HasScheme(headers, Scheme))
                 headers.Authorization = default;
             return next.RunAsync(exchange);
         }
@@ -39,8 +47,7 @@ internal sealed class BasicAuthFilter(List<BasicAuthFilter.Login> logins, Reques
 
     private static Task ChallengeAsync(Exchange exchange, BasicAuthRule rule)
     {
-        exchange.Context.Response.Headers.WWWAuthenticate =
-            $"{AuthHeaders.CreateChallenge(Scheme, rule.Realm)}, charset=\"UTF-8\"";
+        exchange.Context.Response.Headers.WWWAuthenticate = CreateChallenge(rule);
         return exchange.FailAsync(Failure.Unauthenticated);
     }
 

@@ -13,6 +13,18 @@ internal sealed class ExternalLogin : ILogin
     public IEnumerable<IFilter?> CreateFilters(EffectivePolicy policy, LoginContext context) =>
         [ExternalAuthFilter.Create(policy, context.Admission)];
 
+    public bool HasCredentials(Exchange exchange, BoundLogin login, LoginContext context) => false;
+
+    public void RemoveUnverified(Exchange exchange, BoundLogin login)
+    {
+        var authentication = exchange.Authentication!;
+        if (authentication.HasBypassed(login))
+        {
+            HttpAuth.RemoveSpoofedHeaders(
+                exchange.Headers, (AuthServer)login.Rule, authentication.TrustedHeaders, isSkipped: true);
+        }
+    }
+
     public string? FindHeaderOwner(BoundLogin login, string header) =>
         HttpAuth.CanSet((AuthServer)login.Rule, header) ? login.Name : null;
 

@@ -128,7 +128,7 @@ internal sealed class HttpAuth : IAuthProtocol
             return true;
         }
 
-        if (exchange.Authentication!.TryLimitRejection(exchange)
+        if (TryLeaveToOtherLogin(exchange, server, response) || exchange.Authentication!.TryLimitRejection(exchange)
             || SignInRedirect.TrySend(exchange, server, status, GetValues(response, "Set-Cookie")))
             return false;
         if (server.Subrequest is null)
@@ -144,6 +144,25 @@ internal sealed class HttpAuth : IAuthProtocol
         exchange.SetLocalReply(Failure.Denied, status);
         context.Response.Headers.WWWAuthenticate = GetValues(response, "WWW-Authenticate");
         return false;
+    }
+
+    /// <summary>Applies <see cref="Authentication.ReplacedRefusals"/>. Only the server's challenges are kept.</summary>
+    private static bool TryLeaveToOtherLogin(Exchange exchange, AuthServer server, HttpResponseMessage response)
+    {
+        var authentication = exchange.Authentication!;
+        if (authentication.ReplacedRefusals == ReplacedRefusals.None)
+            return false;
+        var status = (int)response.StatusCode;
+        if (status >= StatusCodes.Status500InternalServerError)
+            throw new IOException($"The authorization server responded with {status}.");
+        var redirects = (status is >= 300 and < 400 && server.Subrequest is null)
+            || (status == StatusCodes.Status401Unauthorized && server.SignInUrl is not null);
+        authentication.IsRefusalReplaced = redirects
+            ? authentication.ReplacedRefusals == ReplacedRefusals.All
+            : status is StatusCodes.Status401Unauthorized or StatusCodes.Status403Forbidden;
+        if (authentication.IsRefusalReplaced)
+            exchange.Context.Response.Headers.WWWAuthenticate = GetValues(response, "WWW-Authenticate");
+        return authentication.IsRefusalReplaced;
     }
 
     /// <summary>Reads the whole body first, so that the server's deadline does not apply to a slow client.</summary>

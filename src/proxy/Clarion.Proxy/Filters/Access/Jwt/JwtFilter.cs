@@ -11,7 +11,7 @@ namespace Clarion.Proxy.Filters.Access.Jwt;
 internal sealed class JwtFilter(List<(JwtRule Rule, TokenVerifier Verifier)> policies, RequestAdmission admission)
     : IFilter
 {
-    private const string Scheme = "Bearer";
+    public const string Scheme = "Bearer";
 
     /// <summary>The claims of all policies. No claim can replace a header that affects routing or framing.</summary>
     private readonly List<JwtClaimHeader> claims =
@@ -86,7 +86,8 @@ internal sealed class JwtFilter(List<(JwtRule Rule, TokenVerifier Verifier)> pol
         }
 
         var authentication = exchange.BeginAuthentication();
-        authentication.VerifiedTokens = tokens;
+        authentication.VerifiedTokens =
+            authentication.VerifiedTokens is { } earlier ? [.. earlier, .. tokens] : tokens;
         authentication.AddUser(policies[0].Verifier.Policy, tokens[0].Subject);
         // Either the review of a new snapshot sees the tokens, or ForwardFilter sees that snapshot.
         Interlocked.MemoryBarrier();

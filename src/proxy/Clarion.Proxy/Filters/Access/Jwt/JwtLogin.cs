@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Protocols.Http;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
 
@@ -15,6 +16,12 @@ internal sealed class JwtLogin : ILogin
 
     public IEnumerable<IFilter?> CreateFilters(EffectivePolicy policy, LoginContext context) =>
         [JwtFilter.Create(policy, context.State, context.Admission)];
+
+    public bool HasCredentials(Exchange exchange, BoundLogin login, LoginContext context) =>
+        AuthHeaders.HasScheme(exchange.Headers, JwtFilter.Scheme);
+
+    public string CreateChallenge(BoundLogin login) =>
+        AuthHeaders.CreateChallenge(JwtFilter.Scheme, ((JwtRule)login.Rule).Issuer);
 
     public string? FindHeaderOwner(BoundLogin login, string header) =>
         login.Rule.IdentityHeaders.Contains(header, CanonicalHeaderName.Comparer) ? login.Name : null;

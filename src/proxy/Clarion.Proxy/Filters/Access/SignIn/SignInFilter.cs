@@ -27,7 +27,7 @@ internal sealed class SignInFilter(
 
     private readonly bool hasSkips = Array.Exists(rules, rule => rule.Skip is not null);
 
-    /// <summary>Whether an authorization server follows, whose filter removes untrusted identity headers.</summary>
+    /// <summary>Whether a filter follows that removes untrusted identity headers, as that of a server does.</summary>
     private bool PrecedesAuthServer { get; init; }
 
     /// <summary>Returns one filter for each provider, the least specific first.</summary>
@@ -35,7 +35,8 @@ internal sealed class SignInFilter(
         RequestRoute route, EffectivePolicy policy, IdentityProviders providers, CorsFilter? cors,
         RequestAdmission admission)
     {
-        var hasAuthServer = policy.Find(entry => entry.ExternalAuth) is not null || route.Rule?.HasAuthFilter() == true;
+        var hasAuthServer = policy.Find(entry => entry.ExternalAuth) is not null || route.Rule?.HasAuthFilter() == true
+            || policy.HasLoginGroups;
         foreach (var rules in policy.SignIns.GroupBy(signIn => signIn.ProviderName!, signIn => signIn.Rule))
         {
             yield return providers.Find(rules.Key) is { } provider

@@ -9,8 +9,16 @@ internal sealed class SignInLogin : ILogin
 {
     public LoginKind Kind => LoginKind.SignIn;
 
+    public LoginPrompt Prompt => LoginPrompt.Page;
+
     public IEnumerable<IFilter?> CreateFilters(EffectivePolicy policy, LoginContext context) =>
         SignInFilter.Create(context.Route, policy, context.State.Providers, context.Cors, context.Admission);
+
+    /// <remarks>A browser sends its cookies unasked, so a session that gives no access counts as none.</remarks>
+    public bool HasCredentials(Exchange exchange, BoundLogin login, LoginContext context) =>
+        exchange.Context.Request.IsHttps
+        && context.State.Providers.Find(login.SignIn!.ProviderName!)?.FindSession(exchange) is { } session
+        && session.Claims.Matches(login.SignIn.Rule.Allow);
 
     public string? FindHeaderOwner(BoundLogin login, string header) =>
         HeaderName.Get(header).IsSignInIdentity ? login.SignIn!.ProviderName : null;
