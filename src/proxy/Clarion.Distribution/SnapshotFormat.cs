@@ -12,7 +12,7 @@ namespace Clarion.Distribution;
 public static class SnapshotFormat
 {
     /// <summary>The format that this version of the proxy reports. The first format is 0.</summary>
-    public const int Current = 4;
+    public const int Current = 5;
 
     /// <summary>
     /// The fields of a port, a policy, its <c>upstream</c> or a host's stream rule, with the first format of each.
@@ -20,7 +20,7 @@ public static class SnapshotFormat
     private static readonly (string Name, int Format)[] OptionalFields =
     [
         ("failoverAfter", 1), ("failoverAttempts", 1), ("hidesClientIP", 2), ("isUnlogged", 3), ("substitution", 4),
-        ("locationRewrite", 4),
+        ("locationRewrite", 4), ("authServices", 5),
     ];
 
     /// <summary>Returns an encoded snapshot message as a proxy with the given format can read it.</summary>

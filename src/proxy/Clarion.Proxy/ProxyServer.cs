@@ -93,7 +93,7 @@ internal sealed class ProxyServer : IAsyncDisposable
         tls = new TlsAcceptor(GetSnapshot, time, logger, statistics.CountError);
         currentSnapshot = new ServedSnapshot(RoutingSnapshot.Empty, certificates, backends);
         var mirrors = new RequestMirrors(Capacity, statistics.Failures, time, logger);
-        access = new AccessState(accessOptions ?? new AccessOptions(), DnsBackends, time, logger);
+        access = new AccessState(accessOptions ?? new AccessOptions(), DnsBackends, time, logger, GetSnapshot);
         unrouted = new UnroutedTraffic(Capacity.Connections, GetSnapshot, time);
         var recorder = new RequestRecorder(statistics, logger, accessLog);
         proxy = new HttpProxy(GetSnapshot, Capacity, mirrors, access, time, recorder);

@@ -32,12 +32,17 @@ public sealed record BasicAuthPolicy(
 /// <param name="Audiences">The accepted values of the aud claim. By default, every audience is accepted.</param>
 /// <param name="ClaimsToHeaders">The claims that are copied to request headers.</param>
 /// <param name="Allow">The entries of which a token must match at least one. By default, any token has access.</param>
+/// <param name="CaCertificateRef">
+/// The ConfigMap entry with the CA certificates for jwks.url. By default, the public CAs are trusted.
+/// </param>
+[Rule(1, "!has(self.caCertificateRef) || has(self.jwks.url)", "caCertificateRef requires jwks.url")]
 public sealed record JwtPolicy(
     [property: Required, Length(1, 1_024)] string Issuer = "",
     [property: Required] JwksLocation? Jwks = null,
     [property: Items(1, 16, MaxItemLength = 1_024)] IReadOnlyList<string>? Audiences = null,
     [property: Items(1, 16)] IReadOnlyList<JwtClaimToHeader>? ClaimsToHeaders = null,
-    [property: Items(1, AllowedUser.MaxEntries)] IReadOnlyList<AllowedUser>? Allow = null);
+    [property: Items(1, AllowedUser.MaxEntries)] IReadOnlyList<AllowedUser>? Allow = null,
+    PolicyConfigMapReference? CaCertificateRef = null);
 
 /// <summary>The location of a JSON Web Key Set.</summary>
 /// <param name="ConfigMapRef">The ConfigMap entry that contains the key set.</param>

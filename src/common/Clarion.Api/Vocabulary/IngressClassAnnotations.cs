@@ -44,7 +44,8 @@ public static class IngressClassAnnotations
 
     /// <summary>
     /// The comma-separated NAMESPACE/NAME of the Services that any Ingress can use in <c>auth-url</c>, even in another
-    /// class, behind a wildcard host or in the namespace of another tenant.
+    /// class, behind a wildcard host or in the namespace of another tenant. Any policy can use them as its identity
+    /// provider or key set.
     /// </summary>
     public const string AuthServices = Prefix + "auth-services";
 

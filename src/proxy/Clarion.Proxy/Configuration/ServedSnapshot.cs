@@ -105,6 +105,19 @@ internal sealed class ServedSnapshot
     public Upstream GetUpstream(BackendId backend, string? clientCertificate) =>
         tlsUpstreams.Find(backend, clientCertificate) ?? cleartextUpstream;
 
+    /// <summary>
+    /// Returns a listener's own certificates or, if it has none, the default. A guard has no default.
+    /// </summary>
+    public List<ServedCertificate> GetUsableCertificates(GatewayPort port, GatewayListener listener)
+    {
+        var usable = (listener.Certificates ?? []).Select(name => certificates.GetValueOrDefault(name))
+            .OfType<ServedCertificate>().ToList();
+        if (usable.Count == 0 && !listener.IsGuard && port.DefaultCertificate is { } defaultName
+            && certificates.GetValueOrDefault(defaultName) is { } defaultCertificate)
+            usable.Add(defaultCertificate);
+        return usable;
+    }
+
     private static IEnumerable<ProxyError> GetCertificateErrors(RoutingSnapshot snapshot, CertificateCache cache) => (
         from port in snapshot.Ports
         from name in port.AllListeners.SelectMany(listener => listener.Certificates ?? [])
@@ -144,19 +157,6 @@ internal sealed class ServedSnapshot
             .Update(names.Select(name => (name, FindTlsError(port, hosts.Find(name)))));
         hostErrors[port.ProxyPort] = currentErrors;
         errors.AddRange(currentErrors.Values);
-    }
-
-    /// <summary>
-    /// Returns a listener's own certificates or, if it has none, the default. A guard has no default.
-    /// </summary>
-    private List<ServedCertificate> GetUsableCertificates(GatewayPort port, GatewayListener listener)
-    {
-        var usable = (listener.Certificates ?? []).Select(name => certificates.GetValueOrDefault(name))
-            .OfType<ServedCertificate>().ToList();
-        if (usable.Count == 0 && !listener.IsGuard && port.DefaultCertificate is { } defaultName
-            && certificates.GetValueOrDefault(defaultName) is { } defaultCertificate)
-            usable.Add(defaultCertificate);
-        return usable;
     }
 
     /// <summary>Indexes a port. If that fails, the port is closed, because its old rules may allow too much.</summary>

@@ -79,6 +79,9 @@ public sealed record JwtRule(
     /// <summary>The ranges in which the URL may lead to a private address, or null for none.</summary>
     public IReadOnlyList<Prefix>? PrivateJwksRanges { get; init; }
 
+    /// <summary>The CAs of the URL's server in PEM format, or null for the system trust store.</summary>
+    public string? CaCertificates { get; init; }
+
     /// <summary>The entries of which a token must match at least one, or null to accept every valid token.</summary>
     public IReadOnlyList<AllowedUser>? Allow { get; init; }
 }

@@ -212,7 +212,8 @@ public sealed class Protection : IEquatable<Protection>
         Encode(auth.Skip));
 
     private static Protection CreateForTokens(JwtRule jwt) => CreateForAllowList(
-        LoginKind.Jwt.Term, Encode([jwt.Issuer, EncodeSet(jwt.Audiences), jwt.Jwks, jwt.JwksUrl]), jwt.Allow);
+        LoginKind.Jwt.Term, Encode([jwt.Issuer, EncodeSet(jwt.Audiences), jwt.Jwks, jwt.JwksUrl, jwt.CaCertificates]),
+        jwt.Allow);
 
     /// <summary>The provider is null if only a part of the policies is compared.</summary>
     private static Protection CreateForSignIn(BoundSignIn signIn)

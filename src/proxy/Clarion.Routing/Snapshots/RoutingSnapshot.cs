@@ -77,6 +77,11 @@ public sealed record GatewayPort(
     public Tenancy? Tenancy { get; init; }
 
     /// <summary>
+    /// The NAMESPACE/NAME of the Services that every namespace may use as its identity provider or key set, or null.
+    /// </summary>
+    public IReadOnlyList<string>? AuthServices { get; init; }
+
+    /// <summary>
     /// The client certificate to present to backends that request one, as a key in
     /// <see cref="RoutingSnapshot.Certificates"/>, or null.
     /// </summary>

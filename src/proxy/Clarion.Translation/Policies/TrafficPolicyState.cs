@@ -57,8 +57,8 @@ internal sealed record TrafficPolicyState(TrafficPolicy Policy)
     /// <summary>Returns the number of entries of Secrets and ConfigMaps that a policy copies.</summary>
     public static int CountNamedEntries(TrafficPolicySpec spec) => (spec.ErrorPages ?? []).Select(page => page.Body)
         .Append(spec.DirectResponse?.Body).Select(object? (body) => body?.ConfigMapRef)
-        .Append(spec.Jwt?.Jwks?.ConfigMapRef).Append(spec.BasicAuth).Append(spec.IdentityProvider)
-        .Count(reference => reference is not null);
+        .Append(spec.Jwt?.Jwks?.ConfigMapRef).Append(spec.Jwt?.CaCertificateRef).Append(spec.BasicAuth)
+        .Append(spec.IdentityProvider).Count(reference => reference is not null);
 
     /// <summary>Validates a policy and resolves its references.</summary>
     /// <param name="limitError">The error if the policy exceeds a limit, or null.</param>

@@ -36,12 +36,15 @@ internal sealed class AccessState : IDisposable
     private readonly ConcurrentDictionary<(string Policy, Type Type, object? Settings), Entry> entries = new();
     private readonly ITimer timer;
 
-    public AccessState(AccessOptions options, DnsBackends dns, TimeProvider time, ILogger logger)
+    /// <param name="getSnapshot">Returns the active snapshot, or is null if the proxy serves no hosts.</param>
+    public AccessState(
+        AccessOptions options, DnsBackends dns, TimeProvider time, ILogger logger,
+        Func<ServedSnapshot>? getSnapshot = null)
     {
         Options = options;
         Time = time;
         Logger = logger;
-        HttpClients = new GuardedHttpClients(options, dns);
+        HttpClients = new GuardedHttpClients(options, dns, getSnapshot);
         JwksClient = new JwksClient(HttpClients, time);
         Providers = new IdentityProviders(this);
         timer = time.CreateTimer(_ => Sweep(), null, SweepInterval, SweepInterval);
@@ -125,8 +128,8 @@ internal sealed class AccessState : IDisposable
         Providers.Dispose();
     }
 
-    private static (string? Jwks, string? Url, string Ranges) GetKeySource(JwtRule rule) =>
-        (rule.Jwks, rule.JwksUrl, string.Join(',', rule.PrivateJwksRanges ?? []));
+    private static (string? Jwks, string? Url, string Ranges, string? Cas) GetKeySource(JwtRule rule) =>
+        (rule.Jwks, rule.JwksUrl, string.Join(',', rule.PrivateJwksRanges ?? []), rule.CaCertificates);
 
     /// <param name="settings">The settings whose change requires new state.</param>
     /// <param name="create">Creates the state. It can run more than once, so it must not acquire anything.</param>

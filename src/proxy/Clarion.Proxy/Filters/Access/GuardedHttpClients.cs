@@ -1,6 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using Clarion.Proxy.Backends.Dns;
+using Clarion.Proxy.Configuration;
+using Clarion.Proxy.Filters.Access.ServedUrls;
 using Clarion.Proxy.Tls;
 using Clarion.Routing.Addresses;
 
@@ -12,7 +14,9 @@ namespace Clarion.Proxy.Filters.Access;
 /// redirects nor the URLs in certificates.
 /// </summary>
 /// <param name="dns">Resolves names. The system resolver would block a thread for each slow name.</param>
-internal sealed class GuardedHttpClients(AccessOptions options, DnsBackends dns)
+/// <param name="getSnapshot">Returns the active snapshot, or is null if every name is resolved with DNS.</param>
+internal sealed class GuardedHttpClients(
+    AccessOptions options, DnsBackends dns, Func<ServedSnapshot>? getSnapshot = null)
 {
     /// <summary>The size limit of a response. Key sets that include certificate chains have about 20 KB.</summary>
     public const int MaxResponseBytes = Routing.Snapshots.JwksLimits.MaxBytes;
@@ -30,10 +34,11 @@ internal sealed class GuardedHttpClients(AccessOptions options, DnsBackends dns)
     /// <summary>Creates a client. Policies must not share one, because they can have different permissions.</summary>
     /// <param name="privateRanges">The ranges in which private addresses are allowed, or null for none.</param>
     /// <param name="caCertificates">The trusted CAs in PEM format, or null for the system trust store.</param>
-    public HttpClient Create(IReadOnlyList<Prefix>? privateRanges, string? caCertificates)
+    /// <param name="ns">The namespace of the policy.</param>
+    public HttpClient Create(IReadOnlyList<Prefix>? privateRanges, string? caCertificates, string ns)
     {
         var cas = caCertificates ?? options.JwksCaCertificates;
-        var handler = new SocketsHttpHandler
+        HttpMessageHandler handler = new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
             UseProxy = false,
@@ -45,6 +50,12 @@ internal sealed class GuardedHttpClients(AccessOptions options, DnsBackends dns)
             PooledConnectionLifetime = TimeSpan.FromMinutes(1),
             SslOptions = { CertificateChainPolicy = TrustedCas.CreateChainPolicy(cas) },
         };
+        if (getSnapshot is not null)
+        {
+            var mayUseAnyAddress = privateRanges?.Any(range => range.Length == 0) == true;
+            handler = new ServedUrlHandler(new ServedUrlFinder(ns, mayUseAnyAddress, cas), getSnapshot, handler);
+        }
+
         return new HttpClient(handler)
         {
             MaxResponseContentBufferSize = MaxResponseBytes,

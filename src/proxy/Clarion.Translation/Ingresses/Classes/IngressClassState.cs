@@ -133,6 +133,9 @@ internal sealed class IngressClassState
             ProxyProtocol = clientIP?.ProxyProtocol ?? ProxyProtocolMode.Optional,
             MaxHeaderBytes = FindPortSettings(PolicyField.HeaderSize)?.MaxHeaderBytes,
             AllowsUnderscores = AllowsUnderscores,
+            AuthServices = port == 443 && AuthServices.Count > 0
+                ? [.. AuthServices.Select(key => key.ToString()).Order(StringComparer.Ordinal)]
+                : null,
         };
     }
 

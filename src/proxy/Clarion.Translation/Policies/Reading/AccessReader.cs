@@ -58,6 +58,8 @@ internal sealed class AccessReader(PolicyContext context)
             context.Reject("spec.jwt.issuer", "is empty", "Set it to the iss claim of the tokens.");
         if ((jwt.Jwks?.Url is null) == (jwt.Jwks?.ConfigMapRef is null))
             context.Reject("spec.jwt.jwks", "does not have exactly one source", "Set either configMapRef or url.");
+        if (jwt is { CaCertificateRef: not null, Jwks.Url: null })
+            context.Reject("spec.jwt.caCertificateRef", "applies only to jwks.url", "Remove the field.");
         var privateRanges = jwt.Jwks?.Url is { } url ? ServerUrlReader.Read(context, url, "spec.jwt.jwks.url") : null;
         var headers = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
         foreach (var entry in jwt.ClaimsToHeaders ?? [])
@@ -73,6 +75,7 @@ internal sealed class AccessReader(PolicyContext context)
             jwt.ClaimsToHeaders?.Select(entry => new JwtClaimHeader(entry.Claim, entry.Header)).ToList())
         {
             PrivateJwksRanges = privateRanges,
+            CaCertificates = ServerUrlReader.ReadCaCertificates(context, jwt.CaCertificateRef, "spec.jwt"),
             Allow = jwt.Allow is null ? null : AllowListReader.Read(context, jwt.Allow, "spec.jwt.allow"),
         };
     }

@@ -37,7 +37,7 @@ internal sealed class IdentityProviderReader(PolicyContext context, ObjectKey po
             issuer, clientId, clientSecret, ReadScope(provider.Scopes), duration ?? DefaultSessionDuration)
         {
             RedirectUrl = provider.RedirectUrl,
-            CaCertificates = provider.CaCertificateRef is { } reference ? ReadCaCertificates(reference) : null,
+            CaCertificates = ServerUrlReader.ReadCaCertificates(context, provider.CaCertificateRef, Field),
             PrivateRanges = privateRanges,
             Keys = context.Objects.GetSessionKeys(policy.ToString(), issuer, clientId, clientSecret),
         };
@@ -103,19 +103,5 @@ internal sealed class IdentityProviderReader(PolicyContext context, ObjectKey po
         }
 
         return string.Join(' ', (scopes ?? ["email", "profile"]).Prepend("openid").Distinct());
-    }
-
-    private string? ReadCaCertificates(PolicyConfigMapReference reference)
-    {
-        if (context.ReadConfigMap(reference, $"{Field}.caCertificateRef") is not { } text)
-            return null;
-        var bundle = context.Objects.ParseCaBundle(text);
-        if (bundle.Problem is { } problem)
-        {
-            var configMap = context.GetKey(reference.Namespace, reference.Name);
-            context.RejectReference(problem.Describe("ConfigMap", configMap), problem.Fix);
-        }
-
-        return bundle.Pem;
     }
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using Clarion.Api.Meta;
+using Clarion.Api.Policies;
 using Clarion.Routing.Addresses;
 using Clarion.Translation.Backends;
 
@@ -56,6 +57,22 @@ internal static class ServerUrlReader
         }
 
         return null;
+    }
+
+    /// <summary>Returns the CAs that a URL's server must have in PEM format, or null for the public CAs.</summary>
+    /// <param name="parent">The field that contains <c>caCertificateRef</c>.</param>
+    public static string? ReadCaCertificates(PolicyContext context, PolicyConfigMapReference? reference, string parent)
+    {
+        if (reference is null || context.ReadConfigMap(reference, $"{parent}.caCertificateRef") is not { } text)
+            return null;
+        var bundle = context.Objects.ParseCaBundle(text);
+        if (bundle.Problem is { } problem)
+        {
+            var configMap = context.GetKey(reference.Namespace, reference.Name);
+            context.RejectReference(problem.Describe("ConfigMap", configMap), problem.Fix);
+        }
+
+        return bundle.Pem;
     }
 
     /// <summary>The Service must have the port, because with IPVS the other ports of its IP reach the node.</summary>

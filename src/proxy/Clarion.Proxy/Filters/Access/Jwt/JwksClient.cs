@@ -15,14 +15,14 @@ internal sealed class JwksClient(GuardedHttpClients clients, TimeProvider time)
     /// <inheritdoc cref="GuardedHttpClients.Create" path="/param"/>
     /// <returns>The keys, or a set with the cause of the failure.</returns>
     public async Task<SigningKeySet> DownloadAsync(
-        string? url, IReadOnlyList<Prefix>? privateRanges = null, string? caCertificates = null)
+        string? url, IReadOnlyList<Prefix>? privateRanges = null, string? caCertificates = null, string ns = "")
     {
         if (!Uri.TryCreate(url, UriKind.Absolute, out var uri) || uri.Scheme != Uri.UriSchemeHttps)
             return SigningKeySet.CreateFailure("The URL is not an absolute HTTPS URL.");
         using var timeoutSource = new CancellationTokenSource(GuardedHttpClients.Timeout, time);
         try
         {
-            using var http = clients.Create(privateRanges, caCertificates);
+            using var http = clients.Create(privateRanges, caCertificates, ns);
             using var response = await http.GetAsync(uri, timeoutSource.Token);
             if (response.StatusCode != HttpStatusCode.OK)
                 return SigningKeySet.CreateFailure($"The server responded with status {(int)response.StatusCode}.");
@@ -32,7 +32,13 @@ internal sealed class JwksClient(GuardedHttpClients clients, TimeProvider time)
         }
         catch (Exception exception)
         {
-            return SigningKeySet.CreateFailure(GuardedHttpClients.DescribeFailure(exception));
+            var cause = GuardedHttpClients.DescribeFailure(exception);
+            var isTlsError = exception is HttpRequestException
+            {
+                HttpRequestError: HttpRequestError.SecureConnectionError,
+            };
+            return SigningKeySet.CreateFailure(
+                isTlsError ? $"{cause.TrimEnd('.')}. If the server has a private CA, set caCertificateRef." : cause);
         }
     }
 }

@@ -28,9 +28,6 @@ internal sealed partial class JwksSource(
     private Task? loading;
     private volatile string? lastError;
 
-    /// <summary>The CAs of the key set's server in PEM format, or null for the system trust store.</summary>
-    public string? CaCertificates { get; init; }
-
     /// <summary>The keys that are trusted now, or null if there are none.</summary>
     public IReadOnlyList<SigningKey>? Keys
     {
@@ -114,7 +111,7 @@ internal sealed partial class JwksSource(
 
     private async Task DownloadAsync()
     {
-        var keySet = await client.DownloadAsync(rule.JwksUrl, rule.PrivateJwksRanges, CaCertificates);
+        var keySet = await client.DownloadAsync(rule.JwksUrl, rule.PrivateJwksRanges, rule.CaCertificates, ns);
         client.Downloads.ReleaseSlots(ns);
         Complete(keySet);
     }

@@ -38,8 +38,10 @@ internal sealed class ProviderClient : IDisposable
         this.rule = rule;
         this.state = state;
         Policy = new QualifiedName(name).WithoutKind.ToString();
-        http = new ProviderHttp(state.HttpClients.Create(rule.PrivateRanges, rule.CaCertificates), state.Time);
-        discoveryHttp = new ProviderHttp(state.HttpClients.Create(rule.PrivateRanges, rule.CaCertificates), state.Time);
+        var ns = AccessState.GetNamespace(name);
+        http = new ProviderHttp(state.HttpClients.Create(rule.PrivateRanges, rule.CaCertificates, ns), state.Time);
+        discoveryHttp =
+            new ProviderHttp(state.HttpClients.Create(rule.PrivateRanges, rule.CaCertificates, ns), state.Time);
         Discovery = new ProviderDiscovery(rule, discoveryHttp, state.Time);
         failures = new TokenBuckets(
             MaxFailuresPerMinute, TimeSpan.FromMinutes(1), MaxFailuresPerMinute, AccessState.GetNamespace(name),
@@ -196,12 +198,12 @@ internal sealed class ProviderClient : IDisposable
             if (idTokens is { } current && current.Rule.JwksUrl == jwksUri)
                 return current;
             idTokens?.Verifier.Dispose();
-            var tokenRule =
-                new JwtRule(rule.Issuer, [rule.ClientId], JwksUrl: jwksUri) { PrivateJwksRanges = rule.PrivateRanges };
-            var source = new JwksSource(Policy, tokenRule, state.JwksClient, state.Time, state.Logger)
+            var tokenRule = new JwtRule(rule.Issuer, [rule.ClientId], JwksUrl: jwksUri)
             {
+                PrivateJwksRanges = rule.PrivateRanges,
                 CaCertificates = rule.CaCertificates,
             };
+            var source = new JwksSource(Policy, tokenRule, state.JwksClient, state.Time, state.Logger);
             idTokens = (tokenRule, new TokenVerifier(Policy, source, state));
             return idTokens.Value;
         }
