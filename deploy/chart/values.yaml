@@ -267,7 +267,7 @@ ingress:
   # The TrafficPolicy for all hosts of the class, as `NAMESPACE/NAME`. While it is missing, all requests are rejected.
   defaultPolicy: ""
   # The Services that `auth-url` can select in another class, behind a wildcard host or from another tenant, each as
-  # `NAMESPACE/NAME`.
+  # `NAMESPACE/NAME`. Every policy can also use them as its identity provider or key set.
   authServices: []
   # Further TCP and UDP ports on the IP of the class, such as `22=git/ssh:22`, `53/UDP=dns/pihole:53` or
   # `25=mail/smtp:25 send-proxy`.

@@ -27,7 +27,10 @@ internal sealed class ScriptedProvider(string host, TimeProvider time) : IAsyncD
     private TestBackend server = null!;
     private int lastId;
 
-    public string Issuer => $"https://{host}:{IPEndPoint.Parse(server.Endpoint).Port}";
+    public string Issuer { get => field ?? $"https://{host}:{IPEndPoint.Parse(server.Endpoint).Port}"; set; }
+
+    /// <summary>The provider as the handler of a Service.</summary>
+    public RequestDelegate Handler => RespondAsync;
 
     /// <summary>The path of each request so far.</summary>
     public ConcurrentQueue<string> Requests { get; } = [];

@@ -172,6 +172,30 @@ public sealed class SignInFindingTests
         Assert.Matches("https://id.example +not checked", run.Output);
     }
 
+    [Theory]
+    [InlineData("explain blog.shop.example", @"Protection +ok +JWT or sign-in \(sign-in with .* for anyUser\)\n")]
+    [InlineData("explain ingress/blog", @"(?s)JWT \(alternative\).*sign-in \(alternative\)")]
+    [InlineData("explain ingress/blog --verbose", "satisfy +TrafficPolicy shop/logins .*Any")]
+    public async Task Alternatives_appear_as_a_choice(string command, string pattern)
+    {
+        await using var api = await SignInCluster.StartAsync(
+            api => AddTokens(api, "blog", "satisfy: Any, signIn: {allow: [{anyUser: true}]}"));
+
+        var run = await RecordedCli.RunAsync(api, command);
+
+        Assert.True(run.ExitCode == ExitCode.Success && Regex.IsMatch(run.Output, pattern), run.ToString());
+    }
+
+    [Fact]
+    public async Task Sign_in_and_a_token_that_are_both_required_get_a_warning_with_the_fix()
+    {
+        await using var api = await SignInCluster.StartAsync(api => AddTokens(api, "www", ""));
+
+        var run = await RecordedCli.RunAsync(api, "warnings");
+
+        Assert.Matches(@"(?s)Ingress/shop/www.*Requests\s+need\s+both.*satisfy:\s+Any", run.Output);
+    }
+
     [Fact]
     public async Task Satisfy_any_appears_as_skipped_ranges_and_not_as_an_allow_list()
     {
@@ -214,4 +238,10 @@ public sealed class SignInFindingTests
         var actual = Regex.Match(run.Output, @"blog\.shop\.example +Up .*  (.+)\n").Groups[1].Value;
         Assert.Equal(protection.Split("; ").Order(), actual.Split("; ").Order());
     }
+
+    private static void AddTokens(RecordedApiServer api, string ingress, string fields) => api.Add($$$"""
+        {kind: TrafficPolicy, metadata: {name: logins, namespace: shop},
+         spec: {targetRefs: [{group: networking.k8s.io, kind: Ingress, name: {{{ingress}}} }],
+                jwt: {issuer: "https://id.example", jwks: {url: "https://id.example/keys"}}, {{{fields}}} }}
+        """);
 }

@@ -15,7 +15,8 @@ public sealed class SatisfyTests : AnnotationTest
     [NeedsTools]
     [InlineData(Basic, "auth_basic Site; auth_basic_user_file users;")]
     [InlineData(External, "auth_request /auth;")]
-    public async Task One_login_with_an_allow_list_responds_like_nginx(string login, string directives)
+    [InlineData($"{Basic}|{External}", "auth_basic Site; auth_basic_user_file users; auth_request /auth;")]
+    public async Task Logins_with_an_allow_list_respond_like_nginx(string login, string directives)
     {
         await StartServiceAsync("a/auth", handler: context =>
         {
@@ -47,10 +48,16 @@ public sealed class SatisfyTests : AnnotationTest
         Assert.Empty(Cluster.GetProblems("a/site"));
     }
 
+    [Fact]
+    public async Task Only_login_without_an_allow_list_is_required()
+    {
+        PutSite(["satisfy=any", .. Basic.Split('|')]);
+
+        Assert.Equal(("401", "a/web"), (await GetOutcomeAsync(Shop), await GetOutcomeAsync(Shop, LogIn)));
+    }
+
     [Theory]
-    [InlineData(Basic)]
     [InlineData(Lan)]
-    [InlineData($"{Lan}|{Basic}|{External}")]
     [InlineData($"{Lan}|{Basic}|denylist-source-range=127.1.0.9")]
     [InlineData($"{Lan}|{Basic}|configuration-snippet=deny 127.1.0.9;")]
     [InlineData($"allowlist-source-range=127.1/16x|{Basic}")]

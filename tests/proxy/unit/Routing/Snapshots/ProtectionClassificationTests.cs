@@ -56,7 +56,7 @@ public sealed class ProtectionClassificationTests
     public void Every_TrafficPolicy_field_is_classified() => AssertClassified(
         "SourceRanges BasicAuth Jwt SignIn ExternalAuth DirectResponse ClientIP",
         "RateLimit ConnectionLimit Limits Compression RegexRewrite RegexRedirect ErrorPages Headers Tls Upstream "
-            + "Service IngressOverrides BlockedUserAgents IdentityProvider",
+            + "Service IngressOverrides BlockedUserAgents IdentityProvider Satisfy",
         typeof(TrafficPolicySpec).GetProperties().Where(entry => entry.Name != nameof(TrafficPolicySpec.TargetRefs))
             .ToLookup(FailsClosed, entry => entry.Name));
 
@@ -65,7 +65,8 @@ public sealed class ProtectionClassificationTests
         "DeniesAll SourceRanges BasicAuth Jwt SignIn ExternalAuth DirectResponse",
         "RateLimits ConnectionLimit MaxBodyBytes BodyTimeout BlockedUserAgents SuccessHeaders HasHeaderVariables "
         + "SendTimeout RedirectsToHttps RegexRedirect RegexRewrite RequestHeaders LocationRewrite Substitution "
-            + "ResponseHeaders Upstream ErrorPages Compression Overridable Overrides PreservedHeaders IdentityProvider",
+            + "ResponseHeaders Upstream ErrorPages Compression Overridable Overrides PreservedHeaders IdentityProvider "
+            + "LoginGroup",
         typeof(ProxyPolicy).GetProperties(BindingFlags.Public | BindingFlags.Instance)
             .ToLookup(Protects, entry => entry.Name));
 
@@ -96,6 +97,7 @@ public sealed class ProtectionClassificationTests
             "Limits" => "{'bodySize': '1Mi'}",
             "RegexRewrite" => "{'pattern': 'a', 'replacement': '/'}",
             "RegexRedirect" => "{'pattern': 'a', 'location': '/'}",
+            "Satisfy" => "'All'",
             "ErrorPages" or "BlockedUserAgents" => "[]",
             _ => "{}",
         };
@@ -114,6 +116,7 @@ public sealed class ProtectionClassificationTests
             "BasicAuth" => ProtectionTests.CreateLogin("A", "ann").BasicAuth,
             "ExternalAuth" => new AuthServer("a/login", new HttpExternalAuth("HTTP", new BackendReference(""))),
             "SignIn" => new SignInRule([new AllowedUser(AnyUser: true)]),
+            _ when type == typeof(string) => "a/policy",
             _ when type == typeof(bool) => true,
             _ when type.IsInterface => Array.CreateInstance(type.GenericTypeArguments[0], 1),
             _ => RuntimeHelpers.GetUninitializedObject(type),
