@@ -21,11 +21,11 @@ internal sealed class Authentication
     /// <summary>The login that has admitted the request, for each group of alternatives that it has passed.</summary>
     public BoundLogin[] AcceptedAlternatives { get; private set; } = [];
 
-    /// <summary>The refusals of an authorization server that the challenge of another login replaces.</summary>
-    public ReplacedRefusals ReplacedRefusals { get; set; }
+    /// <summary>The denials of an authorization server that the challenge of another login replaces.</summary>
+    public ReplacedDenials ReplacedDenials { get; set; }
 
     /// <summary>Whether an authorization server has left the response to another login.</summary>
-    public bool IsRefusalReplaced { get; set; }
+    public bool IsDenialReplaced { get; set; }
 
     /// <summary>The headers that authorization servers, sign-ins and token claims have set.</summary>
     public HashSet<string> TrustedHeaders => field ??= new HashSet<string>(CanonicalHeaderName.Comparer);
@@ -67,8 +67,8 @@ internal sealed class Authentication
     }
 }
 
-/// <summary>The refusals of an authorization server that a client does not receive.</summary>
-internal enum ReplacedRefusals
+/// <summary>The denials of an authorization server that a client does not receive.</summary>
+internal enum ReplacedDenials
 {
     None,
 

@@ -281,12 +281,12 @@ public sealed class Protection : IEquatable<Protection>
     {
         foreach (var required in other.choices)
         {
-            if (!HasOneOf(required) && !choices.Any(own => own.All(login => login.HasOneOf(required))))
+            if (!IncludesAny(required) && !choices.Any(own => own.All(login => login.IncludesAny(required))))
                 return false;
         }
 
         return true;
     }
 
-    private bool HasOneOf(Protection[] logins) => logins.Any(login => login.identities.IsSubsetOf(identities));
+    private bool IncludesAny(Protection[] logins) => logins.Any(login => login.identities.IsSubsetOf(identities));
 }

@@ -28,7 +28,7 @@ internal sealed class SiteProbe(TranslationResult result, ClassPlan plan)
     /// <summary>Returns the cleartext port of the class of an Ingress.</summary>
     public GatewayPort GetPort(IngressCandidate site) => FindPort(site, "http").Port;
 
-    /// <summary>Returns what a client that passes the annotated logins of an Ingress must still pass, or null.</summary>
+    /// <summary>Returns what a client must pass apart from the annotated logins of an Ingress, or null.</summary>
     public Protection? FindUnskippedProtection(IngressCandidate site) => site.GetPaths()
         .Select(path => Send(site, path, "http").Policy.WithoutLogins((name, _) => IsAnnotated(site, name)).Protection)
         .FirstOrDefault(protection => protection is { IsOpen: false, IsClosed: false });

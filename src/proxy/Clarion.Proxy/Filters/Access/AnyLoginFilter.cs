@@ -58,7 +58,7 @@ internal sealed class AnyLoginFilter : IFilter
         var authentication = exchange.BeginAuthentication();
         var acceptedBefore = authentication.AcceptedAlternatives.Length;
         var isNavigation = SignInPages.IsNavigation(exchange);
-        authentication.ReplacedRefusals = SelectReplacedRefusals(isNavigation);
+        authentication.ReplacedDenials = SelectReplacedDenials(isNavigation);
         await remote.CheckAsync(exchange, next);
         if (authentication.AcceptedAlternatives.Length > acceptedBefore || exchange.IsResponseCommitted
             || exchange.IsAborted)
@@ -69,19 +69,19 @@ internal sealed class AnyLoginFilter : IFilter
             && exchange.LocalReply?.Reason == Failure.AuthFailed.Reason;
         if (canAvoidServer)
             exchange.Context.Response.Clear();
-        if (canAvoidServer || authentication.IsRefusalReplaced)
+        if (canAvoidServer || authentication.IsDenialReplaced)
             await ChallengeAsync(exchange, next);
     }
 
     /// <summary>A browser receives the server's own response unless another login can prompt the user.</summary>
-    private ReplacedRefusals SelectReplacedRefusals(bool isNavigation)
+    private ReplacedDenials SelectReplacedDenials(bool isNavigation)
     {
         var canChallenge = isNavigation ? signIn is not null : alternatives.Any(entry => entry.Challenge is not null);
         if (canChallenge)
-            return ReplacedRefusals.All;
+            return ReplacedDenials.All;
         return alternatives.Any(entry => entry.Kind.Prompt == LoginPrompt.Dialog)
-            ? ReplacedRefusals.WithoutRedirect
-            : ReplacedRefusals.None;
+            ? ReplacedDenials.WithoutRedirect
+            : ReplacedDenials.None;
     }
 
     private Task ChallengeAsync(Exchange exchange, FilterChain next)
@@ -127,7 +127,7 @@ internal sealed class AnyLoginFilter : IFilter
         public Task InvokeAsync(Exchange exchange, FilterChain next)
         {
             var authentication = exchange.BeginAuthentication();
-            authentication.ReplacedRefusals = ReplacedRefusals.None;
+            authentication.ReplacedDenials = ReplacedDenials.None;
             authentication.AcceptAlternative(Login);
             // Either the review of a new snapshot sees the login, or ForwardFilter sees that snapshot.
             Interlocked.MemoryBarrier();

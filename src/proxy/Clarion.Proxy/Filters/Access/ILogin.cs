@@ -60,7 +60,7 @@ internal enum LoginPrompt
     Page,
 }
 
-/// <summary>What the logins of one rule need from the proxy.</summary>
+/// <summary>The route and the services with which the filters of logins are created.</summary>
 /// <param name="Cors">The rule's CORS filter, or null.</param>
 internal sealed record LoginContext(
     RequestRoute Route, AccessState State, CorsFilter? Cors, RequestAdmission Admission);

@@ -6,6 +6,7 @@ public sealed class SignInValidatorTests
     private const string Valid = "0 errors, 0 warnings";
     private const string SignIn = "signIn: {allow: [{group: admins}]}";
     private const string Provider = "identityProvider: {issuer: 'https://id.example', clientRef: {name: client}}";
+    private const string Jwt = "jwt: {issuer: 'https://id.example', jwks: {url: 'https://id.example/keys'}}";
 
     private const string Class = """
         apiVersion: networking.k8s.io/v1
@@ -60,6 +61,13 @@ public sealed class SignInValidatorTests
     public async Task Route_needs_a_provider_if_the_files_have_its_Gateway_and_class(
         string gateway, string gatewayClass, string fields, string pattern) => Assert.Matches(
         pattern, await ValidateAsync(Route, gateway, gatewayClass, CreatePolicy($"{RouteTarget}, {fields}")));
+
+    [Theory]
+    [InlineData($"{SignIn}, {Provider}, {Jwt}", "(?s)warning: HTTPRoute/a.*Requests need both.*0 errors, 1 warning")]
+    [InlineData($"satisfy: Any, {SignIn}, {Provider}, {Jwt}", Valid)]
+    [InlineData($"satisfy: Any, {Jwt}", "error: TrafficPolicy/p.*two")]
+    public async Task Sign_in_and_tokens_need_to_be_alternatives(string fields, string pattern) => Assert.Matches(
+        pattern, await ValidateAsync(Route, Gateway, GatewayClass, CreatePolicy($"{RouteTarget}, {fields}")));
 
     [Theory]
     [InlineData("clarion-lb.dev/sign-in: 'group:admins'", "error: .*Did you mean \"clarion-lb.dev/signin\"")]

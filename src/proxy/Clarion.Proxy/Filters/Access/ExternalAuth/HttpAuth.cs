@@ -146,23 +146,23 @@ internal sealed class HttpAuth : IAuthProtocol
         return false;
     }
 
-    /// <summary>Applies <see cref="Authentication.ReplacedRefusals"/>. Only the server's challenges are kept.</summary>
+    /// <summary>Applies <see cref="Authentication.ReplacedDenials"/>. Only the server's challenges are kept.</summary>
     private static bool TryLeaveToOtherLogin(Exchange exchange, AuthServer server, HttpResponseMessage response)
     {
         var authentication = exchange.Authentication!;
-        if (authentication.ReplacedRefusals == ReplacedRefusals.None)
+        if (authentication.ReplacedDenials == ReplacedDenials.None)
             return false;
         var status = (int)response.StatusCode;
         if (status >= StatusCodes.Status500InternalServerError)
             throw new IOException($"The authorization server responded with {status}.");
         var redirects = (status is >= 300 and < 400 && server.Subrequest is null)
             || (status == StatusCodes.Status401Unauthorized && server.SignInUrl is not null);
-        authentication.IsRefusalReplaced = redirects
-            ? authentication.ReplacedRefusals == ReplacedRefusals.All
+        authentication.IsDenialReplaced = redirects
+            ? authentication.ReplacedDenials == ReplacedDenials.All
             : status is StatusCodes.Status401Unauthorized or StatusCodes.Status403Forbidden;
-        if (authentication.IsRefusalReplaced)
+        if (authentication.IsDenialReplaced)
             exchange.Context.Response.Headers.WWWAuthenticate = GetValues(response, "WWW-Authenticate");
-        return authentication.IsRefusalReplaced;
+        return authentication.IsDenialReplaced;
     }
 
     /// <summary>Reads the whole body first, so that the server's deadline does not apply to a slow client.</summary>
