@@ -2966,6 +2966,28 @@ spec:
                     description: "The accepted values of the aud claim. By default, every audience is accepted."
                     minItems: 1
                     maxItems: 16
+                  caCertificateRef:
+                    type: object
+                    properties:
+                      key:
+                        type: string
+                        description: "The key in the ConfigMap's data."
+                        minLength: 1
+                        maxLength: 253
+                      name:
+                        type: string
+                        description: "The name of the ConfigMap."
+                        minLength: 1
+                        maxLength: 253
+                      namespace:
+                        type: string
+                        description: "The namespace, if it is not that of the policy. It requires a ReferenceGrant."
+                        minLength: 1
+                        maxLength: 63
+                    required:
+                    - key
+                    - name
+                    description: "The ConfigMap entry with the CA certificates for jwks.url. By default, the public CAs are trusted."
                   claimsToHeaders:
                     type: array
                     items:
@@ -3035,6 +3057,9 @@ spec:
                 required:
                 - issuer
                 - jwks
+                x-kubernetes-validations:
+                - rule: "!has(self.caCertificateRef) || has(self.jwks.url)"
+                  message: "caCertificateRef requires jwks.url"
                 description: "Requires a JSON Web Token (JWT) as the bearer token of each request."
               limits:
                 type: object
@@ -3157,6 +3182,12 @@ spec:
                 - pattern
                 - replacement
                 description: "Replaces the path of each request that matches a regular expression."
+              satisfy:
+                type: string
+                description: "With Any, a request needs only one of signIn, basicAuth, jwt and externalAuth of this policy. Its other access controls and all other policies still apply. Defaults to All."
+                enum:
+                - All
+                - Any
               service:
                 type: object
                 properties:
@@ -3482,6 +3513,9 @@ spec:
                     - rule: "self.matches('^(([0-9]+[.]?[0-9]*|[.][0-9]+)(ns|us|µs|ms|s|m|h))+$|^0$')"
                       message: "must be a duration such as 30s"
                 description: "Configures the connections to backends."
+            x-kubernetes-validations:
+            - rule: "!has(self.satisfy) || self.satisfy == 'All' || [has(self.signIn), has(self.basicAuth), has(self.jwt), has(self.externalAuth)].filter(isSet, isSet).size() > 1"
+              message: "satisfy Any requires at least two of signIn, basicAuth, jwt and externalAuth in the same policy"
             description: "The targets and settings of the policy."
           status:
             type: object

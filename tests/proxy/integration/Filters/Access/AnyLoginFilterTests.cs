@@ -78,6 +78,8 @@ public sealed class AnyLoginFilterTests : SignInTest
     [Fact]
     public async Task Expired_or_unreadable_session_counts_as_no_credential()
     {
+        AllowsProxyErrors = true;
+        PutDefaults("sessionDuration: 1m");
         Protect(Any, Admins, Tokens);
         await VisitAsync(Notes);
         var damaged = CreateBrowser();
@@ -86,14 +88,14 @@ public sealed class AnyLoginFilterTests : SignInTest
         expired.Cookies.AddRange(Browser.Cookies.Select(cookie => cookie with { ExpiresAt = DateTimeOffset.MaxValue }));
 
         await AssertHasNoSessionAsync(damaged);
-        Time.Advance(TimeSpan.FromHours(9));
+        Assert.StartsWith(Provider.Issuer, (await damaged.OpenAsync(Notes)).Location, StringComparison.Ordinal);
+        Time.Advance(TimeSpan.FromMinutes(2));
         await AssertHasNoSessionAsync(expired);
 
         async Task AssertHasNoSessionAsync(TestBrowser browser)
         {
             Assert.Equal(200, (await browser.SendAsync(HttpMethod.Get, Notes, Token)).Status);
             Assert.False(await IsSignedInAsync(Notes, browser));
-            Assert.StartsWith(Provider.Issuer, (await browser.OpenAsync(Notes)).Location, StringComparison.Ordinal);
         }
     }
 

@@ -22,15 +22,21 @@ public sealed class AnyLoginPathFuzzTests : ProxyTest
         ("lan|staff", "lan admins"),
     ];
 
-    /// <summary>The logins of a site, and of a resource that admits every client of that site.</summary>
+    /// <summary>The logins of a site and of a resource in it that admit the same clients.</summary>
     private static readonly (string Site, string Resource)[] Admitting =
-        [("staff", "staff|password"), ("lan|staff", "staff|lan"), ("lan lan|staff", "lan")];
+        [("staff|password", "password|staff"), ("lan|staff", "staff|lan"), ("lan lan|staff", "lan")];
 
     [Fact]
     public async Task Choice_of_logins_opens_no_path_of_a_stricter_rule_and_closes_none_of_a_weaker_one()
     {
         await using var oracles = new PathOracles();
         await oracles.StartAsync();
+        var api = new HttpPathMatch("PathPrefix", "/api");
+        await ServeLoginsAsync(api, ("staff", "staff|password"));
+        Assert.Equal("/API", await ForwardAsync(oracles, "/API"));
+        await ServeLoginsAsync(api, ("staff|password", "staff"));
+        Assert.Null(await ForwardAsync(oracles, "/API"));
+
         var forwarded = 0;
         foreach (var seed in FuzzSeeds.Enumerate(nameof(AnyLoginPathFuzzTests), count: 12))
         {
