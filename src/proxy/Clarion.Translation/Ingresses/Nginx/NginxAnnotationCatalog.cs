@@ -109,7 +109,7 @@ public static class NginxAnnotationCatalog
             "satisfy",
             "With any, one of the annotated logins is enough, and the clients in allowlist-source-range need none. A "
                 + "wrong password is refused. It needs a login, and no other source ranges. TrafficPolicies "
-                + "still apply.",
+                + "still apply. The default is all.",
             restrictsAccess: true),
         Support(
             "auth-url",
