@@ -2907,6 +2907,28 @@ spec:
                     description: "The accepted values of the aud claim. By default, every audience is accepted."
                     minItems: 1
                     maxItems: 16
+                  caCertificateRef:
+                    type: object
+                    properties:
+                      key:
+                        type: string
+                        description: "The key in the ConfigMap's data."
+                        minLength: 1
+                        maxLength: 253
+                      name:
+                        type: string
+                        description: "The name of the ConfigMap."
+                        minLength: 1
+                        maxLength: 253
+                      namespace:
+                        type: string
+                        description: "The namespace, if it is not that of the policy. It requires a ReferenceGrant."
+                        minLength: 1
+                        maxLength: 63
+                    required:
+                    - key
+                    - name
+                    description: "The ConfigMap entry with the CA certificates for jwks.url. By default, the public CAs are trusted."
                   claimsToHeaders:
                     type: array
                     items:
@@ -2976,6 +2998,9 @@ spec:
                 required:
                 - issuer
                 - jwks
+                x-kubernetes-validations:
+                - rule: "!has(self.caCertificateRef) || has(self.jwks.url)"
+                  message: "caCertificateRef requires jwks.url"
                 description: "Requires a JSON Web Token (JWT) as the bearer token of each request."
               limits:
                 type: object
@@ -3098,6 +3123,12 @@ spec:
                 - pattern
                 - replacement
                 description: "Replaces the path of each request that matches a regular expression."
+              satisfy:
+                type: string
+                description: "With Any, a request needs only one of signIn, basicAuth, jwt and externalAuth of this policy. Its other access controls and all other policies still apply. Defaults to All."
+                enum:
+                - All
+                - Any
               service:
                 type: object
                 properties:
@@ -3427,6 +3458,8 @@ spec:
             - rule: "!(has(self.targetRefs) && size(self.targetRefs) > 0 && !has(self.basicAuth) && !has(self.blockedUserAgents) && !has(self.clientIP) && !has(self.compression) && !has(self.connectionLimit) && !has(self.directResponse) && !has(self.errorPages) && !has(self.externalAuth) && !has(self.headers) && !has(self.identityProvider) && !has(self.ingressOverrides) && !has(self.jwt) && !has(self.limits) && !has(self.rateLimit) && !has(self.regexRedirect) && !has(self.regexRewrite) && !has(self.service) && !has(self.signIn) && !has(self.sourceRanges) && !has(self.tls) && !has(self.upstream)) || (oldSelf.hasValue() && has(oldSelf.value().targetRefs) && size(oldSelf.value().targetRefs) > 0 && !has(oldSelf.value().basicAuth) && !has(oldSelf.value().blockedUserAgents) && !has(oldSelf.value().clientIP) && !has(oldSelf.value().compression) && !has(oldSelf.value().connectionLimit) && !has(oldSelf.value().directResponse) && !has(oldSelf.value().errorPages) && !has(oldSelf.value().externalAuth) && !has(oldSelf.value().headers) && !has(oldSelf.value().identityProvider) && !has(oldSelf.value().ingressOverrides) && !has(oldSelf.value().jwt) && !has(oldSelf.value().limits) && !has(oldSelf.value().rateLimit) && !has(oldSelf.value().regexRedirect) && !has(oldSelf.value().regexRewrite) && !has(oldSelf.value().service) && !has(oldSelf.value().signIn) && !has(oldSelf.value().sourceRanges) && !has(oldSelf.value().tls) && !has(oldSelf.value().upstream))"
               message: "must have a setting if it has targetRefs. The API server drops misspelled fields, so check their spelling and case, as in signIn, or delete the policy"
               optionalOldSelf: true
+            - rule: "!has(self.satisfy) || self.satisfy == 'All' || [has(self.signIn), has(self.basicAuth), has(self.jwt), has(self.externalAuth)].filter(isSet, isSet).size() > 1"
+              message: "satisfy Any requires at least two of signIn, basicAuth, jwt and externalAuth in the same policy"
             description: "The targets and settings of the policy."
           status:
             type: object

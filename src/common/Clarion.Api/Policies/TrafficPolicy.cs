@@ -23,6 +23,9 @@ public sealed record TrafficPolicy : ApiObject
 /// <summary>The targets and settings of a TrafficPolicy.</summary>
 [NeedsMoreThan("targetRefs", "must have a setting if it has targetRefs. The API server drops misspelled fields, so "
     + "check their spelling and case, as in signIn, or delete the policy")]
+[Rule(1, "!has(self.satisfy) || self.satisfy == 'All' || [has(self.signIn), has(self.basicAuth), has(self.jwt), "
+    + "has(self.externalAuth)].filter(isSet, isSet).size() > 1",
+    "satisfy Any requires at least two of signIn, basicAuth, jwt and externalAuth in the same policy")]
 public sealed record TrafficPolicySpec
 {
     /// <summary>
@@ -56,6 +59,13 @@ public sealed record TrafficPolicySpec
 
     /// <summary>Makes an authorization server allow or deny each request.</summary>
     public ExternalAuthPolicy? ExternalAuth { get; init; }
+
+    /// <summary>
+    /// With Any, a request needs only one of signIn, basicAuth, jwt and externalAuth of this policy. Its other access
+    /// controls and all other policies still apply. Defaults to All.
+    /// </summary>
+    [OneOf("All", "Any")]
+    public string? Satisfy { get; init; }
 
     /// <summary>Limits the rate of each client's HTTP requests. Each proxy counts separately.</summary>
     public RateLimitPolicy? RateLimit { get; init; }
@@ -102,6 +112,10 @@ public sealed record TrafficPolicySpec
 
     /// <summary>Lets Ingresses override some access controls of this policy. For classes only.</summary>
     public IngressOverridesPolicy? IngressOverrides { get; init; }
+
+    /// <summary>Returns the number of logins that the policy has.</summary>
+    public int CountLogins() =>
+        new object?[] { BasicAuth, Jwt, SignIn, ExternalAuth }.Count(login => login is not null);
 }
 
 /// <summary>An object to which a TrafficPolicy applies.</summary>

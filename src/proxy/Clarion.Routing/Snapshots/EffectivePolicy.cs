@@ -21,6 +21,12 @@ public sealed class EffectivePolicy
 
     public Protection Protection => field ??= Protection.Create(Policies.Select(entry => entry.Policy));
 
+    /// <summary>The logins of all kinds, the least specific first.</summary>
+    public IReadOnlyList<BoundLogin> Logins => field ??= BoundLogin.FindAll(Policies);
+
+    /// <summary>Whether a login is an alternative to another one.</summary>
+    public bool HasLoginGroups => Policies.Any(entry => entry.Policy.LoginGroup is not null);
+
     /// <summary>The sign-ins, the least specific first. Each has a usable provider.</summary>
     public IEnumerable<BoundSignIn> SignIns => BoundSignIn.FindAll(Policies);
 
@@ -90,10 +96,13 @@ public sealed class EffectivePolicy
                 provider = (name, new ProxyPolicy { IdentityProvider = rule });
 
             // The entries of a group have a meaning only together.
-            var group = name;
+            var group = policy.LoginGroup ?? name;
             if (policy.SignIn is not null && provider is { } nearest)
                 controls.Add((group, nearest));
-            controls.Add((group, (name, policy.GetAccessControls())));
+
+            // The logins must not become alternatives to those of an equally named group among these policies.
+            var separateGroup = policy.LoginGroup is null ? null : $"{group} {Policies.Length}";
+            controls.Add((group, (name, policy.GetAccessControls() with { LoginGroup = separateGroup })));
         }
 
         var added = controls.GroupBy(control => control.Group, control => control.Entry)
@@ -109,16 +118,10 @@ public sealed class EffectivePolicy
             (entry.Name, RemoveControls(entry.Policy, entry.Policy.Overridable & OverridableControls.AllowList))),
     ]);
 
-    /// <summary>Returns the policies without the logins that a client skips.</summary>
-    public EffectivePolicy WithoutSkippedLogins(Func<LoginSkip?, bool> isSkipped) => new(
-    [
-        .. Policies.Select(entry => (entry.Name, entry.Policy with
-        {
-            BasicAuth = isSkipped(entry.Policy.BasicAuth?.Skip) ? null : entry.Policy.BasicAuth,
-            SignIn = isSkipped(entry.Policy.SignIn?.Skip) ? null : entry.Policy.SignIn,
-            ExternalAuth = isSkipped(entry.Policy.ExternalAuth?.Skip) ? null : entry.Policy.ExternalAuth,
-        })),
-    ]);
+    /// <summary>Returns the policies without some of their logins.</summary>
+    /// <param name="isRemoved">Receives the key of a policy and one of its logins.</param>
+    public EffectivePolicy WithoutLogins(Func<string, ILoginRule, bool> isRemoved) => new(
+        [.. Policies.Select(entry => (entry.Name, entry.Policy.WithoutLogins(rule => isRemoved(entry.Name, rule))))]);
 
     /// <param name="skipped">The policies whose overridable logins are skipped, or null.</param>
     /// <remarks>In <see cref="Create"/>, the closure would also be allocated for routes without policies.</remarks>
@@ -158,7 +161,7 @@ public sealed class EffectivePolicy
         if (controls.HasFlag(OverridableControls.BodySize))
             policy = policy with { MaxBodyBytes = null };
         if (controls.HasFlag(OverridableControls.Logins))
-            policy = policy with { BasicAuth = null, Jwt = null, ExternalAuth = null, SignIn = null };
+            policy = policy.WithoutLogins(_ => true);
         return policy;
     }
 }

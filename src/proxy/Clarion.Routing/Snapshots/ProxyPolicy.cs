@@ -43,6 +43,12 @@ public sealed record ProxyPolicy
 
     public AuthServer? ExternalAuth { get; init; }
 
+    /// <summary>
+    /// The name of the logins of which a request needs only one, or null if it needs all logins of this policy. The
+    /// annotations of an Ingress become several policies, which then have the same name here.
+    /// </summary>
+    public string? LoginGroup { get; init; }
+
     /// <summary>The maximum request body size in bytes. It is positive.</summary>
     public long? MaxBodyBytes { get; init; }
 
@@ -109,8 +115,32 @@ public sealed record ProxyPolicy
             Jwt = Jwt,
             SignIn = SignIn,
             ExternalAuth = ExternalAuth,
+            LoginGroup = LoginGroup,
             DirectResponse = DirectResponse?.StatusCode >= 400 ? DirectResponse : null,
             RequestHeaders = hidesPassword ? new HttpHeaderFilter { Remove = [Authorization] } : null,
         };
+    }
+
+    /// <summary>Returns the logins in the order in which a request passes them.</summary>
+    public IEnumerable<ILoginRule> GetLogins() =>
+        this is { BasicAuth: null, Jwt: null, SignIn: null, ExternalAuth: null }
+            ? []
+            : new ILoginRule?[] { BasicAuth, Jwt, SignIn, ExternalAuth }.OfType<ILoginRule>();
+
+    /// <summary>Returns the policy without some of its logins.</summary>
+    public ProxyPolicy WithoutLogins(Func<ILoginRule, bool> isRemoved)
+    {
+        return GetLogins().Any(isRemoved)
+            ? this with
+            {
+                BasicAuth = Keep(BasicAuth),
+                Jwt = Keep(Jwt),
+                SignIn = Keep(SignIn),
+                ExternalAuth = Keep(ExternalAuth),
+            }
+            : this;
+
+        T? Keep<T>(T? login)
+            where T : class, ILoginRule => login is null || isRemoved(login) ? null : login;
     }
 }

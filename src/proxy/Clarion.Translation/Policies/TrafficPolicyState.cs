@@ -54,8 +54,8 @@ internal sealed record TrafficPolicyState(TrafficPolicy Policy)
     /// <summary>Returns the number of entries of Secrets and ConfigMaps that a policy copies.</summary>
     public static int CountNamedEntries(TrafficPolicySpec spec) => (spec.ErrorPages ?? []).Select(page => page.Body)
         .Append(spec.DirectResponse?.Body).Select(object? (body) => body?.ConfigMapRef)
-        .Append(spec.Jwt?.Jwks?.ConfigMapRef).Append(spec.BasicAuth).Append(spec.IdentityProvider)
-        .Count(reference => reference is not null);
+        .Append(spec.Jwt?.Jwks?.ConfigMapRef).Append(spec.Jwt?.CaCertificateRef).Append(spec.BasicAuth)
+        .Append(spec.IdentityProvider).Count(reference => reference is not null);
 
     /// <summary>Validates a policy and resolves its references.</summary>
     /// <param name="limitError">The error if the policy exceeds a limit, or null.</param>
@@ -69,7 +69,7 @@ internal sealed record TrafficPolicyState(TrafficPolicy Policy)
         var context = new PolicyContext(Kinds.TrafficPolicy.Kind, policy.Metadata, objects, backends);
         if (policy.Metadata.Unreadable is { } path)
             context.Reject(path, "cannot be read", "Correct the type of the value.");
-        var proxyPolicy = PolicyReader.Read(policy.Spec, context);
+        var proxyPolicy = PolicyReader.Read(policy, context);
         var portSettings = ConnectionReader.ReadPortSettings(policy.Spec, context);
         var state = new TrafficPolicyState(policy)
         {

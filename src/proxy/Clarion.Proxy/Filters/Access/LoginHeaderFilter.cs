@@ -15,7 +15,7 @@ internal sealed class LoginHeaderFilter(HeaderName[] names) : IFilter
     public static LoginHeaderFilter? Create(EffectivePolicy policy, HttpRule? rule)
     {
         // A login can need the client's value of a header that it then replaces, such as a token or a cookie.
-        var servers = GetServers(policy, rule).ToList();
+        var servers = GetLogins(policy, rule).OfType<AuthServer>().ToList();
         var names = GetNames(policy, rule)
             .Where(name => HeaderRules.IsAccessibleToAuthServer(name)
                 && !CanonicalHeaderName.Comparer.Equals(name, "Authorization")
@@ -25,13 +25,8 @@ internal sealed class LoginHeaderFilter(HeaderName[] names) : IFilter
     }
 
     /// <summary>Returns the headers that the logins of a rule declare, apart from those of its listener.</summary>
-    public static IEnumerable<string> GetNames(EffectivePolicy policy, HttpRule? rule)
-    {
-        var claims = policy.GetAll(entry => entry.Jwt?.ClaimsToHeaders).SelectMany(entry => entry.Value);
-        return GetServers(policy, rule).SelectMany(server => server.Settings.Http?.AllowedResponseHeaders ?? [])
-            .Concat(claims.Select(claim => claim.Header))
-            .Distinct(CanonicalHeaderName.Comparer);
-    }
+    public static IEnumerable<string> GetNames(EffectivePolicy policy, HttpRule? rule) =>
+        GetLogins(policy, rule).SelectMany(login => login.IdentityHeaders).Distinct(CanonicalHeaderName.Comparer);
 
     public Task InvokeAsync(Exchange exchange, FilterChain next)
     {
@@ -46,8 +41,8 @@ internal sealed class LoginHeaderFilter(HeaderName[] names) : IFilter
         return next.RunAsync(exchange);
     }
 
-    private static IEnumerable<AuthServer> GetServers(EffectivePolicy policy, HttpRule? rule) =>
-        policy.GetAll(entry => entry.ExternalAuth).Select(entry => entry.Value)
+    private static IEnumerable<ILoginRule> GetLogins(EffectivePolicy policy, HttpRule? rule) =>
+        policy.Logins.Select(login => login.Rule)
             .Concat(rule?.AuthServers ?? [])
             .Concat((rule?.Backends ?? []).SelectMany(backend => backend.AuthServers ?? []));
 }

@@ -13,8 +13,7 @@ internal sealed class PreservedHeaderFilter(List<string> names) : IFilter
     public static PreservedHeaderFilter? Create(EffectivePolicy policy, GatewayListener? listener, HttpRule rule)
     {
         // A header that is declared as an identity stays absent if the token or the server supplies no value.
-        var identities = (listener?.AuthServers ?? [])
-            .SelectMany(server => server.Settings.Http?.AllowedResponseHeaders ?? [])
+        var identities = (listener?.AuthServers ?? []).SelectMany(server => ((ILoginRule)server).IdentityHeaders)
             .Concat(LoginHeaderFilter.GetNames(policy, rule));
         var names = policy.GetAll(entry => entry.PreservedHeaders).SelectMany(entry => entry.Value)
             .Except(identities, StringComparer.OrdinalIgnoreCase).ToList();
