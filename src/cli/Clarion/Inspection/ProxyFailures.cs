@@ -22,6 +22,9 @@ internal sealed record ProxyFailures(
     /// <inheritdoc cref="ProxyFailuresView.UnskippedLogins"/>
     public IReadOnlyList<ProxyFailureView> UnskippedLogins { get; private init; } = [];
 
+    /// <inheritdoc cref="ProxyFailuresView.RefusedUsers"/>
+    public IReadOnlyList<ProxyFailureView> RefusedUsers { get; private init; } = [];
+
     /// <inheritdoc cref="ProxyFailuresView.ProviderProblems"/>
     public IReadOnlyList<ProviderProblemView> ProviderProblems { get; init; } = [];
 
@@ -188,6 +191,7 @@ internal sealed record ProxyFailures(
                 [.. views.Select(view => view.ConsecutiveFailures ?? ImmutableDictionary<string, int>.Empty)],
             DroppedHeaders = [.. views.SelectMany(view => view.DroppedHeaders ?? [])],
             UnskippedLogins = [.. views.SelectMany(view => view.UnskippedLogins ?? [])],
+            RefusedUsers = [.. views.SelectMany(view => view.RefusedUsers ?? [])],
             ProviderProblems = [.. views.SelectMany(view => view.ProviderProblems ?? []).Distinct()],
             ContactedProviders = [.. views.SelectMany(view => view.ContactedProviders ?? [])],
             Traffic = views.SelectMany(view => view.Traffic ?? []).ToLookup(report => report.Site),

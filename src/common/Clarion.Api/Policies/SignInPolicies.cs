@@ -15,6 +15,9 @@ namespace Clarion.Api.Policies;
 /// The ConfigMap entry with the CA certificates of the provider. By default, the public CAs are trusted.
 /// </param>
 /// <param name="SessionDuration">How long a user stays signed in, from 1m to 720h. Defaults to 8h.</param>
+/// <param name="TrustEmail">
+/// Treats every email address of the provider as verified. Set it only if users cannot choose their own address.
+/// </param>
 public sealed record IdentityProviderPolicy(
     [property: Required, Length(1, 1_024), Rule(1, PolicyRules.HttpsUrl, PolicyRules.HttpsUrlMessage)]
     string Issuer = "",
@@ -25,7 +28,8 @@ public sealed record IdentityProviderPolicy(
     [property: Items(0, 32, MaxItemLength = 256)] IReadOnlyList<string>? Scopes = null,
     PolicyConfigMapReference? CaCertificateRef = null,
     [property: Length(1, 32), Rule(1, PolicyRules.Duration, PolicyRules.DurationMessage)]
-    string? SessionDuration = null);
+    string? SessionDuration = null,
+    bool? TrustEmail = null);
 
 /// <summary>The settings for signing in with an identity provider.</summary>
 /// <param name="Allow">The users who have access. A user must match at least one entry.</param>

@@ -53,6 +53,9 @@ public sealed record ProxyFailuresView(IReadOnlyList<ProxyFailureView>? Failures
     /// </summary>
     public IReadOnlyList<ProxyFailureView>? UnskippedLogins { get; init; }
 
+    /// <summary>The requests that an allow list has refused. The detail has the latest user and the list.</summary>
+    public IReadOnlyList<ProxyFailureView>? RefusedUsers { get; init; }
+
     /// <summary>The current problems of all identity providers, whichever objects the query selects.</summary>
     public IReadOnlyList<ProviderProblemView>? ProviderProblems { get; init; }
 

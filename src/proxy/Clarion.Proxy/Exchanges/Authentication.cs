@@ -1,3 +1,4 @@
+using Clarion.Api.Policies;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
 
@@ -24,6 +25,9 @@ internal sealed class Authentication
     /// <summary>Why the client had to log in although it is in a skipped range, as a clause, or null.</summary>
     public string? SkipObstacle { get; set; }
 
+    /// <summary>The verified user whom an allow list has refused, or null.</summary>
+    public UserRefusal? Refusal { get; set; }
+
     /// <summary>
     /// Counts a refused request against the rate limits that follow the logins, and returns whether it has rejected the
     /// request. It is null if there are no such limits, or if they have counted the request.
@@ -48,6 +52,22 @@ internal sealed class Authentication
 /// <summary>A user whom a login has verified.</summary>
 /// <param name="Policy">The key of the login's policy. Equal names of different logins are different users.</param>
 internal readonly record struct VerifiedUser(string Policy, string Name);
+
+/// <summary>A verified user who matches no entry of an allow list.</summary>
+/// <param name="Detail">The sentences for the operator, with the unmet list and any known cause.</param>
+internal sealed record UserRefusal(string User, string Detail)
+{
+    /// <summary>The limit on the entries that the detail names.</summary>
+    private const int MaxEntries = 4;
+
+    /// <param name="cause">A sentence that starts with a space, or an empty text.</param>
+    public static UserRefusal Create(string user, IReadOnlyList<AllowedUser> allow, string cause = "")
+    {
+        var entries = string.Join(", ", allow.Take(MaxEntries));
+        var more = allow.Count > MaxEntries ? $" and {allow.Count - MaxEntries} more" : "";
+        return new UserRefusal(user, $"{UserText.Quote(user)} matches no entry of {entries}{more}.{cause}");
+    }
+}
 
 /// <summary>The session of a user with an identity provider.</summary>
 /// <param name="ProviderName">The key of the provider's policy.</param>

@@ -44,6 +44,7 @@ internal sealed class FailuresEndpoint(
         {
             DroppedHeaders = statistics.DroppedHeaders.GetRecent(objects).Failures,
             UnskippedLogins = statistics.UnskippedLogins.GetRecent(objects).Failures,
+            RefusedUsers = statistics.RefusedUsers.GetRecent(objects).Failures,
             FailingRoutes = statistics.FailingRoutes.Find(),
             QuietOutages = statistics.FailingRoutes.FindQuietOutages(),
             SuccessAges = statistics.Sites.GetSuccessAges(),

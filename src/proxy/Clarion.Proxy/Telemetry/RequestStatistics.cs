@@ -22,6 +22,7 @@ internal sealed class RequestStatistics : IDisposable
         Failures = new FailureLog(time);
         DroppedHeaders = new FailureLog(time);
         UnskippedLogins = new FailureLog(time);
+        RefusedUsers = new FailureLog(time);
         FailingRoutes = new FailingRoutes(time);
         Sites = new SiteTraffic(time);
         Meter = CreateMeter();
@@ -46,6 +47,9 @@ internal sealed class RequestStatistics : IDisposable
 
     /// <inheritdoc cref="Api.Views.ProxyFailuresView.UnskippedLogins"/>
     public FailureLog UnskippedLogins { get; }
+
+    /// <inheritdoc cref="Api.Views.ProxyFailuresView.RefusedUsers"/>
+    public FailureLog RefusedUsers { get; }
 
     public FailingRoutes FailingRoutes { get; }
 

@@ -189,7 +189,9 @@ public sealed class Protection : IEquatable<Protection>
     private static Protection CreateForSignIn(BoundSignIn signIn)
     {
         var (_, rule, _, provider) = signIn;
-        var login = Encode([provider?.Issuer, provider?.ClientId, provider?.CaCertificates, Encode(rule.Skip)]);
+        var login = Encode(
+            [provider?.Issuer, provider?.ClientId, provider?.CaCertificates, $"{provider?.TrustsEmail}",
+                Encode(rule.Skip)]);
         return CreateForAllowList("sign-in", login, rule.Allow);
     }
 

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Clarion.Api.Policies;
 
 namespace Clarion.Routing.Snapshots;
@@ -28,6 +29,10 @@ public sealed record IdentityProviderRule(
 
     /// <summary>The ranges in which the provider's endpoints may have private addresses, or null for none.</summary>
     public IReadOnlyList<Prefix>? PrivateRanges { get; init; }
+
+    /// <summary>Whether an email address counts as verified without the claim <c>email_verified</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool TrustsEmail { get; init; }
 
     /// <summary>The previous, the current and the next key for cookies and states, in that order.</summary>
     public IReadOnlyList<SessionKey> Keys { get; init => field = value ?? []; } = [];

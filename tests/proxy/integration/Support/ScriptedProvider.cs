@@ -41,6 +41,9 @@ internal sealed class ScriptedProvider(string host, TimeProvider time) : IAsyncD
     /// <summary>The registered redirect URIs, or null to accept all.</summary>
     public string[]? RedirectUris { get; set; }
 
+    /// <summary>The task for which the token endpoint waits.</summary>
+    public Task TokenDelay { get; set; } = Task.CompletedTask;
+
     public TestIssuer PublishedKey { get; set; } = TestIssuer.Rsa;
 
     /// <summary>The key that signs ID tokens, or null for <see cref="PublishedKey"/>.</summary>
@@ -147,6 +150,7 @@ internal sealed class ScriptedProvider(string host, TimeProvider time) : IAsyncD
 
     private async Task RedeemAsync(HttpContext context)
     {
+        await TokenDelay;
         var form = await context.Request.ReadFormAsync(context.RequestAborted);
         if (form["code"].ToString() is var code && code.StartsWith("code-", StringComparison.Ordinal))
             PresentedCodes.Enqueue(code);

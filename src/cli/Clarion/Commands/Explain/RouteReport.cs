@@ -154,6 +154,14 @@ internal static class RouteReport
                 + "it to clientIP.trustedProxies in the TrafficPolicy of the Gateway or IngressClass.");
         }
 
+        // A refusal is usually intended, so this is a note rather than a problem.
+        if (failures.RefusedUsers.MinBy(refusal => refusal.AgeSeconds) is { } refused)
+        {
+            advice = advice.Append(
+                $"An allow list refused users (affected requests: {failures.RefusedUsers.Sum(entry => entry.Count)}). "
+                + $"The latest: {refused.Detail}");
+        }
+
         if (failures.DroppedHeaders.MinBy(dropped => dropped.AgeSeconds) is not { } latest)
             return advice;
         // Any client can send such a header, so this is a note rather than a problem.

@@ -54,7 +54,7 @@ internal sealed class PolicyReview
         var before = session.Provider;
         var now = required.Provider!;
         return before.Issuer == now.Issuer && before.ClientId == now.ClientId && before.ClientSecret == now.ClientSecret
-            && session.Claims.Matches(required.Rule.Allow);
+            && (now.TrustsEmail || !before.TrustsEmail) && session.Claims.Matches(required.Rule.Allow);
     }
 
     private bool HasValidToken(List<VerifiedToken>? tokens, EffectivePolicy original, EffectivePolicy current)

@@ -11,9 +11,14 @@ internal static class RetryAfter
     /// <param name="status">The status code that a policy configures, or null for that of the failure.</param>
     public static Task RejectAsync(Exchange exchange, Failure failure, TimeSpan delay = default, int? status = null)
     {
-        var seconds = Math.Max(1, (long)Math.Ceiling(delay.TotalSeconds));
-        exchange.Context.Response.Headers.RetryAfter = seconds.ToString(CultureInfo.InvariantCulture);
+        SetHeader(exchange, delay);
         exchange.SetLocalReply(failure, status ?? failure.Status);
         return Task.CompletedTask;
+    }
+
+    public static void SetHeader(Exchange exchange, TimeSpan delay)
+    {
+        var seconds = Math.Max(1, (long)Math.Ceiling(delay.TotalSeconds));
+        exchange.Context.Response.Headers.RetryAfter = seconds.ToString(CultureInfo.InvariantCulture);
     }
 }

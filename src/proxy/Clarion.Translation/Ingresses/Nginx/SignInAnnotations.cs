@@ -36,6 +36,16 @@ internal static class SignInAnnotations
                 $"Use at most {AllowedUser.MaxEntries} entries and {AllowListReader.MaxClaims} different claims.");
         }
 
+        if (Array.Find(texts, text => AllowListReader.HasSuspiciousName(text, AllowListReader.Parse(text)!)) is { } odd)
+        {
+            reader.Add(new AnnotationProblem(
+                AnnotationProblemKind.InvalidValue, Annotations.SignIn, value ?? "",
+                $"Annotation {Annotations.SignIn} has the entry {UserText.Quote(odd)}, which is read as one name and "
+                    + "probably matches no user.",
+                "Separate entries with commas, as in group:staff,group:admins, without comments. If the name is "
+                    + "correct, put it in quotes."));
+        }
+
         return settings.IsPassthrough
             ? Reject(
                 "cannot apply, because the proxy does not decrypt connections with ssl-passthrough",

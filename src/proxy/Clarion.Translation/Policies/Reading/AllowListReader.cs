@@ -1,9 +1,10 @@
+using System.Text.RegularExpressions;
 using Clarion.Api.Policies;
 
 namespace Clarion.Translation.Policies.Reading;
 
 /// <summary>Validates the entries of <c>signIn.allow</c> and <c>jwt.allow</c>, and parses their short form.</summary>
-internal static class AllowListReader
+internal static partial class AllowListReader
 {
     /// <summary>The limit on the claims that one list names. A session cookie has the values of each.</summary>
     public const int MaxClaims = 16;
@@ -37,15 +38,33 @@ internal static class AllowListReader
         var entry = text.Split(':', 2, StringSplitOptions.TrimEntries) switch
         {
             ["anyUser"] => new AllowedUser(AnyUser: true),
-            ["group", var group] => new AllowedUser(Group: group),
-            ["email", var email] => new AllowedUser(Email: email),
-            ["emailDomain", var domain] => new AllowedUser(EmailDomain: domain),
+            ["group", var group] => new AllowedUser(Group: Unquote(group)),
+            ["email", var email] => new AllowedUser(Email: Unquote(email)),
+            ["emailDomain", var domain] => new AllowedUser(EmailDomain: Unquote(domain)),
             ["claim", var pair] when pair.Split('=', 2, StringSplitOptions.TrimEntries) is [var claim, var value] =>
-                new AllowedUser(Claim: claim, Value: value),
+                new AllowedUser(Claim: Unquote(claim), Value: Unquote(value)),
             _ => null,
         };
         return entry is not null && FindFix(entry) is null ? entry : null;
     }
+
+    /// <summary>
+    /// Returns whether the name in a valid entry looks like syntax, such as a second entry or a comment. Its meaning
+    /// cannot be guessed: <c>group:a group:b</c> could require either group or both. Quotes confirm the name.
+    /// </summary>
+    public static bool HasSuspiciousName(string text, AllowedUser entry) =>
+        (entry.Group ?? entry.Value) is { } name && text.EndsWith(name, StringComparison.Ordinal)
+        && ResemblesSyntax().IsMatch(name);
+
+    [GeneratedRegex(
+        """^['\[{]|'$|["“”‘;]|\s[#|]|&&|[\s&+|](groups?|email|emailDomain|claim):|\sanyUser$""",
+        RegexOptions.IgnoreCase)]
+    private static partial Regex ResemblesSyntax();
+
+    private static string Unquote(string text) =>
+        text is [var first and ('"' or '\''), .. var name, var last] && last == first && !name.Contains(first)
+            ? name
+            : text;
 
     /// <summary>Returns how to correct an entry that is ambiguous or can match no user, or null.</summary>
     private static string? FindFix(AllowedUser entry)

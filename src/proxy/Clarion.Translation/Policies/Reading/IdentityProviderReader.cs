@@ -39,6 +39,7 @@ internal sealed class IdentityProviderReader(PolicyContext context, ObjectKey po
             RedirectUrl = provider.RedirectUrl,
             CaCertificates = provider.CaCertificateRef is { } reference ? ReadCaCertificates(reference) : null,
             PrivateRanges = privateRanges,
+            TrustsEmail = provider.TrustEmail == true,
             Keys = context.Objects.GetSessionKeys(policy.ToString(), issuer, clientId, clientSecret),
         };
     }

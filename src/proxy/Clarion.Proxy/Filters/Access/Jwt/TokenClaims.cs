@@ -125,7 +125,14 @@ internal static class TokenClaims
 
     private static string[] GetValues(JsonElement? claim) => claim?.ValueKind switch
     {
-        null or JsonValueKind.Null or JsonValueKind.Object => [],
+        null or JsonValueKind.Null => [],
+        // Zitadel's roles are the keys of an object. A member such as "admin": false grants nothing.
+        JsonValueKind.Object =>
+        [
+            .. from member in claim.Value.EnumerateObject()
+               where member.Value.ValueKind is JsonValueKind.Object or JsonValueKind.True
+               select member.Name,
+        ],
         JsonValueKind.Array => [.. claim.Value.EnumerateArray().SelectMany(item => GetValues(item))],
         _ => [Format(claim.Value)],
     };

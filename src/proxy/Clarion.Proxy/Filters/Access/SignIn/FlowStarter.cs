@@ -20,6 +20,9 @@ internal static class FlowStarter
 
     private const int HttpsPort = 443;
 
+    /// <summary>The age before which an incomplete session gives an error, because a new flow would loop.</summary>
+    internal static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(15);
+
     /// <summary>Returns the origin of an HTTPS request, as a browser would write it.</summary>
     public static string GetOrigin(Exchange exchange) => GetPort(exchange) is var port and not HttpsPort
         ? $"https://{exchange.RoutableRequest.Host}:{port}"
@@ -69,6 +72,18 @@ internal static class FlowStarter
                 ? SignInPages.RedirectAsync(exchange, url)
                 : SignInPages.SendWarningAsync(exchange, provider.Client.CreateFailure(warning), url));
         }
+    }
+
+    /// <summary>Responds to a session that lacks a necessary claim because the UserInfo endpoint has failed.</summary>
+    public static Task RepeatAsync(
+        Exchange exchange, IdentityProvider provider, string[] claims, UserSession session, RequestAdmission admission)
+    {
+        var wait = session.CreatedAt + RepeatInterval - exchange.Time.GetUtcNow();
+        if (wait <= TimeSpan.Zero)
+            return StartAsync(exchange, provider, claims, session, admission);
+        RetryAfter.SetHeader(exchange, wait);
+        var failure = provider.Client.ReportFailure(session.UserInfoProblem!);
+        return SignInPages.SendFailureAsync(exchange, failure, retryUrl: null);
     }
 
     private static int GetPort(Exchange exchange) => new HostString(exchange.Host).Port ?? HttpsPort;

@@ -59,7 +59,11 @@ internal sealed class IdentityProvider
     {
         var text = new SignInCookies(exchange).FindSession(this);
         var session = cache.Open(sessions, exchange.RoutableRequest.Host, text);
-        return exchange.Time.GetUtcNow() - session?.CreatedAt < Rule.SessionDuration ? session : null;
+        if (session is null || exchange.Time.GetUtcNow() - session.CreatedAt >= Rule.SessionDuration)
+            return null;
+        var hasEmail = session.Claims.FindFirst(UserClaims.Email) is not null;
+        var predatesSetting = session.HasUnverifiedEmail && hasEmail != Rule.TrustsEmail;
+        return predatesSetting ? null : session;
     }
 
     public string SealSession(UserSession session, string host) =>

@@ -3,9 +3,9 @@ using System.Text.Json;
 using Clarion.Api.Views;
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Filters.Access.Jwt;
-using Clarion.Proxy.Filters.Access.RateLimits;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
+using Microsoft.Extensions.Logging;
 
 namespace Clarion.Proxy.Filters.Access.SignIn;
 
@@ -13,11 +13,8 @@ namespace Clarion.Proxy.Filters.Access.SignIn;
 /// Redeems the authorization codes of one provider, and knows whether the provider works. It outlasts snapshots, and is
 /// thread-safe.
 /// </summary>
-internal sealed class ProviderClient : IDisposable
+internal sealed partial class ProviderClient : IDisposable
 {
-    /// <summary>The limit on the codes from one network that give no session. Each costs a request.</summary>
-    internal const int MaxFailuresPerMinute = 60;
-
     /// <summary>How long the failure of a sign-in is reported. The next sign-in can reach another proxy.</summary>
     internal static readonly TimeSpan FailureLifetime = TimeSpan.FromMinutes(10);
 
@@ -27,7 +24,7 @@ internal sealed class ProviderClient : IDisposable
 
     /// <summary>Separate connections, so that a flood of codes does not delay the checks.</summary>
     private readonly ProviderHttp discoveryHttp;
-    private readonly TokenBuckets failures;
+    private readonly CodeLimits limits;
     private readonly Lock gate = new();
     private (JwtRule Rule, TokenVerifier Verifier)? idTokens;
     private (string Problem, long Timestamp)? lastFailure;
@@ -41,9 +38,7 @@ internal sealed class ProviderClient : IDisposable
         http = new ProviderHttp(state.HttpClients.Create(rule.PrivateRanges, rule.CaCertificates), state.Time);
         discoveryHttp = new ProviderHttp(state.HttpClients.Create(rule.PrivateRanges, rule.CaCertificates), state.Time);
         Discovery = new ProviderDiscovery(rule, discoveryHttp, state.Time);
-        failures = new TokenBuckets(
-            MaxFailuresPerMinute, TimeSpan.FromMinutes(1), MaxFailuresPerMinute, AccessState.GetNamespace(name),
-            state.LimitKeys, state.Time);
+        limits = new CodeLimits(AccessState.GetNamespace(name), state);
     }
 
     /// <summary>The NAMESPACE/NAME of the provider's TrafficPolicy.</summary>
@@ -76,44 +71,58 @@ internal sealed class ProviderClient : IDisposable
     public Failure CreateFailure(string problem) => Failure.SignInFailed.WithDetail(Describe(problem));
 
     /// <summary>
-    /// Exchanges a code for the user's claims (OpenID Connect Core, section 3.1.3), and discards all tokens.
+    /// Exchanges a code for a session (OpenID Connect Core, section 3.1.3), and discards all tokens.
     /// </summary>
-    /// <returns>Either the claims or a failure.</returns>
-    public async Task<(UserClaims? Claims, Failure? Failure)> RedeemAsync(
-        ProviderMetadata metadata, CodeGrant grant, LimitedClient client)
+    public async Task<Redemption> RedeemAsync(ProviderMetadata metadata, CodeGrant grant, LimitedClient client)
     {
-        var network = client with { Key = client.Network };
-        if (!failures.TryTake(network, out _))
-            return (null, Failure.TooManyFailedLogins);
+        if (!await limits.TryEnterAsync(client))
+            return RefuseCode(client);
+        var outcome = CodeOutcome.Error;
         try
         {
             var response =
                 await TokenEndpoint.SendAsync(http, rule, metadata, grant.Code, grant.RedirectUri, grant.Verifier);
-            if (FindRejection(response, grant) is { } rejection)
-                return (null, rejection);
+            TokenEndpoint.CheckAvailability(response);
+            if (response.Status != 200)
+            {
+                outcome = response.Status < 500 ? CodeOutcome.Rejected : CodeOutcome.Error;
+                return new Redemption(null, DescribeRejection(response, grant));
+            }
+
             var tokens = response.ReadObject("See the provider's log.");
             if (await ReadIdTokenAsync(metadata, tokens, grant, client) is not { } idToken)
-                return (null, Failure.SignInRejected);
-            string[] names = [.. UserSession.StandardClaims, .. grant.Flow.Claims];
-            var claims = TokenClaims.Read(names, idToken);
-            if (claims.Claims.Any(claim => claim.Values.Length == 0) && metadata.UserInfoEndpoint is { } endpoint)
-                claims = TokenClaims.Read(names, idToken, await RequestUserInfoAsync(endpoint, tokens, idToken));
-            failures.Refund(network);
+            {
+                outcome = CodeOutcome.Rejected;
+                return new Redemption(null, Failure.SignInRejected);
+            }
+
+            var session = await CreateSessionAsync(metadata, tokens, idToken, grant.Flow);
+            outcome = CodeOutcome.Accepted;
             Discovery.Confirm(grant.RedirectUri);
             SetFailure(null);
-            return (claims, null);
+            return new Redemption(session, null);
         }
         catch (Exception exception) when (exception is ProviderException || TokenClaims.IsEncodingError(exception))
         {
-            SetFailure(exception.Message);
-            return (null, CreateFailure(exception.Message));
+            return new Redemption(null, ReportFailure(exception.Message));
         }
+        finally
+        {
+            limits.Exit(client, outcome);
+        }
+    }
+
+    /// <summary>Reports the problem that has failed a sign-in, and returns the failure for the request.</summary>
+    public Failure ReportFailure(string problem)
+    {
+        SetFailure(problem);
+        return CreateFailure(problem);
     }
 
     public void Sweep()
     {
         Discovery.RefreshIfDue();
-        failures.Sweep();
+        limits.Sweep();
         lock (gate)
             idTokens?.Verifier.Sweep();
     }
@@ -122,7 +131,7 @@ internal sealed class ProviderClient : IDisposable
     {
         http.Dispose();
         discoveryHttp.Dispose();
-        failures.Dispose();
+        limits.Dispose();
         lock (gate)
             idTokens?.Verifier.Dispose();
     }
@@ -136,17 +145,28 @@ internal sealed class ProviderClient : IDisposable
             lastFailure = problem is null ? null : (problem, state.Time.GetTimestamp());
     }
 
+    [LoggerMessage(1560, LogLevel.Warning,
+        "A user signed in with only the claims of the ID token from the provider of TrafficPolicy {Policy}. {Problem}")]
+    private static partial void LogMissingUserInfo(ILogger logger, string policy, string problem);
+
+    /// <summary>The visitors are not to blame for the failures while the provider is known to be broken.</summary>
+    private Redemption RefuseCode(LimitedClient client)
+    {
+        if (Problem is { } problem)
+            return new Redemption(null, Failure.SignInFailed.WithDetail(problem));
+        return limits.GetPenalty(client) is { Ticks: > 0 } wait
+            ? new Redemption(null, Failure.TooManyFailedLogins) { RetryAfter = wait }
+            : new Redemption(null, CreateFailure("Its token endpoint is slow or fails. See the provider's log."));
+    }
+
     /// <summary>A forged code can provoke an error, so only wrong credentials raise an alarm.</summary>
     /// <exception cref="ProviderException">The provider rejects the proxy's credentials.</exception>
-    private Failure? FindRejection(ProviderResponse response, CodeGrant grant)
+    private Failure DescribeRejection(ProviderResponse response, CodeGrant grant)
     {
-        if (response.Status == 200)
-            return null;
-
         // authentik also rejects the client for an unknown redirect URI.
         if (grant.Flow.HasFixedRedirectUri)
             TokenEndpoint.CheckClient(response);
-        return Failure.SignInRejected.WithDetail(
+        return (response.Status < 500 ? Failure.SignInRejected : Failure.SignInFailed).WithDetail(
             $"The token endpoint of the identity provider of TrafficPolicy {Policy} responded with status "
             + $"{response.Status} and the error {response.ErrorCode}. If this persists, see the provider's log.");
     }
@@ -176,17 +196,46 @@ internal sealed class ProviderClient : IDisposable
         return nonce == SignInFlow.GetNonce(grant.Verifier) ? payload : null;
     }
 
-    private async Task<JsonElement> RequestUserInfoAsync(string endpoint, JsonElement tokens, JsonElement idToken)
+    /// <summary>
+    /// Adds the claims of the UserInfo endpoint if the ID token lacks any. A failure of that endpoint matters only to a
+    /// rule that needs such a claim, so the session remembers it for <see cref="SignInFilter"/>.
+    /// </summary>
+    private async Task<UserSession> CreateSessionAsync(
+        ProviderMetadata metadata, JsonElement tokens, JsonElement idToken, SignInFlow flow)
     {
-        var request = new HttpRequestMessage(HttpMethod.Get, endpoint);
-        request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", tokens.FindString("access_token"));
-        var response = await http.SendAsync("UserInfo endpoint", request);
-        var user = response.ReadObject("Let the client read that endpoint, without a signature.");
+        var session = ReadSession(flow, idToken);
+        if (metadata.UserInfoEndpoint is null || session.Claims.Claims.All(claim => claim.Values.Length > 0))
+            return session;
+        JsonElement user;
+        try
+        {
+            var request = new HttpRequestMessage(HttpMethod.Get, metadata.UserInfoEndpoint);
+            request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", tokens.FindString("access_token"));
+            var response = await http.SendAsync("UserInfo endpoint", request);
+            user = response.ReadObject("Let the client read that endpoint, without a signature.");
+        }
+        catch (ProviderException exception)
+        {
+            var problem = FailureLog.ToPrintable(exception.Message);
+            LogMissingUserInfo(state.Logger, Policy, problem);
+            return session with { UserInfoProblem = problem };
+        }
 
         // OpenID Connect Core, section 5.3.2.
         return user.FindString(UserClaims.Subject) == idToken.FindString(UserClaims.Subject)
-            ? user
+            ? ReadSession(flow, idToken, user)
             : throw new ProviderException("Its UserInfo endpoint describes another subject than the ID token.");
+    }
+
+    private UserSession ReadSession(SignInFlow flow, params JsonElement[] sources)
+    {
+        var claims = TokenClaims.Read([.. UserSession.StandardClaims, .. flow.Claims], sources);
+        var unverified = claims.FindFirst(UserClaims.Email) is null
+            ? sources.Select(source => source.FindString(UserClaims.Email)).FirstOrDefault(text => text is not null)
+            : null;
+        if (unverified is not null && rule.TrustsEmail)
+            claims.Claims[UserSession.StandardClaims.IndexOf(UserClaims.Email)].Values = [unverified];
+        return new UserSession(state.Time.GetUtcNow(), claims) { HasUnverifiedEmail = unverified is not null };
     }
 
     private (JwtRule Rule, TokenVerifier Verifier) GetVerifier(string jwksUri)
@@ -206,6 +255,14 @@ internal sealed class ProviderClient : IDisposable
             return idTokens.Value;
         }
     }
+}
+
+/// <summary>The result of a code, which is either a session or a failure.</summary>
+internal sealed record Redemption(UserSession? Session, Failure? Failure)
+{
+    /// <summary>The time after which the same code can be presented again, or null if it is used up.</summary>
+    public TimeSpan? RetryAfter { get; init; } =
+        Failure?.Side == FaultSide.Upstream ? ProviderDiscovery.RetryInterval : null;
 }
 
 /// <summary>An authorization code with what its redemption needs.</summary>

@@ -6,8 +6,8 @@ using Microsoft.AspNetCore.WebUtilities;
 namespace Clarion.Proxy.Filters.Access.SignIn;
 
 /// <summary>
-/// Finds out whether a provider can sign users in: it loads the metadata, and tests the client's registration for
-/// each redirect URI. Visitors can trigger both, so each has a minimum interval. It is thread-safe.
+/// Finds out whether a provider can sign users in: it loads the metadata, and tests each redirect URI and the client's
+/// secret. Visitors can trigger all of that, so each step has a minimum interval. It is thread-safe.
 /// </summary>
 internal sealed partial class ProviderDiscovery(IdentityProviderRule rule, ProviderHttp http, TimeProvider time)
 {
@@ -16,6 +16,9 @@ internal sealed partial class ProviderDiscovery(IdentityProviderRule rule, Provi
 
     /// <summary>The time after which a failed download or a rejected redirect URI is tried again.</summary>
     internal static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);
+
+    /// <summary>The limit on the interval of a test, which doubles while the provider counts the failures.</summary>
+    internal static readonly TimeSpan MaxRetryInterval = TimeSpan.FromHours(1);
 
     /// <summary>The interval of the checks without any sign-in, while the provider works.</summary>
     internal static readonly TimeSpan RefreshInterval = TimeSpan.FromMinutes(1);
@@ -32,6 +35,7 @@ internal sealed partial class ProviderDiscovery(IdentityProviderRule rule, Provi
     private readonly Lock gate = new();
     private readonly long createdAt = time.GetTimestamp();
     private readonly Attempts downloads = new(time);
+    private readonly Attempts secretTest = new(time);
     private readonly Dictionary<string, Attempts> redirectTests = [];
     private volatile ProviderMetadata? metadata;
 
@@ -43,8 +47,8 @@ internal sealed partial class ProviderDiscovery(IdentityProviderRule rule, Provi
     {
         lock (gate)
         {
-            if (downloads.Problem is { } downloadProblem)
-                return [(null, downloadProblem)];
+            if ((downloads.Problem ?? FindRecentProblem(secretTest)) is { } commonProblem)
+                return [(null, commonProblem)];
             var rejections =
                 from test in redirectTests
                 let problem = FindRecentProblem(test.Value)
@@ -60,16 +64,16 @@ internal sealed partial class ProviderDiscovery(IdentityProviderRule rule, Provi
     public async Task<(string? Problem, string? Warning)> PrepareAsync(string? redirectUri)
     {
         var problem = await Download(MaxAge);
-        return (problem, problem is null && redirectUri is not null ? await TestRegistration(redirectUri) : null);
+        return (problem, problem is null && redirectUri is not null ? await TestClientAsync(redirectUri) : null);
     }
 
-    /// <summary>Overrules the test of a redirect URI with which a user has signed in.</summary>
+    /// <summary>Overrules the tests of the secret and of a redirect URI with which a user has signed in.</summary>
     public void Confirm(string redirectUri)
     {
         lock (gate)
         {
-            if (redirectTests.GetValueOrDefault(redirectUri)?.Problem is not null)
-                redirectTests[redirectUri] = Attempts.CreateSucceeded(time);
+            secretTest.Overrule();
+            redirectTests.GetValueOrDefault(redirectUri)?.Overrule();
         }
     }
 
@@ -103,12 +107,12 @@ internal sealed partial class ProviderDiscovery(IdentityProviderRule rule, Provi
 
     /// <summary>Only a visitor tests a site's URI again, so the problem expires in case it has been fixed.</summary>
     private static string? FindRecentProblem(Attempts test) =>
-        test.Age < ProviderClient.FailureLifetime ? test.Problem : null;
+        test.Age < test.RetryDelay + ProviderClient.FailureLifetime ? test.Problem : null;
 
     private async Task RefreshAsync()
     {
         if (await Download(RefreshInterval) is null && rule.RedirectUrl is { } redirectUri)
-            await TestRegistration(redirectUri);
+            await TestClientAsync(redirectUri);
     }
 
     private Task<string?> Download(TimeSpan maxAge)
@@ -117,14 +121,22 @@ internal sealed partial class ProviderDiscovery(IdentityProviderRule rule, Provi
             return downloads.Run(maxAge, DownloadAsync);
     }
 
-    /// <summary>An accepted URI is never tested again, because each test can appear in the provider's log.</summary>
-    private Task<string?> TestRegistration(string uri)
+    /// <summary>A test that has succeeded is never repeated, because it can appear in the provider's log.</summary>
+    private async Task<string?> TestClientAsync(string uri) => await TestRedirectUri(uri) ?? await TestSecret(uri);
+
+    private Task<string?> TestSecret(string uri)
+    {
+        lock (gate)
+            return secretTest.Run(TimeSpan.MaxValue, () => TestSecretAsync(uri));
+    }
+
+    private Task<string?> TestRedirectUri(string uri)
     {
         lock (gate)
         {
             if (redirectTests.Count < MaxRedirectUris)
                 redirectTests.TryAdd(uri, new Attempts(time));
-            return redirectTests.GetValueOrDefault(uri)?.Run(TimeSpan.MaxValue, () => TestRegistrationAsync(uri))
+            return redirectTests.GetValueOrDefault(uri)?.Run(TimeSpan.MaxValue, () => TestAuthorizationAsync(uri))
                 ?? Task.FromResult<string?>(null);
         }
     }
@@ -137,22 +149,22 @@ internal sealed partial class ProviderDiscovery(IdentityProviderRule rule, Provi
         metadata = ProviderMetadata.Read(document, rule.Issuer);
     }
 
-    /// <summary>Tests the client ID, the redirect URI and the secret.</summary>
-    private async Task TestRegistrationAsync(string uri)
+    /// <summary>A provider authenticates the client first, so an invented code tests the secret.</summary>
+    private async Task TestSecretAsync(string uri)
     {
-        var verifier = SignInFlow.CreateVerifier();
-        await TestAuthorizationAsync(uri, verifier);
-
-        // A provider authenticates the client before it looks at the code, so an invented one tests the secret.
-        TokenEndpoint.CheckClient(await TokenEndpoint.SendAsync(http, rule, metadata!, TestLabel, uri, verifier));
+        var response =
+            await TokenEndpoint.SendAsync(http, rule, metadata!, TestLabel, uri, SignInFlow.CreateVerifier());
+        TokenEndpoint.CheckAvailability(response);
+        TokenEndpoint.CheckClient(response);
     }
 
     /// <summary>
     /// A provider never sends a user back to an unknown URI, so the proxy can detect the mistake only with a request.
     /// Any result other than an explicit rejection counts as accepted.
     /// </summary>
-    private async Task TestAuthorizationAsync(string uri, string verifier)
+    private async Task TestAuthorizationAsync(string uri)
     {
+        var verifier = SignInFlow.CreateVerifier();
         var request = new HttpRequestMessage(HttpMethod.Get, CreateAuthorizationUrl(uri, TestLabel, verifier, "none"));
         ProviderResponse response;
         try
@@ -178,20 +190,33 @@ internal sealed partial class ProviderDiscovery(IdentityProviderRule rule, Provi
         private long endedAt;
         private volatile string? problem;
 
+        /// <summary>The number of runs that the provider can have held against the proxy.</summary>
+        private volatile int penalties;
+
         /// <summary>The problem of the last completed run, or null.</summary>
         public string? Problem => problem;
 
         /// <summary>The time since the last run was completed.</summary>
         public TimeSpan Age => time.GetElapsedTime(Volatile.Read(ref endedAt));
 
-        public static Attempts CreateSucceeded(TimeProvider time) =>
-            new(time) { latest = Task.FromResult<string?>(null), endedAt = time.GetTimestamp() };
+        /// <summary>The time after which a failed run can be repeated.</summary>
+        public TimeSpan RetryDelay => TimeSpan.FromTicks(
+            (long)Math.Min(RetryInterval.Ticks * Math.Pow(2, Math.Max(penalties - 1, 0)), MaxRetryInterval.Ticks));
+
+        /// <summary>Turns a completed run into a success.</summary>
+        public void Overrule()
+        {
+            if (latest is not { IsCompleted: true })
+                return;
+            latest = Task.FromResult<string?>(null);
+            problem = null;
+        }
 
         /// <param name="maxAge">How long a success stays valid.</param>
         /// <returns>The problem, or null after a success. The task never fails.</returns>
         public Task<string?> Run(TimeSpan maxAge, Func<Task> action)
         {
-            if (latest is null || (latest.IsCompleted && Age >= (problem is null ? maxAge : RetryInterval)))
+            if (latest is null || (latest.IsCompleted && Age >= (problem is null ? maxAge : RetryDelay)))
                 latest = Task.Run(() => RunAsync(action));
             return latest;
         }
@@ -206,6 +231,8 @@ internal sealed partial class ProviderDiscovery(IdentityProviderRule rule, Provi
             catch (Exception exception) when (exception is ProviderException || TokenClaims.IsEncodingError(exception))
             {
                 problem = exception.Message;
+                if (exception is ProviderException { IsPenalized: true })
+                    penalties++;
             }
 
             Volatile.Write(ref endedAt, time.GetTimestamp());

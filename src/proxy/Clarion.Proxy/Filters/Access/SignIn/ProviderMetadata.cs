@@ -41,7 +41,11 @@ internal sealed record ProviderMetadata(
 }
 
 /// <summary>A fault of a provider or of its settings. The message has the cause and, if known, the fix.</summary>
-internal sealed class ProviderException(string message) : Exception(message);
+internal sealed class ProviderException(string message) : Exception(message)
+{
+    /// <summary>Whether the provider can hold the request against the proxy, so that a test must back off.</summary>
+    public bool IsPenalized { get; init; }
+}
 
 /// <summary>Reads the members of a provider's JSON objects.</summary>
 internal static class JsonMembers

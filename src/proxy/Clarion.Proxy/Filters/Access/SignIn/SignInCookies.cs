@@ -101,15 +101,13 @@ internal readonly struct SignInCookies(Exchange exchange)
         Set(GetFlowName(flow), verifier, SignInFlow.Lifetime);
     }
 
-    /// <summary>Deletes a flow's cookie. Returns the verifier, or null if the browser lacks the cookie.</summary>
-    public string? EndFlow(SignInFlow flow)
-    {
-        var verifier = Find(GetFlowName(flow)).ToString();
-        if (SignInFlow.GetChallenge(verifier) != flow.Challenge)
-            return null;
-        Delete(GetFlowName(flow));
-        return verifier;
-    }
+    /// <summary>Returns the verifier of a flow, or null if the browser lacks its cookie.</summary>
+    public string? FindVerifier(SignInFlow flow) =>
+        Find(GetFlowName(flow)).ToString() is var verifier && SignInFlow.GetChallenge(verifier) == flow.Challenge
+            ? verifier
+            : null;
+
+    public void EndFlow(SignInFlow flow) => Delete(GetFlowName(flow));
 
     /// <summary>Deletes the sessions and the flows of all providers on the host.</summary>
     public void SignOut()

@@ -71,12 +71,10 @@ internal sealed class SignInFilter(
         return next.RunAsync(exchange);
     }
 
-    private static Task RefuseAsync(Exchange exchange, UserSession session, SignInRule rule)
-    {
-        var admitsGroup = rule.Allow.Any(entry => entry.Group is not null);
-        var hasNoGroups = session.Claims.Find(UserClaims.Groups) is [];
-        return SignInPages.SendNotAllowedAsync(exchange, session, lacksGroups: admitsGroup && hasNoGroups);
-    }
+    private Task RefuseAsync(Exchange exchange, UserSession session, SignInRule rule) =>
+        session.UserInfoProblem is not null && Refusals.FindMissingClaims(session, rule.Allow).Count > 0
+            ? FlowStarter.RepeatAsync(exchange, provider, claims, session, admission)
+            : Refusals.SendAsync(exchange, session, rule.Allow);
 
     private SignInRule[] RemoveSkipped(Exchange exchange) =>
         Array.FindAll(rules, rule => !LoginSkips.Applies(exchange, rule.Skip));

@@ -33,16 +33,11 @@ internal static class SignInPages
         return exchange.FailAsync(Failure.SignIn);
     }
 
-    /// <param name="session">The user's session.</param>
-    /// <param name="lacksGroups">Whether the site admits a group, and the provider has reported none.</param>
-    public static Task SendNotAllowedAsync(Exchange exchange, UserSession session, bool lacksGroups)
-    {
-        var hint = lacksGroups ? " The identity provider has reported no groups for it." : "";
-        return SendErrorAsync(
-            exchange, Failure.UserNotAllowed, "Access denied",
-            $"You are signed in as {session.Claims.DisplayName}. This account has no access to this page.{hint}",
-            ("Sign out", SignInPaths.SignOut));
-    }
+    /// <param name="hint">A sentence with the cause that starts with a space, or an empty text.</param>
+    public static Task SendNotAllowedAsync(Exchange exchange, string user, string hint) => SendErrorAsync(
+        exchange, Failure.UserNotAllowed, "Access denied",
+        $"You are signed in as {user}. This account has no access to this page.{hint}",
+        ("Sign out", SignInPaths.SignOut));
 
     /// <summary>Sends the page for a request that needs a session, but cannot be repeated after a sign-in.</summary>
     public static Task SendSignInRequiredAsync(Exchange exchange) => SendErrorAsync(

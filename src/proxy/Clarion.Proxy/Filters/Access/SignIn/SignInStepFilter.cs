@@ -68,6 +68,10 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
             : Failure.SignInRejected.WithDetail(
                 $"The identity provider of TrafficPolicy {provider.Client.Policy} returned the error {code}. {fix}");
         var text = $"The identity provider has declined the sign-in with the error {code}.";
+
+        // RFC 6749, section 4.1.2.1, has these errors in place of the status codes 500 and 503.
+        if (code is "server_error" or "temporarily_unavailable")
+            failure = Failure.SignInFailed.WithDetail(failure.Detail);
         return SignInPages.SendFailureAsync(exchange, failure, flow.ReturnUrl, text);
     }
 
@@ -98,7 +102,7 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
             return;
         }
 
-        var verifier = new SignInCookies(exchange).EndFlow(flow);
+        var verifier = new SignInCookies(exchange).FindVerifier(flow);
         if (verifier is null || exchange.Time.GetUtcNow() >= flow.ExpiresAt)
         {
             // The back button repeats a callback, and another tab can have signed the user in.
@@ -163,25 +167,32 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
         if (await GetMetadataAsync(exchange, provider, flow) is not { } metadata)
             return;
         var grant = new CodeGrant(code, provider.GetRedirectUri(flow.Origin), verifier, flow);
-        var (claims, failure) =
-            await provider.Client.RedeemAsync(metadata, grant, LimitedClient.FromAddress(exchange.Client));
-        if (failure is not null)
+        var result = await provider.Client.RedeemAsync(metadata, grant, LimitedClient.FromAddress(exchange.Client));
+
+        // With the flow's cookie, a reload presents the code again.
+        var cookies = new SignInCookies(exchange);
+        if (result.RetryAfter is { } wait)
+            RetryAfter.SetHeader(exchange, wait);
+        else
+            cookies.EndFlow(flow);
+        if (result.Session is not { } user)
         {
-            await SignInPages.SendFailureAsync(exchange, failure, flow.ReturnUrl);
+            await SignInPages.SendFailureAsync(exchange, result.Failure!, flow.ReturnUrl);
             return;
         }
 
         // The cookies can take half of the room for headers. Beyond that, every request of the user would get 431.
-        var session = provider.SealSession(new UserSession(exchange.Time.GetUtcNow(), claims!), flow.Host);
+        var session = provider.SealSession(user, flow.Host);
         var room = exchange.Route.Port.MaxHeaderBytes / 2 ?? int.MaxValue;
-        if (new SignInCookies(exchange).TrySetSession(provider, session, room))
+        if (cookies.TrySetSession(provider, session, room))
         {
             await SignInPages.RedirectAsync(exchange, flow.ReturnUrl);
             return;
         }
 
-        var detail = $"A session with {claims!.Find(UserClaims.Groups)!.Length} groups needs {session.Length} bytes of "
-            + "cookies, which exceeds the limit. Let the identity provider send only the groups that the sites use.";
+        var groups = user.Claims.Find(UserClaims.Groups)!.Length;
+        var detail = $"A session with {groups} groups needs {session.Length} bytes of cookies, which exceeds the "
+            + "limit. Let the identity provider send only the groups that the sites use.";
         await SignInPages.SendFailureAsync(
             exchange, Failure.SignInRejected.WithDetail(detail), retryUrl: null,
             "Your account has too many groups for the session's cookies. Give the request ID to the administrator.");

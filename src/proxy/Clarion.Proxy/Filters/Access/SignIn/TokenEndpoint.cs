@@ -36,6 +36,27 @@ internal static class TokenEndpoint
         return http.SendAsync("token endpoint", request);
     }
 
+    /// <summary>A malformed code can provoke the status 500, so only the other errors prove an outage.</summary>
+    /// <exception cref="ProviderException">The provider has not looked at the request.</exception>
+    public static void CheckAvailability(ProviderResponse response)
+    {
+        if (response.Status == 429)
+        {
+            throw new ProviderException(
+                "Its token endpoint responded with status 429. Raise the provider's rate limit for that endpoint, "
+                + "because the requests of all users come from the proxies.")
+            {
+                IsPenalized = true,
+            };
+        }
+
+        if (response.Status is >= 502 and <= 504)
+        {
+            throw new ProviderException(
+                $"Its token endpoint responded with status {response.Status}. Check that the provider is running.");
+        }
+    }
+
     /// <exception cref="ProviderException">The response rejects the proxy's credentials, and not the code.</exception>
     public static void CheckClient(ProviderResponse response)
     {
@@ -44,7 +65,10 @@ internal static class TokenEndpoint
         {
             throw new ProviderException(
                 "It rejects the client. Correct client-id and client-secret in the Secret of clientRef, and allow the "
-                + "authorization code flow with client_secret_basic.");
+                + "authorization code flow with client_secret_basic.")
+            {
+                IsPenalized = true,
+            };
         }
     }
 }

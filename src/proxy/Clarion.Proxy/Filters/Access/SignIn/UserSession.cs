@@ -18,6 +18,15 @@ internal sealed record UserSession(DateTimeOffset CreatedAt, UserClaims Claims)
     public static string[] StandardClaims { get; } =
         [UserClaims.Subject, UserClaims.Email, UserClaims.Groups, UserClaims.PreferredUsername];
 
+    /// <summary>
+    /// Whether the provider has sent an address without verifying it. The claims have that address only if the provider
+    /// was trusted for it.
+    /// </summary>
+    public bool HasUnverifiedEmail { get; init; }
+
+    /// <summary>Why the claims that the ID token lacks are unknown, or null if the claims are complete.</summary>
+    public string? UserInfoProblem { get; init; }
+
     /// <summary>The headers for the backend. One without a value must be absent.</summary>
     public (HeaderName Header, string? Value)[] Headers =>
         field ??= [.. IdentityHeaders.Select(entry => (entry.Header, Format(entry.Claim, Claims.Find(entry.Claim)!)))];
@@ -28,7 +37,11 @@ internal sealed record UserSession(DateTimeOffset CreatedAt, UserClaims Claims)
         var claims = new (string, string[])[reader.Read7BitEncodedInt()];
         for (var i = 0; i < claims.Length; i++)
             claims[i] = (i < StandardClaims.Length ? StandardClaims[i] : reader.ReadString(), reader.ReadStrings());
-        return new UserSession(createdAt, new UserClaims(claims));
+        return new UserSession(createdAt, new UserClaims(claims))
+        {
+            HasUnverifiedEmail = reader.HasMore() && reader.ReadBoolean(),
+            UserInfoProblem = reader.HasMore() && reader.ReadString() is { Length: > 0 } problem ? problem : null,
+        };
     }
 
     /// <summary>Writes the session, whose claims must start with <see cref="StandardClaims"/>.</summary>
@@ -42,6 +55,9 @@ internal sealed record UserSession(DateTimeOffset CreatedAt, UserClaims Claims)
                 writer.Write(name);
             writer.WriteStrings(values);
         }
+
+        writer.Write(HasUnverifiedEmail);
+        writer.Write(UserInfoProblem ?? "");
     }
 
     /// <summary>Commas separate the groups, so a group such as <c>a,admins</c> must not look like two.</summary>
@@ -61,9 +77,12 @@ internal sealed record UserSession(DateTimeOffset CreatedAt, UserClaims Claims)
     }
 }
 
-/// <summary>Encodes the lists in sealed values.</summary>
-internal static class StringLists
+/// <summary>Encodes the parts of sealed values.</summary>
+internal static class SealedFields
 {
+    /// <summary>New fields follow the others, so that proxies of different versions read each other's values.</summary>
+    public static bool HasMore(this BinaryReader reader) => reader.BaseStream.Position < reader.BaseStream.Length;
+
     public static string[] ReadStrings(this BinaryReader reader)
     {
         var values = new string[reader.Read7BitEncodedInt()];

@@ -107,6 +107,93 @@ public sealed class ProviderClientTests : SignInTest
         await AssertFailsAsync("another subject");
     }
 
+    [Theory]
+    [InlineData(500, "")]
+    [InlineData(200, "a.signed.response")]
+    public async Task Failing_UserInfo_fails_only_the_rules_that_need_it_until_it_works_again(int status, string body)
+    {
+        Provider.TokenChanges = """{"email": null}""";
+        Provider.Overrides["/userinfo"] = context => Respond(context, status, body);
+        PutSite("a/wiki", "email:ann@corp.example");
+        PutSite("a/shop", "email:other@corp.example, group:admins");
+        PutSite("a/blog", "group:owners");
+
+        Assert.Equal((200, 403), (await GetStatusAsync(Shop), await GetStatusAsync("https://blog.corp.example/")));
+        Assert.Equal("", ProxyErrors);
+        await AssertFailsAsync("UserInfo endpoint", keepsSession: true);
+
+        Provider.Overrides.Clear();
+        Time.Advance(FlowStarter.RepeatInterval);
+        Assert.Equal(200, (await VisitAsync(Wiki)).Status);
+    }
+
+    [Theory]
+    [InlineData(429)]
+    [InlineData(500)]
+    [InlineData(503)]
+    public async Task Outage_of_the_token_endpoint_gives_503_and_a_reload_completes_the_sign_in(int status)
+    {
+        var callback = await GetCallbackAsync(Wiki);
+        Provider.Overrides["/token"] = context => Respond(context, status, "");
+
+        for (var i = 0; i <= CodeLimits.MaxRejections; i++)
+        {
+            var page = await VisitAsync(callback);
+            Assert.Equal((503, "5"), (page.Status, Assert.Single(page.Headers["Retry-After"])));
+        }
+
+        Provider.Overrides.Clear();
+        Assert.Equal(200, (await VisitAsync(callback)).Status);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Parallel_codes_of_one_address_are_limited_only_if_they_are_invalid(bool areValid)
+    {
+        PutDefaults(provider: "");
+        var visits = new List<(TestBrowser Browser, string Url)>();
+        for (var i = 0; i < 7 * CodeLimits.MaxRejections; i++)
+        {
+            var browser = CreateBrowser();
+            var url = await LogInAsync(Wiki, Ann, browser);
+            visits.Add((browser, areValid ? url : TestBrowser.SetParameter(url, "code", "invalid")));
+        }
+
+        Provider.Requests.Clear();
+        var release = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Provider.TokenDelay = release.Task;
+        var pages = Task.WhenAll(visits.Select(visit => visit.Browser.OpenAsync(visit.Url)));
+        await Eventually.WaitUntilAsync(
+            "the first codes arrive", TimeSpan.FromMinutes(1), _ => Task.FromResult(Provider.Requests.Count),
+            count => count >= CodeLimits.MaxRejections, Cancellation);
+        release.SetResult();
+
+        var statuses = (await pages).Select(page => page.Status).Distinct().Order();
+        Assert.Equal(areValid ? [302] : [400, 429], statuses);
+        Assert.Equal(
+            areValid ? visits.Count : CodeLimits.MaxRejections, Provider.Requests.Count(path => path == "/token"));
+    }
+
+    [Fact]
+    public async Task Test_of_a_wrong_secret_serves_all_sites_and_backs_off_and_429_is_no_success()
+    {
+        PutDefaults(provider: "");
+        PutClient("edge", "wrong");
+        Assert.Equal((503, 503), ((await Browser.OpenAsync(Wiki)).Status, (await Browser.OpenAsync(Shop)).Status));
+        Provider.Overrides["/token"] = context => Respond(context, 429, "");
+
+        for (var i = 0; i < 10; i++)
+        {
+            Time.Advance(ProviderDiscovery.RetryInterval);
+            Assert.Equal(503, (await Browser.OpenAsync(Wiki)).Status);
+        }
+
+        // The tests are at 0, 5, 15 and 35 seconds.
+        Assert.Equal(4, Provider.Requests.Count(path => path == "/token"));
+        AssertContains("status 429", ProxyErrors);
+    }
+
     [Fact]
     public async Task Secret_is_sent_in_the_body_if_the_provider_supports_nothing_else()
     {
@@ -175,6 +262,8 @@ public sealed class ProviderClientTests : SignInTest
     [InlineData("/token", 200, "[]", "did not return a JSON object")]
     [InlineData("/token", 200, """{"id_token": "a.b.c.d.e"}""", "no signed ID token")]
     [InlineData("/token", 200, """{"id_token": "a.b.c"}""", "ID token is invalid")]
+    [InlineData("/token", 429, "", "status 429. Raise the provider's rate limit")]
+    [InlineData("/token", 503, "", "token endpoint responded with status 503")]
     [InlineData("/keys", 503, "", "status 503")]
     public async Task Unusable_response_is_reported(string path, int status, string body, string problem)
     {
@@ -185,7 +274,6 @@ public sealed class ProviderClientTests : SignInTest
 
     [Theory]
     [InlineData(Wiki, 400, "invalid_request")]
-    [InlineData(Wiki, 429, "slow_down")]
     [InlineData(Wiki, 500, "unknown")]
     [InlineData("https://wiki.corp.example:1234/", 400, "invalid_client")]
     public async Task Error_that_a_client_can_provoke_is_logged_without_an_alarm(string url, int status, string error)
@@ -359,15 +447,17 @@ public sealed class ProviderClientTests : SignInTest
         Provider.Requests.Clear();
 
         var statuses = new List<int>();
-        for (var i = 0; i < ProviderClient.MaxFailuresPerMinute + 2; i++)
+        for (var i = 0; i < CodeLimits.MaxRejections + 2; i++)
         {
+            Browser.Cookies.Clear();
             Browser.Cookies.Add(flow);
             statuses.Add((await Browser.OpenAsync(response)).Status);
             await CreateBrowser().OpenAsync(Wiki);
         }
 
         Assert.Equal([400, 429], statuses.Distinct());
-        Assert.Equal(Enumerable.Repeat("/token", ProviderClient.MaxFailuresPerMinute), Provider.Requests);
+        Assert.Equal(Enumerable.Repeat("/token", CodeLimits.MaxRejections), Provider.Requests);
+        Assert.Equal(["360"], (await Browser.OpenAsync(response)).Headers["Retry-After"]);
         ClientAddress = "127.0.0.2";
         Assert.Equal(200, await GetStatusAsync(Wiki));
     }
@@ -391,8 +481,9 @@ public sealed class ProviderClientTests : SignInTest
         AddAddress("internal.test", "127.0.0.9");
         Provider.MetadataChanges = $$"""{"{{endpoint}}": "https://internal.test:{{new Uri(Provider.Issuer).Port}}/"}""";
         Provider.TokenChanges = """{"groups": null}""";
+        PutSite("a/wiki", "group:admins");
 
-        await AssertFailsAsync("has only loopback, link-local or metadata addresses");
+        await AssertFailsAsync("has only loopback, link-local or metadata addresses", keepsSession: true);
     }
 
     [Fact]
@@ -424,13 +515,14 @@ public sealed class ProviderClientTests : SignInTest
     }
 
     /// <summary>The visitor gets the request ID, and only the operator gets the cause.</summary>
-    private async Task AssertFailsAsync(string problem)
+    private async Task AssertFailsAsync(string problem, bool keepsSession = false)
     {
         var page = await VisitAsync(Wiki);
         Assert.Equal(503, page.Status);
         Assert.Matches("SignInFailed, request ID [0-9a-f]{8}", page.Body);
         Assert.DoesNotContain("TrafficPolicy", page.Body, StringComparison.Ordinal);
         AssertContains(problem, ProxyErrors);
-        Assert.False(await IsSignedInAsync(Wiki));
+        var status = (await Browser.SendAsync(HttpMethod.Get, Wiki)).Status;
+        Assert.True(status == 401 || (keepsSession && status == 503), $"The status is {status}.");
     }
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.RegularExpressions;
 using Clarion.Proxy.Filters.Access.SignIn;
 using static Clarion.Tests.Integration.Proxy.Support.IngressCluster;
 
@@ -51,6 +52,9 @@ public sealed class SignInFilterTests : SignInTest
     [InlineData("claim:department=sales", 200, 403)]
     [InlineData(" group:admins ,email:bob@partner.example, ", 200, 200)]
     [InlineData("anyUser", 200, 200)]
+    [InlineData("group:\"admins\"", 200, 403)]
+    [InlineData("group: ''admins''", 200, 403)]
+    [InlineData("claim:department=\"sales\", email:\"bob@partner.example\"", 200, 200)]
     public async Task Any_entry_of_the_annotation_admits(string annotation, int ann, int bob)
     {
         PutSite("a/shop", annotation);
@@ -70,6 +74,60 @@ public sealed class SignInFilterTests : SignInTest
         var page = await VisitAsync(Wiki, user);
         Assert.Equal(200, page.Status);
         Assert.DoesNotContain("eve@", page.Body, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData(""", "email_verified": false""")]
+    public async Task Unverified_address_is_explained_and_admitted_only_while_the_provider_is_trusted(string claim)
+    {
+        var user = $$"""{"sub": "e", "preferred_username": "eve", "email": "eve@corp.example"{{claim}}}""";
+        PutSite("a/shop", "emailDomain:corp.example");
+        AssertContains("not verified", (await VisitAsync(Shop, user)).Body);
+
+        PutDefaults("trustEmail: true");
+        Assert.Contains("X-Auth-Request-Email: eve@corp.example", (await VisitAsync(Shop, user)).Lines);
+
+        PutDefaults(provider: "");
+        Assert.False(await IsSignedInAsync(Shop));
+        var refusal = Assert.Single(Proxy.Statistics.RefusedUsers.GetRecent(["Ingress/a/shop (Ingress)"]).Failures!);
+        Assert.Matches("eve.* no entry of emailDomain:corp.example.*not verified.*trustEmail", refusal.Detail);
+        Assert.Contains(Logs.Lines, line => Regex.IsMatch(line, "403.*user eve.*UserNotAllowed"));
+    }
+
+    [Theory]
+    [InlineData("""{"editor": {"1": "corp.example"}}""", 200)]
+    [InlineData("""[{"editor": {"1": "corp.example"}}]""", 200)]
+    [InlineData("""{"editor": true}""", 200)]
+    [InlineData("""{"editor": false}""", 403)]
+    [InlineData("""{"viewer": {"editor": {}}}""", 403)]
+    public async Task Key_of_an_object_is_a_role(string roles, int status)
+    {
+        const string Claim = "urn:zitadel:iam:org:project:roles";
+        PutSite("a/shop", $"claim:{Claim}=editor");
+
+        Assert.Equal(status, await GetStatusAsync(Shop, $$"""{"sub": "u", "{{Claim}}": {{roles}} }"""));
+    }
+
+    [Theory]
+    [InlineData("group:staff group:owners", true)]
+    [InlineData("group:staff;group:owners", true)]
+    [InlineData("group:staff or email:bob@partner.example", true)]
+    [InlineData("group:staff # all", true)]
+    [InlineData("group:\"staff", true)]
+    [InlineData("group:\"staff\" \"owners\"", true)]
+    [InlineData("claim:groups=[staff]", true)]
+    [InlineData("group:Domain Users", false)]
+    [InlineData("group:C# and R&D (EU)", false)]
+    [InlineData("claim:sub=auth0|123", false)]
+    [InlineData("group:\"Team #1\"", false)]
+    public async Task Name_that_resembles_syntax_is_reported_and_changes_no_access(string entry, bool isReported)
+    {
+        PutSite("a/shop", $"group:admins, {entry}");
+
+        Assert.Equal((200, 403), (await GetStatusAsync(Shop, Ann), await GetStatusAsync(Shop, Bob)));
+        var problems = string.Join('\n', Cluster.GetProblems("a/shop"));
+        Assert.Equal(isReported, problems.Contains("is read as one name", StringComparison.Ordinal));
     }
 
     [Theory]
