@@ -9,7 +9,7 @@ namespace Clarion.Proxy.Exchanges;
 
 /// <summary>
 /// Describes an error of the proxy to the client. The client can be anonymous, so the description consists only of
-/// constants and the request ID.
+/// constants, the exceeded limit and the request ID.
 /// </summary>
 internal static class LocalError
 {
@@ -27,8 +27,12 @@ internal static class LocalError
     public static bool HasBody(Exchange exchange) =>
         exchange.IsLocalError && !ContentRules.IsGrpc(exchange.Context.Request.ContentType);
 
-    /// <summary>Sends the one-line body. Kestrel omits it from a response to HEAD.</summary>
-    public static async Task SendBodyAsync(Exchange exchange)
+    /// <summary>Sends a page to a browser, and one line to other clients. Kestrel omits both for HEAD.</summary>
+    public static Task SendBodyAsync(Exchange exchange) => VisitorPage.IsShown(exchange)
+        ? LocalErrorPages.Create(exchange, exchange.Context.Response.StatusCode).SendAsync(exchange)
+        : SendLineAsync(exchange);
+
+    private static async Task SendLineAsync(Exchange exchange)
     {
         var response = exchange.Context.Response;
         var status = $"{response.StatusCode} {ReasonPhrases.GetReasonPhrase(response.StatusCode)}".TrimEnd();

@@ -51,6 +51,49 @@ public sealed class LocalErrorTests : ProxyTest
         Assert.Contains(headers, IsProxyStatus);
     }
 
+    [Theory]
+    [InlineData("none", "Sec-Fetch-Mode: navigate", "Site unavailable")]
+    [InlineData("dead", "Accept: text/html,*/*", "Site unavailable")]
+    [InlineData(null, "Sec-Fetch-Mode: navigate", "Site not working")]
+    [InlineData("none", "Sec-Fetch-Mode: cors\r\nAccept: text/html", null)]
+    [InlineData("none", "Accept: application/json", null)]
+    public async Task Only_a_browser_that_shows_the_response_gets_a_page(string? backend, string header, string? title)
+    {
+        await ServeAsync(CreateRuleFor(backend));
+
+        var (headers, body) = await SendAsync("GET", header);
+
+        Assert.Contains(headers, IsProxyStatus);
+        Assert.Contains($"Content-Type: text/{(title is null ? "plain" : "html")}; charset=utf-8", headers);
+        Assert.Matches(title is null ? "^503 .*\n$" : $"(?s)viewport.*<h1>{title}</h1>.*request ID a-1", body);
+    }
+
+    [Theory]
+    [InlineData(100, "100 bytes")]
+    [InlineData(1_048_576, "1 MiB")]
+    [InlineData(10_000_000, "9.5 MiB")]
+    public async Task Page_for_a_large_upload_has_the_limit(long limit, string text)
+    {
+        await ServeAsync(new ProxyPolicy { MaxBodyBytes = limit });
+
+        var (_, body) = await SendAsync(
+            "POST", "Accept: text/html\r\nContent-Length: 20000000\r\nExpect: 100-continue");
+
+        Assert.Contains($"at most {text}.", body, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Page_for_a_rate_limit_has_the_wait_whichever_status_it_uses()
+    {
+        var limit = new RateLimitRule(1, TimeSpan.FromHours(24), 1, new LimitKey(null) { StatusCode = 503 });
+        await ServeAsync(new ProxyPolicy { RateLimits = [limit] });
+        await SendAsync("GET");
+
+        var (_, body) = await SendAsync("GET", "Accept: text/html");
+
+        Assert.Matches("(?s)Too many requests.*Try again in 24 hours", body);
+    }
+
     [Fact]
     public async Task Error_is_readable_over_HTTP2_with_compression()
     {

@@ -25,7 +25,7 @@ internal sealed class ErrorPageFilter(IReadOnlyList<ErrorPageRule> pages, string
         exchange.ErrorPageMatcher = matcher ??= candidate => FindPage(candidate) is not null;
         await next.RunAsync(exchange);
         var response = exchange.Context.Response;
-        if (response.HasStarted || FindPage(response) is not { } page || exchange.IsAborted)
+        if (response.HasStarted || !exchange.HasErrorPage || FindPage(response) is not { } page || exchange.IsAborted)
             return;
         foreach (var name in response.Headers.Keys.Where(DescribesBody).ToList())
             response.Headers.Remove(name);

@@ -90,7 +90,7 @@ public sealed class SignInFilterTests : SignInTest
 
         PutDefaults(provider: "");
         Assert.False(await IsSignedInAsync(Shop));
-        var refusal = Assert.Single(Proxy.Statistics.RefusedUsers.GetRecent(["Ingress/a/shop (Ingress)"]).Failures!);
+        var refusal = Assert.Single(Statistics.RefusedUsers.GetRecent(["Ingress/a/shop (Ingress)"]).Failures!);
         Assert.Matches("eve.* no entry of emailDomain:corp.example.*not verified.*trustEmail", refusal.Detail);
         Assert.Contains(Logs.Lines, line => Regex.IsMatch(line, "403.*user eve.*UserNotAllowed"));
     }
@@ -169,6 +169,17 @@ public sealed class SignInFilterTests : SignInTest
 
         Assert.Equal("login", TestBrowser.GetParameters((await Browser.OpenAsync(Shop)).Location)["prompt"]);
         Assert.Equal(200, (await VisitAsync(Shop, Ann)).Status);
+    }
+
+    [Fact]
+    public async Task Custom_page_replaces_other_errors_but_not_the_refusal_that_a_browser_shows()
+    {
+        PutDefaults(others: "compression: {}, errorPages: [{statusCodes: [403, 404], body: {inline: Sorry}}]");
+        await VisitAsync(Shop, Bob);
+
+        AssertContains("Sign out", (await Browser.OpenAsync(Shop)).Body);
+        Assert.Equal("Sorry", (await Browser.SendAsync(HttpMethod.Get, Shop)).Body);
+        Assert.Equal("Sorry", (await Browser.OpenAsync("https://unknown.corp.example/")).Body);
     }
 
     [Theory]
