@@ -34,10 +34,12 @@ public sealed record IdentityProviderPolicy(
 /// <summary>The settings for signing in with an identity provider.</summary>
 /// <param name="Allow">The users who have access. A user must match at least one entry.</param>
 /// <param name="SkipSourceRanges">The CIDRs of the clients that need not sign in.</param>
+/// <param name="ClaimsToHeaders">The claims that are copied to further request headers.</param>
 public sealed record SignInPolicy(
     [property: Required, Items(1, AllowedUser.MaxEntries)] IReadOnlyList<AllowedUser>? Allow = null,
     [property: Items(1, 1_024, MaxItemLength = 49), Rule(1, PolicyRules.Cidr, PolicyRules.CidrMessage)]
-    IReadOnlyList<string>? SkipSourceRanges = null);
+    IReadOnlyList<string>? SkipSourceRanges = null,
+    [property: Items(1, 16)] IReadOnlyList<JwtClaimToHeader>? ClaimsToHeaders = null);
 
 /// <summary>A condition that admits a user.</summary>
 /// <param name="Group">A value of the claim groups.</param>

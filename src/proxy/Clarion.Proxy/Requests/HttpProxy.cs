@@ -192,7 +192,7 @@ internal sealed class HttpProxy : IHttpApplication<RequestChannel>, IDisposable
         RequestSanitizer.AddUnderscoreHeaders(exchange, port, listener);
         if (exchange.Route.IsSignInStep)
             return Filters.RunAsync(exchange);
-        SignInHosts.RemoveCredentials(exchange);
+        SignInHosts.RemoveCredentials(exchange, providers);
         if (routing.ClientIdentity?.ClientCertHeader is { } certificate)
             exchange.Headers[ForwardedHeaders.ClientCertificateHeader] = certificate;
         return listener.AuthServers is { } servers ? AuthorizeAndRouteAsync(exchange, servers) : RouteAsync(exchange);

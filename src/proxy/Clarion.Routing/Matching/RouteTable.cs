@@ -134,6 +134,24 @@ public sealed class RouteTable
         return false;
     }
 
+    /// <summary>Returns the sign-ins of a host, starting with those of its most specific hostname.</summary>
+    /// <param name="policies">The value of <see cref="RoutingSnapshot.Policies"/>.</param>
+    public IReadOnlyList<HostSignIn> FindSignIns(
+        ReadOnlySpan<char> host, IReadOnlyDictionary<string, ProxyPolicy> policies)
+    {
+        if (!HasSignIn(host, policies))
+            return [];
+        var table = FindListenerTable(host)!;
+        var rules = GetProtections(policies);
+        var tenants = new TenantFilter(port, host);
+        var result = new List<HostSignIn>();
+        var position = -1;
+        while (table.Hosts.FindNext(host, ref position) is { } paths)
+            result.AddRange(rules.GetSignIns(table.Listener, paths).Where(entry => tenants.Admits(entry.Rule!.Route)));
+        result.AddRange(rules.FindSignIns(table.Listener, rule: null));
+        return result;
+    }
+
     /// <summary>
     /// Returns a route that sends requests to an application for exactly this host, or null. Wildcards, the solvers of
     /// ACME challenges, and the routes of tenants to which the host is not assigned do not count.

@@ -51,7 +51,11 @@ public sealed record SessionKey(DateTimeOffset NotBefore, string Secret)
 /// <summary>Requires a user of an identity provider.</summary>
 /// <param name="Allow">The entries of which the user must match at least one.</param>
 /// <param name="Skip">The clients that need not sign in, or null.</param>
-public sealed record SignInRule(IReadOnlyList<AllowedUser> Allow, LoginSkip? Skip = null);
+public sealed record SignInRule(IReadOnlyList<AllowedUser> Allow, LoginSkip? Skip = null)
+{
+    /// <summary>The claims that are copied to further request headers, or null if there are none.</summary>
+    public IReadOnlyList<JwtClaimHeader>? ClaimsToHeaders { get; init; }
+}
 
 /// <summary>The clients that skip a login.</summary>
 /// <param name="Nodes">
@@ -84,7 +88,11 @@ public sealed record BoundSignIn(string Name, SignInRule Rule, string? ProviderN
 /// <summary>The paths that the proxy serves itself on every host with a sign-in.</summary>
 public static class SignInPaths
 {
-    public const string Callback = "/.clarion/callback";
+    public const string Prefix = "/.clarion/";
 
-    public const string SignOut = "/.clarion/signout";
+    public const string Callback = Prefix + "callback";
+
+    public const string SignIn = Prefix + "signin";
+
+    public const string SignOut = Prefix + "signout";
 }

@@ -66,5 +66,6 @@ internal sealed class TestAccessLog : MemoryStream
     private static string Describe(JsonNode line) =>
         $"{line["method"]} {line["host"]}{line["target"]} {line["status"]} in {(long)line["micros"]! / 1_000} ms, "
         + string.Concat(Fields.Select(name => $"{name} {line[name]}, "))
+        + (line["user"] is { } user ? $"user {user}, " : "")
         + $"traceparent {line["traceParent"]}, request ID {line["requestId"]}";
 }

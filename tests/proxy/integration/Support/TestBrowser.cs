@@ -1,3 +1,5 @@
+using System.Net;
+using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.Net.Http.Headers;
 
@@ -71,6 +73,13 @@ internal sealed record TestCookie(string Host, string Name, string Value, DateTi
 internal sealed record TestPage(string Url, int Status, Dictionary<string, string[]> Headers, string Body)
 {
     public string Location => Assert.Single(Headers["Location"]);
+
+    /// <summary>Returns the absolute URL of the link with a text.</summary>
+    public string GetLink(string text)
+    {
+        var link = Assert.Single(Regex.Matches(Body, $"<a href=\"([^\"]*)\"[^>]*>{text}</a>"));
+        return new Uri(new Uri(Url), WebUtility.HtmlDecode(link.Groups[1].Value)).AbsoluteUri;
+    }
 
     /// <summary>The lines of the body, which for an echo are the request line and the headers.</summary>
     public string[] Lines => Body.Split('\n');

@@ -15,7 +15,8 @@ internal sealed class PreservedHeaderFilter(List<string> names) : IFilter
         var servers = policy.GetAll(entry => entry.ExternalAuth).Select(entry => entry.Value)
             .Concat(listener?.AuthServers ?? []).Concat(rule.AuthServers ?? [])
             .Concat(rule.Backends.SelectMany(backend => backend.AuthServers ?? []));
-        var claims = policy.GetAll(entry => entry.Jwt?.ClaimsToHeaders).SelectMany(entry => entry.Value);
+        var claims = policy.GetAll(entry => entry.Jwt?.ClaimsToHeaders)
+            .Concat(policy.GetAll(entry => entry.SignIn?.ClaimsToHeaders)).SelectMany(entry => entry.Value);
         var identities = servers.SelectMany(server => server.Settings.Http?.AllowedResponseHeaders ?? [])
             .Concat(claims.Select(claim => claim.Header));
         var names = policy.GetAll(entry => entry.PreservedHeaders).SelectMany(entry => entry.Value)

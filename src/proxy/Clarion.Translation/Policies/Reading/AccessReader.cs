@@ -47,9 +47,23 @@ internal sealed class AccessReader(PolicyContext context)
         };
     }
 
-    public SignInRule Read(SignInPolicy signIn) => new(
-        AllowListReader.Read(context, signIn.Allow, "spec.signIn.allow"),
-        ReadSkip(signIn.SkipSourceRanges, "spec.signIn"));
+    public SignInRule Read(SignInPolicy signIn)
+    {
+        const string Field = "spec.signIn.claimsToHeaders";
+        foreach (var (_, header) in signIn.ClaimsToHeaders ?? [])
+        {
+            // Every rule of the host loses these headers, including those with another login.
+            if (header?.ToUpperInvariant() is "AUTHORIZATION" or "COOKIE")
+                context.RejectValue(Field, header, "Use a header that carries no credentials, such as Remote-User.");
+        }
+
+        return new SignInRule(
+            AllowListReader.Read(context, signIn.Allow, "spec.signIn.allow"),
+            ReadSkip(signIn.SkipSourceRanges, "spec.signIn"))
+        {
+            ClaimsToHeaders = ReadClaimHeaders(signIn.ClaimsToHeaders, Field),
+        };
+    }
 
     public JwtRule Read(JwtPolicy jwt)
     {
@@ -58,18 +72,10 @@ internal sealed class AccessReader(PolicyContext context)
         if ((jwt.Jwks?.Url is null) == (jwt.Jwks?.ConfigMapRef is null))
             context.Reject("spec.jwt.jwks", "does not have exactly one source", "Set either configMapRef or url.");
         var privateRanges = jwt.Jwks?.Url is { } url ? ServerUrlReader.Read(context, url, "spec.jwt.jwks.url") : null;
-        var headers = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
-        foreach (var entry in jwt.ClaimsToHeaders ?? [])
-        {
-            context.CheckWritableHeader(entry.Header, "spec.jwt.claimsToHeaders");
-            if (!headers.Add(entry.Header))
-                context.RejectValue("spec.jwt.claimsToHeaders", entry.Header, "Use each header only once.");
-        }
-
         return new JwtRule(
             jwt.Issuer, jwt.Audiences, jwt.Jwks?.ConfigMapRef is { } reference ? ReadJwks(reference) : null,
             jwt.Jwks?.Url,
-            jwt.ClaimsToHeaders?.Select(entry => new JwtClaimHeader(entry.Claim, entry.Header)).ToList())
+            ReadClaimHeaders(jwt.ClaimsToHeaders, "spec.jwt.claimsToHeaders"))
         {
             PrivateJwksRanges = privateRanges,
             Allow = jwt.Allow is null ? null : AllowListReader.Read(context, jwt.Allow, "spec.jwt.allow"),
@@ -106,6 +112,19 @@ internal sealed class AccessReader(PolicyContext context)
             SignInUrl = auth.SignInUrl,
             Skip = ReadSkip(auth.SkipSourceRanges, Field),
         };
+    }
+
+    private List<JwtClaimHeader>? ReadClaimHeaders(IReadOnlyList<JwtClaimToHeader>? entries, string field)
+    {
+        var headers = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
+        foreach (var entry in entries ?? [])
+        {
+            context.CheckWritableHeader(entry.Header, field);
+            if (!headers.Add(entry.Header))
+                context.RejectValue(field, entry.Header, "Use each header only once.");
+        }
+
+        return entries?.Select(entry => new JwtClaimHeader(entry.Claim, entry.Header)).ToList();
     }
 
     private LoginSkip? ReadSkip(IReadOnlyList<string>? ranges, string field) =>

@@ -55,6 +55,20 @@ public sealed class SignInFindingTests
     }
 
     [Theory]
+    [InlineData("explain www.shop.example")]
+    [InlineData("explain ingress/www")]
+    public async Task Refused_user_is_a_note_and_no_problem(string command)
+    {
+        await using var api = await SignInCluster.StartAsync(api => api.Set(
+            "ProxyFailuresView/n2/refusedUsers", "[{cause: '', count: 3, ageSeconds: 5, detail: bob-is-no-admin}]"));
+
+        var run = await RecordedCli.RunAsync(api, command);
+
+        Assert.Contains("bob-is-no-admin", run.Output, StringComparison.Ordinal);
+        Assert.NotEqual(ExitCode.ProblemFound, run.ExitCode);
+    }
+
+    [Theory]
     [InlineData("null", "blog", false)]
     [InlineData("cart.shop.example", "www", false)]
     [InlineData("cart.shop.example", "cart", true)]

@@ -132,6 +132,8 @@ public sealed class SignInPolicyTests : SignInTest
     [InlineData("{allow: [{anyUser: false}]}")]
     [InlineData("{allow: [{group: a, email: ann@corp.example}]}")]
     [InlineData("{allow: [{claim: a}]}")]
+    [InlineData("{allow: [{anyUser: true}], claimsToHeaders: [{claim: sub, header: Host}]}")]
+    [InlineData("{allow: [{anyUser: true}], claimsToHeaders: [{claim: sub, header: cookie}]}")]
     [InlineData("{allow: [{emailDomain: '*.corp.example'}]}")]
     [InlineData("{allow: [{anyUser: true}], skipSourceRanges: [lan]}")]
     public async Task Invalid_sign_in_fails_closed(string signIn)

@@ -47,6 +47,8 @@ internal sealed record LimitSubject(LimitKey Key, string? HeaderLogin = null)
                select entry.Name,
             .. from signIn in policy.SignIns
                where HeaderName.Get(header).IsSignInIdentity
+                   || signIn.Rule.ClaimsToHeaders?.Any(
+                       claim => CanonicalHeaderName.Comparer.Equals(claim.Header, header)) == true
                select signIn.ProviderName,
             .. from entry in policy.GetAll(entry => entry.ExternalAuth)
                where HttpAuth.CanSet(entry.Value, header)

@@ -1,5 +1,4 @@
 using Clarion.Proxy.Exchanges;
-using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
@@ -9,13 +8,10 @@ namespace Clarion.Proxy.Filters.Access.SignIn;
 /// <summary>Responds to a request without a session. A browser goes to the provider, unless that loops.</summary>
 internal static class FlowStarter
 {
-    /// <summary>The limit on the target to which a user returns. Providers limit the length of a URL.</summary>
-    internal const int MaxTargetLength = 2_048;
-
     /// <summary>The number of rounds at which a browser is in a loop. Browsers give up after 20 redirects.</summary>
     internal const int MaxRounds = 3;
 
-    /// <summary>The limit on the claims that a session keeps from the previous one, for other rules.</summary>
+    /// <summary>The limit on the claims that a session has for the other rules of its host.</summary>
     private const int MaxKeptClaims = 32;
 
     private const int HttpsPort = 443;
@@ -28,10 +24,57 @@ internal static class FlowStarter
         ? $"https://{exchange.RoutableRequest.Host}:{port}"
         : $"https://{exchange.RoutableRequest.Host}";
 
+    /// <summary>Starts a flow that returns to the requested page.</summary>
     /// <param name="claims">The claims that the rule needs in addition to the standard ones.</param>
     /// <param name="previous">The session that lacks some of those claims, or null.</param>
-    public static async Task StartAsync(
+    public static Task StartAsync(
         Exchange exchange, IdentityProvider provider, string[] claims, UserSession? previous,
+        RequestAdmission admission) =>
+        StartAsync(
+            exchange, provider, exchange.Rule, SignInLinks.GetOwnTarget(exchange), AddKeptClaims(claims, previous),
+            admission);
+
+    /// <summary>Serves <see cref="SignInPaths.SignIn"/>, whose target need not have a sign-in.</summary>
+    public static Task StartOnRequestAsync(Exchange exchange, IdentityProviders providers, RequestAdmission admission)
+    {
+        if (SignInLinks.ReadTarget(exchange) is not { } target)
+        {
+            return SignInPages.SendFailureAsync(
+                exchange, Failure.SignInRejected, SignInLinks.Create(SignInPaths.SignIn, "/"),
+                "The parameter rd of the link must be a path of this site, such as /reports.");
+        }
+
+        // Among several providers, only the rule of the target can choose.
+        if (SignInHosts.FindProviders(exchange, providers) is not [var signIns])
+            return SignInPages.RedirectAsync(exchange, GetOrigin(exchange) + target);
+        var claims = UserSession.GetExtraClaims(signIns.Select(entry => entry.SignIn.Rule)).Take(MaxKeptClaims);
+        var session = signIns.Key.FindSession(exchange);
+        return session is { UserInfoProblem: null }
+            ? SignInPages.RedirectAsync(exchange, GetOrigin(exchange) + target)
+            : StartAsync(
+                exchange, signIns.Key, signIns.First().Rule, target, AddKeptClaims(claims, session), admission);
+    }
+
+    /// <summary>Responds to a session that lacks a necessary claim because the UserInfo endpoint has failed.</summary>
+    public static Task RepeatAsync(
+        Exchange exchange, IdentityProvider provider, string[] claims, UserSession session, RequestAdmission admission)
+    {
+        var wait = session.CreatedAt + RepeatInterval - exchange.Time.GetUtcNow();
+        if (wait <= TimeSpan.Zero)
+            return StartAsync(exchange, provider, claims, session, admission);
+        RetryAfter.SetHeader(exchange, wait);
+        var failure = provider.Client.ReportFailure(session.UserInfoProblem!);
+        var retryUrl = SignInLinks.Create(SignInPaths.SignIn, SignInLinks.GetCurrentPage(exchange));
+        return SignInPages.SendFailureAsync(exchange, failure, retryUrl);
+    }
+
+    /// <summary>Returns whether the request's host is configured, and not only a choice of the client.</summary>
+    public static bool HasHostname(Exchange exchange, HttpRule? rule) =>
+        FindSite(exchange, rule) != SiteNames.AnyHost && DnsName.IsResolvable(exchange.RoutableRequest.Host.ToString());
+
+    /// <param name="rule">The rule that has the sign-in, or null if the host has none.</param>
+    private static async Task StartAsync(
+        Exchange exchange, IdentityProvider provider, HttpRule? rule, string target, string[] claims,
         RequestAdmission admission)
     {
         if (!SignInPages.IsNavigation(exchange))
@@ -40,11 +83,12 @@ internal static class FlowStarter
             return;
         }
 
-        var site = SiteNames.Find(exchange.Route.Listener, exchange.Rule, exchange.RoutableRequest.Host);
         var verifier = SignInFlow.CreateVerifier();
-        var flow = CreateFlow(exchange, verifier, claims, previous) with
+        var flow = new SignInFlow(
+            exchange.RoutableRequest.Host.ToString(), GetOrigin(exchange), target, SignInFlow.GetChallenge(verifier),
+            claims, exchange.Time.GetUtcNow() + SignInFlow.Lifetime)
         {
-            HasFixedRedirectUri = provider.RedirectUrl is not null || IsConfiguredOrigin(exchange, site),
+            HasFixedRedirectUri = provider.RedirectUrl is not null || IsConfiguredOrigin(exchange, FindSite(exchange, rule)),
         };
         var redirectUri = provider.GetRedirectUri(flow.Origin);
         var discovery = provider.Client.Discovery;
@@ -57,7 +101,7 @@ internal static class FlowStarter
         {
             await SignInPages.SendFailureAsync(exchange, provider.Client.CreateFailure(problem), flow.ReturnUrl);
         }
-        else if (FindObstacle(exchange, provider, site) is var (failure, text))
+        else if (FindObstacle(exchange, provider, rule) is var (failure, text))
         {
             await SignInPages.SendFailureAsync(exchange, failure, flow.ReturnUrl, text);
         }
@@ -74,29 +118,15 @@ internal static class FlowStarter
         }
     }
 
-    /// <summary>Responds to a session that lacks a necessary claim because the UserInfo endpoint has failed.</summary>
-    public static Task RepeatAsync(
-        Exchange exchange, IdentityProvider provider, string[] claims, UserSession session, RequestAdmission admission)
-    {
-        var wait = session.CreatedAt + RepeatInterval - exchange.Time.GetUtcNow();
-        if (wait <= TimeSpan.Zero)
-            return StartAsync(exchange, provider, claims, session, admission);
-        RetryAfter.SetHeader(exchange, wait);
-        var failure = provider.Client.ReportFailure(session.UserInfoProblem!);
-        return SignInPages.SendFailureAsync(exchange, failure, retryUrl: null);
-    }
-
     private static int GetPort(Exchange exchange) => new HostString(exchange.Host).Port ?? HttpsPort;
 
-    private static SignInFlow CreateFlow(Exchange exchange, string verifier, string[] claims, UserSession? previous)
+    private static string FindSite(Exchange exchange, HttpRule? rule) =>
+        SiteNames.Find(exchange.Route.Listener, rule, exchange.RoutableRequest.Host);
+
+    private static string[] AddKeptClaims(IEnumerable<string> claims, UserSession? previous)
     {
-        var target = RequestTarget.ToOriginForm(exchange.RawTarget);
-        if (target.Length > MaxTargetLength)
-            target = RequestTarget.GetPath(target) is { Length: <= MaxTargetLength } path ? path.ToString() : "/";
         var kept = (previous?.Claims.Claims ?? []).Select(claim => claim.Name).Except(UserSession.StandardClaims);
-        return new SignInFlow(
-            exchange.RoutableRequest.Host.ToString(), GetOrigin(exchange), target, SignInFlow.GetChallenge(verifier),
-            [.. claims.Union(kept.Take(MaxKeptClaims))], exchange.Time.GetUtcNow() + SignInFlow.Lifetime);
+        return [.. claims.Union(kept.Take(MaxKeptClaims))];
     }
 
     /// <summary>Returns whether a request has the site's own host and port. A client can choose others.</summary>
@@ -109,7 +139,7 @@ internal static class FlowStarter
 
     /// <returns>The failure and a specific text for its page, or null if the flow can start.</returns>
     private static (Failure Failure, string? Text)? FindObstacle(
-        Exchange exchange, IdentityProvider provider, string site)
+        Exchange exchange, IdentityProvider provider, HttpRule? rule)
     {
         var host = exchange.RoutableRequest.Host.ToString();
         var cookies = new SignInCookies(exchange);
@@ -117,10 +147,10 @@ internal static class FlowStarter
             return (Failure.SignInFailed.WithDetail(problem), null);
 
         // The provider does not check the site, so a host of the client's choice would receive a visitor's session.
-        if (provider.RedirectUrl is not null && (site == SiteNames.AnyHost || !DnsName.IsResolvable(host)))
+        if (provider.RedirectUrl is not null && !HasHostname(exchange, rule))
         {
             var detail = "A sign-in with a redirectURL needs a rule with a hostname. Set one, or remove redirectURL.";
-            var failure = exchange.Rule is null ? Failure.NoRoute : Failure.SignInRejected.WithDetail(detail);
+            var failure = rule is null ? Failure.NoRoute : Failure.SignInRejected.WithDetail(detail);
             return (failure, "No site with a sign-in has this hostname.");
         }
 

@@ -14,10 +14,15 @@ namespace Clarion.Proxy.Filters.Access.SignIn;
 internal sealed class IdentityProviders(AccessState state) : IDisposable
 {
     private readonly SessionCache sessions = new();
+    private readonly Dictionary<string, IReadOnlyList<JwtClaimHeader>> claimHeadersByPolicy = [];
     private TrieDictionary<ProxyPolicy> policies = new();
+    private volatile HashSet<string> claimHeaders = [];
     private volatile Lookups lookups = new([]);
 
     public bool IsEmpty => lookups.ByName.Count == 0;
+
+    /// <summary>The headers in the <c>claimsToHeaders</c> of all sign-ins. The set must not be changed.</summary>
+    public HashSet<string> ClaimHeaders => claimHeaders;
 
     /// <param name="name">The key in <see cref="RoutingSnapshot.Policies"/>.</param>
     public IdentityProvider? Find(string name) => lookups.ByName.GetValueOrDefault(name);
@@ -34,7 +39,9 @@ internal sealed class IdentityProviders(AccessState state) : IDisposable
     {
         var next = TrieDictionary<ProxyPolicy>.From(current);
         var previous = lookups.ByName;
-        var changed = next.FindChangedKeys(policies)
+        var changedPolicies = next.FindChangedKeys(policies).ToList();
+        UpdateClaimHeaders(next, changedPolicies);
+        var changed = changedPolicies
             .Where(name => previous.ContainsKey(name) || next.Find(name)?.IdentityProvider is not null).ToList();
         policies = next;
         if (changed.Count == 0)
@@ -97,6 +104,23 @@ internal sealed class IdentityProviders(AccessState state) : IDisposable
     {
         var ports = snapshot.ProxyPorts.Select(port => snapshot.FindPort(port.Port, port.IsUdp)!.Value);
         return RedirectHosts.FindProblem(provider.Rule, provider.Client.Policy, ports.Select(port => port.Table));
+    }
+
+    private void UpdateClaimHeaders(TrieDictionary<ProxyPolicy> next, List<string> changed)
+    {
+        var hasChanged = false;
+        foreach (var name in changed)
+        {
+            hasChanged |= claimHeadersByPolicy.Remove(name);
+            if (next.Find(name)?.SignIn?.ClaimsToHeaders is { } headers)
+                hasChanged |= claimHeadersByPolicy.TryAdd(name, headers);
+        }
+
+        if (hasChanged)
+        {
+            claimHeaders = claimHeadersByPolicy.Values.SelectMany(headers => headers).Select(entry => entry.Header)
+                .ToHashSet(CanonicalHeaderName.Comparer);
+        }
     }
 
     private sealed class Lookups(Dictionary<string, IdentityProvider> byName)

@@ -1,4 +1,5 @@
 using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 
@@ -22,8 +23,14 @@ internal sealed class SignInFilter(
     IdentityProvider provider, SignInRule[] rules, CorsFilter? cors, RequestAdmission admission) : IFilter
 {
     /// <summary>The claims that the rules name and that not every session has.</summary>
-    private readonly string[] claims =
-        [.. UserClaims.GetNames(rules.SelectMany(rule => rule.Allow)).Except(UserSession.StandardClaims)];
+    private readonly string[] claims = UserSession.GetExtraClaims(rules);
+
+    /// <summary>No claim can replace a header that affects routing or framing.</summary>
+    private readonly JwtClaimHeader[] claimHeaders =
+    [
+        .. rules.SelectMany(rule => rule.ClaimsToHeaders ?? [])
+            .Where(claim => HeaderRules.IsAccessibleToAuthServer(claim.Header)),
+    ];
 
     private readonly bool hasSkips = Array.Exists(rules, rule => rule.Skip is not null);
 
@@ -67,6 +74,8 @@ internal sealed class SignInFilter(
                 return RefuseAsync(exchange, session, rule);
         }
 
+        if (session.UserInfoProblem is not null && LacksClaimForHeader(session))
+            return FlowStarter.RepeatAsync(exchange, provider, claims, session, admission);
         Accept(exchange, session);
         return next.RunAsync(exchange);
     }
@@ -75,6 +84,9 @@ internal sealed class SignInFilter(
         session.UserInfoProblem is not null && Refusals.FindMissingClaims(session, rule.Allow).Count > 0
             ? FlowStarter.RepeatAsync(exchange, provider, claims, session, admission)
             : Refusals.SendAsync(exchange, session, rule.Allow);
+
+    private bool LacksClaimForHeader(UserSession session) =>
+        Array.Exists(claimHeaders, entry => session.Claims.FindFirst(entry.Claim) is null);
 
     private SignInRule[] RemoveSkipped(Exchange exchange) =>
         Array.FindAll(rules, rule => !LoginSkips.Applies(exchange, rule.Skip));
@@ -96,6 +108,12 @@ internal sealed class SignInFilter(
             exchange.Headers[header] = value;
             if (PrecedesAuthServer && value is not null)
                 authentication.TrustedHeaders.Add(header.Text);
+        }
+
+        foreach (var (claim, header) in claimHeaders)
+        {
+            exchange.Headers[header] = session.Format(claim);
+            authentication.TrustedHeaders.Add(header);
         }
 
         authentication.AddUser(provider.Name, user.FindFirst(UserClaims.Subject));

@@ -13,7 +13,7 @@ internal static class SignInHosts
     public static bool IsStep(Exchange exchange, RouteTable table, ServedSnapshot snapshot, IdentityProviders providers)
     {
         var request = exchange.RoutableRequest;
-        var isReservedPath = request.Path is SignInPaths.Callback or SignInPaths.SignOut;
+        var isReservedPath = request.Path is SignInPaths.Callback or SignInPaths.SignIn or SignInPaths.SignOut;
         if (isReservedPath && table.HasSignIn(request.Host, snapshot.Policies))
             return true;
         if (providers.IsEmpty || providers.FindByRedirectHost(request.Host) is not { } owners)
@@ -32,16 +32,51 @@ internal static class SignInHosts
     /// Removes Clarion's cookies, and the client's identity headers on every rule of a host that has a sign-in. No
     /// backend, mirror or authorization server receives them.
     /// </summary>
-    public static void RemoveCredentials(Exchange exchange)
+    public static void RemoveCredentials(Exchange exchange, IdentityProviders providers)
     {
         var headers = exchange.Headers;
         if (headers[HeaderName.Cookie] is { Count: > 0 } cookies)
             headers[HeaderName.Cookie] = SignInCookies.RemoveAll(cookies);
+        if (providers.ClaimHeaders is { Count: > 0 } claimHeaders && HasAny(headers, claimHeaders))
+            RemoveClaimHeaders(exchange);
         if (!HasIdentityHeader(headers)
             || !exchange.Route.Table.HasSignIn(exchange.RoutableRequest.Host, exchange.Route.Snapshot.Policies))
             return;
         foreach (var header in headers.Entries.ToArray().Where(header => header.Name.IsSignInIdentity))
             headers[header.Name] = default;
+    }
+
+    public static IReadOnlyList<HostSignIn> FindSignIns(Exchange exchange) =>
+        exchange.Route.Table.FindSignIns(exchange.RoutableRequest.Host, exchange.Route.Snapshot.Policies);
+
+    /// <summary>Returns the usable providers of the request's host, each with its sign-ins.</summary>
+    public static List<IGrouping<IdentityProvider, HostSignIn>> FindProviders(
+        Exchange exchange, IdentityProviders providers) =>
+    [
+        .. from entry in FindSignIns(exchange)
+           let provider = providers.Find(entry.SignIn.ProviderName ?? "")
+           where provider is not null
+           group entry by provider,
+    ];
+
+    private static void RemoveClaimHeaders(Exchange exchange)
+    {
+        foreach (var claim in FindSignIns(exchange).SelectMany(entry => entry.SignIn.Rule.ClaimsToHeaders ?? []))
+        {
+            if (HeaderRules.IsAccessibleToAuthServer(claim.Header))
+                exchange.Headers.Remove(claim.Header);
+        }
+    }
+
+    private static bool HasAny(RequestHeaders headers, HashSet<string> names)
+    {
+        foreach (var header in headers.Entries)
+        {
+            if (names.Contains(header.Name.Text))
+                return true;
+        }
+
+        return false;
     }
 
     private static bool HasIdentityHeader(RequestHeaders headers)

@@ -37,9 +37,18 @@ internal static class SignInPages
     /// <summary>Sends the page for a request that needs a session, but cannot be repeated after a sign-in.</summary>
     public static Task SendSignInRequiredAsync(Exchange exchange)
     {
-        const string Text = "Your session has ended, so the request was not sent. Sign in, and then repeat it.";
-        return SendErrorAsync(
-            exchange, Failure.Unauthenticated, new VisitorPage("Sign-in required", Text).WithLink("Sign in", "/"));
+        var url = SignInLinks.Create(SignInPaths.SignIn, SignInLinks.GetCurrentPage(exchange));
+        var text = "Your session has ended, so the request was not sent. Sign in, and then repeat it.";
+        var page = new VisitorPage("Sign-in required", text).WithLink("Sign in", url);
+
+        // The page must not invite the user to send the form of another site.
+        if (exchange.Framing.HasBody && exchange.ReceivedHeaders["Sec-Fetch-Site"] == "same-origin")
+        {
+            text += " To keep what you have entered, use a new tab for that, and then reload this page.";
+            page = page.WithLink("Use a new tab", url, " target=\"_blank\"") with { Text = text };
+        }
+
+        return SendErrorAsync(exchange, Failure.Unauthenticated, page);
     }
 
     /// <param name="retryUrl">The URL that starts another sign-in, or null if it is unknown.</param>

@@ -3,13 +3,12 @@ using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
-using Microsoft.Extensions.Primitives;
-using Query = System.Collections.Generic.Dictionary<string, Microsoft.Extensions.Primitives.StringValues>;
+using static Clarion.Proxy.Filters.Access.SignIn.SignInLinks;
 
 namespace Clarion.Proxy.Filters.Access.SignIn;
 
 /// <summary>
-/// Serves the URLs of a sign-in: a provider's <c>redirectURL</c>, and the callback and sign-out paths of a site.
+/// Serves the URLs of a sign-in: a provider's <c>redirectURL</c>, and the <see cref="SignInPaths"/> of a site.
 /// <see cref="SignInFilter"/> shows their order.
 /// </summary>
 internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmission admission) : IFilter
@@ -30,23 +29,20 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
         var path = request.Path.ToString();
         var owner = providers.FindByRedirectHost(request.Host)
             ?.FirstOrDefault(provider => provider.RedirectUrl!.AbsolutePath == path);
+        if (owner is null && path == SignInPaths.SignIn)
+            return FlowStarter.StartOnRequestAsync(exchange, providers, admission);
         if (owner is null && path != SignInPaths.Callback)
             return exchange.FailAsync(Failure.NoRoute);
 
         // A redirectURL rejects the states of other providers, which prevents a mix-up (RFC 9700, section 4.4).
-        var query = QueryHelpers.ParseQuery(exchange.RawTarget.Split('?', 2).ElementAtOrDefault(1));
-        var state = Find(query, "state") ?? "";
+        var state = FindParameter(exchange, "state") ?? "";
         var provider = owner ?? providers.FindByState(state);
         if (provider?.OpenState(state) is not { } flow || !HttpMethods.IsGet(request.Method))
             return SignInPages.SendFailureAsync(exchange, Failure.SignInRejected, owner is null ? "/" : null);
         return owner is null
-            ? CompleteAsync(exchange, provider, flow, query)
-            : RelayAsync(exchange, provider, flow, query);
+            ? CompleteAsync(exchange, provider, flow)
+            : RelayAsync(exchange, provider, flow);
     }
-
-    /// <summary>Returns a parameter, or null if it is missing, empty or repeated (RFC 6749, section 3.1).</summary>
-    private static string? Find(Query query, string name) =>
-        query.GetValueOrDefault(name, StringValues.Empty) is [{ Length: > 0 } value] ? value : null;
 
     /// <summary>Another site or a prefetch only gets a page that offers the sign-out.</summary>
     private static Task SignOutAsync(Exchange exchange)
@@ -76,17 +72,17 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
     }
 
     /// <summary>Passes the code from a provider's <c>redirectURL</c> on to the site that the state names.</summary>
-    private async Task RelayAsync(Exchange exchange, IdentityProvider provider, SignInFlow flow, Query query)
+    private async Task RelayAsync(Exchange exchange, IdentityProvider provider, SignInFlow flow)
     {
         if (IdentityProviders.FindRedirectProblem(provider, exchange.Route.Snapshot) is { } problem)
         {
             await SignInPages.SendFailureAsync(exchange, Failure.SignInFailed.WithDetail(problem), flow.ReturnUrl);
         }
-        else if (await ReadResponseAsync(exchange, provider, flow, query) is { } code)
+        else if (await ReadResponseAsync(exchange, provider, flow) is { } code)
         {
             var url = QueryHelpers.AddQueryString(flow.Origin + SignInPaths.Callback, new Dictionary<string, string?>
             {
-                ["state"] = Find(query, "state"),
+                ["state"] = FindParameter(exchange, "state"),
                 [SealedCodeParameter] = provider.SealCode(code, flow, exchange.Time.GetUtcNow()),
             });
             await SignInPages.RedirectAsync(exchange, url);
@@ -94,7 +90,7 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
     }
 
     /// <summary>Turns the code into a session, on the site and in the browser that started the flow.</summary>
-    private async Task CompleteAsync(Exchange exchange, IdentityProvider provider, SignInFlow flow, Query query)
+    private async Task CompleteAsync(Exchange exchange, IdentityProvider provider, SignInFlow flow)
     {
         if (!exchange.RoutableRequest.Host.SequenceEqual(flow.Host))
         {
@@ -113,10 +109,10 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
         }
         else if (provider.RedirectUrl is null)
         {
-            if (await ReadResponseAsync(exchange, provider, flow, query) is { } code)
+            if (await ReadResponseAsync(exchange, provider, flow) is { } code)
                 await RedeemAsync(exchange, provider, flow, code, verifier);
         }
-        else if (provider.OpenCode(Find(query, SealedCodeParameter) ?? "", flow) is { } code)
+        else if (provider.OpenCode(FindParameter(exchange, SealedCodeParameter) ?? "", flow) is { } code)
         {
             await RedeemAsync(exchange, provider, flow, code, verifier);
         }
@@ -128,16 +124,15 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
 
     /// <summary>Validates the provider's authorization response (RFC 6749, section 4.1.2; RFC 9207).</summary>
     /// <returns>The code, or null if the response has been set.</returns>
-    private async Task<string?> ReadResponseAsync(
-        Exchange exchange, IdentityProvider provider, SignInFlow flow, Query query)
+    private async Task<string?> ReadResponseAsync(Exchange exchange, IdentityProvider provider, SignInFlow flow)
     {
         if (await GetMetadataAsync(exchange, provider, flow) is not { } metadata)
             return null;
-        var hasIssuer = metadata.SendsIssuer || query.ContainsKey("iss");
-        var isFromProvider = !hasIssuer || Find(query, "iss") == provider.Rule.Issuer;
-        if (isFromProvider && Find(query, "error") is { } error)
+        var hasIssuer = metadata.SendsIssuer || HasParameter(exchange, "iss");
+        var isFromProvider = !hasIssuer || FindParameter(exchange, "iss") == provider.Rule.Issuer;
+        if (isFromProvider && FindParameter(exchange, "error") is { } error)
             await SendDeclinedAsync(exchange, provider, flow, error);
-        else if (isFromProvider && Find(query, "code") is { Length: <= MaxCodeLength } code)
+        else if (isFromProvider && FindParameter(exchange, "code") is { Length: <= MaxCodeLength } code)
             return code;
         else
             await SignInPages.SendFailureAsync(exchange, Failure.SignInRejected, flow.ReturnUrl);

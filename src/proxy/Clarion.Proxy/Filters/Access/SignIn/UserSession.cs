@@ -1,5 +1,6 @@
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Protocols.Http;
+using Clarion.Routing.Snapshots;
 
 namespace Clarion.Proxy.Filters.Access.SignIn;
 
@@ -29,7 +30,14 @@ internal sealed record UserSession(DateTimeOffset CreatedAt, UserClaims Claims)
 
     /// <summary>The headers for the backend. One without a value must be absent.</summary>
     public (HeaderName Header, string? Value)[] Headers =>
-        field ??= [.. IdentityHeaders.Select(entry => (entry.Header, Format(entry.Claim, Claims.Find(entry.Claim)!)))];
+        field ??= [.. IdentityHeaders.Select(entry => (entry.Header, Format(entry.Claim)))];
+
+    /// <summary>Returns the claims that some sign-ins need and that not every session has.</summary>
+    public static string[] GetExtraClaims(IEnumerable<SignInRule> rules) =>
+    [
+        .. rules.SelectMany(rule => UserClaims.GetNames(rule.Allow)
+            .Concat(rule.ClaimsToHeaders?.Select(entry => entry.Claim) ?? [])).Except(StandardClaims),
+    ];
 
     public static UserSession Read(BinaryReader reader)
     {
@@ -62,9 +70,11 @@ internal sealed record UserSession(DateTimeOffset CreatedAt, UserClaims Claims)
 
     /// <summary>Commas separate the groups, so a group such as <c>a,admins</c> must not look like two.</summary>
     /// <returns>The header value, or null if there is no value that a header can carry.</returns>
-    private static string? Format(string claim, string[] values)
+    public string? Format(string claim)
     {
-        if (claim != UserClaims.Groups)
+        var values = Claims.Find(claim) ?? [];
+        var isList = claim == UserClaims.Groups || (values.Length > 1 && !StandardClaims.Contains(claim));
+        if (!isList)
             return values is [var value, ..] && IsPrintable(value) ? AuthHeaders.EncodeUtf8(value) : null;
         var groups = values.Where(IsPrintable).Select(group => group.Replace(",", "%2C", StringComparison.Ordinal));
         return string.Join(',', groups) is { Length: > 0 } list ? AuthHeaders.EncodeUtf8(list) : null;

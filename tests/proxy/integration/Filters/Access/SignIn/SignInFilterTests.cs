@@ -92,7 +92,7 @@ public sealed class SignInFilterTests : SignInTest
         Assert.False(await IsSignedInAsync(Shop));
         var refusal = Assert.Single(Statistics.RefusedUsers.GetRecent(["Ingress/a/shop (Ingress)"]).Failures!);
         Assert.Matches("eve.* no entry of emailDomain:corp.example.*not verified.*trustEmail", refusal.Detail);
-        Assert.Contains(Logs.Lines, line => Regex.IsMatch(line, "403.*user eve.*UserNotAllowed"));
+        Assert.Contains(Logs.Lines, line => Regex.IsMatch(line, " 403 .*reason UserNotAllowed.* user eve,"));
     }
 
     [Theory]
@@ -240,6 +240,26 @@ public sealed class SignInFilterTests : SignInTest
         Assert.Contains($"Cookie: theme=dark; long={new string('x', 1_000)}", page.Lines);
         Assert.Equal(path == "public", seenByAuthServer.Length > 0);
         Assert.DoesNotMatch("root|__Host", page.Body + seenByAuthServer);
+    }
+
+    [Fact]
+    public async Task Claims_reach_further_headers_which_no_rule_of_the_host_accepts_from_a_client()
+    {
+        Cluster.PutPolicy("a/headers", "wiki", """
+            signIn: {allow: [{anyUser: true}], claimsToHeaders: [{claim: preferred_username, header: X-User},
+              {claim: groups, header: X-Groups}, {claim: roles, header: X-Roles}, {claim: name, header: X-Name}]}
+            """.ReplaceLineEndings(" "));
+        PutSite("a/public", null, "/public", "wiki.corp.example");
+        PutSite("a/blog", null);
+        string[] forged = ["X-User: root", "x_groups: root", "X-Name: root"];
+        await VisitAsync(Wiki, """{"sub": "u", "preferred_username": "ann", "roles": ["a,b", "c"]}""");
+
+        var page = await Browser.OpenAsync(Wiki, forged);
+
+        Assert.Contains("X-User: ann", page.Lines);
+        Assert.Contains("X-Roles: a%2Cb,c", page.Lines);
+        Assert.DoesNotMatch("root", page.Body + (await Browser.OpenAsync($"{Wiki}public", forged)).Body);
+        Assert.Contains("X-User: root", (await Browser.OpenAsync("https://blog.corp.example/", forged)).Lines);
     }
 
     [Fact]
@@ -393,7 +413,7 @@ public sealed class SignInFilterTests : SignInTest
     [Fact]
     public async Task Long_target_loses_its_query_instead_of_failing_at_the_provider()
     {
-        var page = await VisitAsync($"{Wiki}page?{new string('x', FlowStarter.MaxTargetLength)}");
+        var page = await VisitAsync($"{Wiki}page?{new string('x', SignInLinks.MaxTargetLength)}");
 
         Assert.Equal("GET /page HTTP/1.1", page.Lines[0]);
     }
