@@ -143,6 +143,7 @@ internal sealed class ScriptedProvider(string host, TimeProvider time) : IAsyncD
             ["authorization_endpoint"] = $"{Issuer}/authorize",
             ["token_endpoint"] = $"{Issuer}/token",
             ["userinfo_endpoint"] = $"{Issuer}/userinfo",
+            ["end_session_endpoint"] = $"{Issuer}/logout",
             ["jwks_uri"] = $"{Issuer}/keys",
             ["authorization_response_iss_parameter_supported"] = true,
         },

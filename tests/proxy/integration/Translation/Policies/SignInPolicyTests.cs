@@ -49,7 +49,7 @@ public sealed class SignInPolicyTests : SignInTest
     public async Task Session_of_another_policy_with_the_same_issuer_and_client_is_not_accepted()
     {
         await VisitAsync(Wiki);
-        var session = Browser.Cookies[0];
+        var session = Browser.Cookies.First(cookie => cookie.Host == "wiki.corp.example");
         PutClient("a", ScriptedProvider.ClientSecret);
         Cluster.PutNamedConfigMap("a/ca", "ca.crt", Authority.CertificatePem);
         Cluster.PutPolicy("a/provider", "wiki", Declare(Provider));

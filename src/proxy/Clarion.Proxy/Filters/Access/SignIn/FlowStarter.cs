@@ -68,6 +68,19 @@ internal static class FlowStarter
         return SignInPages.SendFailureAsync(exchange, failure, retryUrl);
     }
 
+    /// <summary>Repeats a flow in which the provider can have silently signed in a user who had signed out.</summary>
+    public static Task ForceLoginAsync(Exchange exchange, IdentityProvider provider, SignInFlow previous)
+    {
+        var verifier = SignInFlow.CreateVerifier();
+        var flow = previous with
+        {
+            Challenge = SignInFlow.GetChallenge(verifier),
+            ExpiresAt = exchange.Time.GetUtcNow() + SignInFlow.Lifetime,
+            ForcesLogin = true,
+        };
+        return SignInPages.RedirectAsync(exchange, BeginFlow(exchange, provider, flow, verifier));
+    }
+
     /// <summary>Returns whether the request's host is configured, and not only a choice of the client.</summary>
     public static bool HasHostname(Exchange exchange, HttpRule? rule) =>
         FindSite(exchange, rule) != SiteNames.AnyHost && DnsName.IsResolvable(exchange.RoutableRequest.Host.ToString());
@@ -89,10 +102,10 @@ internal static class FlowStarter
             claims, exchange.Time.GetUtcNow() + SignInFlow.Lifetime)
         {
             HasFixedRedirectUri = provider.RedirectUrl is not null || IsConfiguredOrigin(exchange, FindSite(exchange, rule)),
+            ForcesLogin = provider.GetCookies(exchange).IsSignedOut,
         };
-        var redirectUri = provider.GetRedirectUri(flow.Origin);
-        var discovery = provider.Client.Discovery;
-        var preparation = discovery.PrepareAsync(flow.HasFixedRedirectUri ? redirectUri : null);
+        var redirectUri = flow.HasFixedRedirectUri ? provider.GetRedirectUri(flow.Origin) : null;
+        var preparation = provider.Client.Discovery.PrepareAsync(redirectUri);
         // A request that waits occupies memory.
         if (!preparation.IsCompleted && !admission.TryAdmit(exchange, []))
             return;
@@ -107,15 +120,20 @@ internal static class FlowStarter
         }
         else
         {
-            var cookies = new SignInCookies(exchange);
-            cookies.BeginFlow(flow, verifier);
-            var state = provider.SealState(flow, exchange.Time.GetUtcNow());
-            var prompt = cookies.IsSignedOut ? "login" : null;
-            var url = discovery.CreateAuthorizationUrl(redirectUri, state, verifier, prompt);
+            var url = BeginFlow(exchange, provider, flow, verifier);
             await (warning is null
                 ? SignInPages.RedirectAsync(exchange, url)
                 : SignInPages.SendWarningAsync(exchange, provider.Client.CreateFailure(warning), url));
         }
+    }
+
+    /// <summary>Sets the flow's cookie, and returns the URL of the provider's login.</summary>
+    private static string BeginFlow(Exchange exchange, IdentityProvider provider, SignInFlow flow, string verifier)
+    {
+        provider.GetCookies(exchange).BeginFlow(flow, verifier);
+        var state = provider.SealState(flow, exchange.Time.GetUtcNow());
+        return provider.Client.Discovery.CreateAuthorizationUrl(
+            provider.GetRedirectUri(flow.Origin), state, verifier, flow.ForcesLogin ? "login" : null);
     }
 
     private static int GetPort(Exchange exchange) => new HostString(exchange.Host).Port ?? HttpsPort;
@@ -142,7 +160,7 @@ internal static class FlowStarter
         Exchange exchange, IdentityProvider provider, HttpRule? rule)
     {
         var host = exchange.RoutableRequest.Host.ToString();
-        var cookies = new SignInCookies(exchange);
+        var cookies = provider.GetCookies(exchange);
         if (IdentityProviders.FindRedirectProblem(provider, exchange.Route.Snapshot) is { } problem)
             return (Failure.SignInFailed.WithDetail(problem), null);
 

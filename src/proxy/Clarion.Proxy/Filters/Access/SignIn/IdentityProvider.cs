@@ -15,6 +15,7 @@ internal sealed class IdentityProvider
     private readonly Sealer sessions;
     private readonly Sealer states;
     private readonly Sealer codes;
+    private readonly Sealer signOuts;
 
     /// <param name="name">The key in <see cref="RoutingSnapshot.Policies"/>.</param>
     /// <param name="rule">Settings that have at least one key.</param>
@@ -25,12 +26,12 @@ internal sealed class IdentityProvider
         Rule = rule;
         Client = client;
         Id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)), 0, IdBytes);
-        CookieNames =
-            [.. Enumerable.Range(0, SignInCookies.MaxSessionCookies).Select(i => $"{SignInCookies.Prefix}{Id}-{i}")];
+        CookieNames = [.. Enumerable.Range(0, SignInCookies.MaxSessionCookies).Select(i => $"{Id}-{i}")];
         RedirectUrl = rule.RedirectUrl is null ? null : new Uri(rule.RedirectUrl);
         sessions = new Sealer(rule.Keys, "session");
         states = new Sealer(rule.Keys, "state");
         codes = new Sealer(rule.Keys, "code");
+        signOuts = new Sealer(rule.Keys, "sign-out");
     }
 
     /// <summary>The key in <see cref="RoutingSnapshot.Policies"/>.</summary>
@@ -48,16 +49,22 @@ internal sealed class IdentityProvider
     /// <inheritdoc cref="IdentityProviderRule.RedirectUrl"/>
     public Uri? RedirectUrl { get; }
 
+    /// <summary>The origin of <see cref="RedirectUrl"/> as a browser writes it, or null.</summary>
+    public string? RedirectOrigin => RedirectUrl?.GetLeftPart(UriPartial.Authority);
+
     /// <summary>Returns the <see cref="Id"/> of the provider that a state claims to belong to.</summary>
     public static string GetId(string state) => state.Split('.', 2)[0];
 
     /// <summary>Returns the parameter <c>redirect_uri</c> for a site.</summary>
     public string GetRedirectUri(string origin) => Rule.RedirectUrl ?? origin + SignInPaths.Callback;
 
+    /// <summary>Returns the cookies in which the request's host keeps the provider's session and flows.</summary>
+    public SignInCookies GetCookies(Exchange exchange) => new(new CookieJar(exchange));
+
     /// <summary>Returns the request's session, or null if it has none that is valid now and on its host.</summary>
     public UserSession? FindSession(Exchange exchange)
     {
-        var text = new SignInCookies(exchange).FindSession(this);
+        var text = GetCookies(exchange).FindSession(this);
         var session = cache.Open(sessions, exchange.RoutableRequest.Host, text);
         if (session is null || exchange.Time.GetUtcNow() - session.CreatedAt >= Rule.SessionDuration)
             return null;
@@ -74,22 +81,45 @@ internal sealed class IdentityProvider
     /// <summary>Returns the flow, which can have expired, or null if this provider did not create the state.</summary>
     public SignInFlow? OpenState(string state)
     {
-        using var reader = state.Split('.', 2) is [var id, var text] && id == Id ? states.Open("", text) : null;
+        using var reader = Open(states, state);
         return reader is null ? null : SignInFlow.Read(reader);
+    }
+
+    public string SealSignOut(SignOutOrigin origin, DateTimeOffset now) =>
+        $"{Id}.{signOuts.Seal("", now, writer => writer.WriteStrings([origin.Origin, origin.Target]))}";
+
+    public SignOutOrigin? OpenSignOut(string state)
+    {
+        using var reader = Open(signOuts, state);
+        return reader?.ReadStrings() is [var origin, var target] ? new SignOutOrigin(origin, target) : null;
     }
 
     /// <summary>
     /// Seals an authorization code for one flow of one site. A site can read the URL of its callback, and could
     /// otherwise redeem a visitor's code at another site that shares the redirect URI.
     /// </summary>
-    public string SealCode(string code, SignInFlow flow, DateTimeOffset now) =>
-        codes.Seal(GetContext(flow), now, writer => writer.Write(code));
+    public string SealCode(RelayedCode code, SignInFlow flow, DateTimeOffset now) =>
+        codes.Seal(GetContext(flow), now, writer =>
+        {
+            writer.Write(code.Code);
+            writer.Write(code.SignedOutAt);
+        });
 
-    public string? OpenCode(string text, SignInFlow flow)
+    public RelayedCode? OpenCode(string text, SignInFlow flow)
     {
         using var reader = codes.Open(GetContext(flow), text);
-        return reader?.ReadString();
+        return reader is null ? null : new RelayedCode(reader.ReadString(), reader.HasMore() ? reader.ReadInt64() : 0);
     }
 
     private static string GetContext(SignInFlow flow) => $"{flow.Origin} {flow.Challenge}";
+
+    private BinaryReader? Open(Sealer sealer, string state) =>
+        state.Split('.', 2) is [var id, var text] && id == Id ? sealer.Open("", text) : null;
+}
+
+/// <summary>An authorization code with what the host of a <c>redirectURL</c> knows about the browser.</summary>
+/// <param name="SignedOutAt">The Unix time after which the user must have logged in at the provider, or 0.</param>
+internal sealed record RelayedCode(string Code, long SignedOutAt = 0)
+{
+    public override string ToString() => "***";
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net.Http.Headers;
 using System.Text.Json;
 using Clarion.Api.Views;
@@ -100,7 +101,9 @@ internal sealed partial class ProviderClient : IDisposable
             outcome = CodeOutcome.Accepted;
             Discovery.Confirm(grant.RedirectUri);
             SetFailure(null);
-            return new Redemption(session, null);
+            var hasLoginTime = long.TryParse(
+                idToken.Find("auth_time")?.ToString(), CultureInfo.InvariantCulture, out var loginTime);
+            return new Redemption(session, null) { LoggedInAt = hasLoginTime ? loginTime : 0 };
         }
         catch (Exception exception) when (exception is ProviderException || TokenClaims.IsEncodingError(exception))
         {
@@ -260,6 +263,9 @@ internal sealed partial class ProviderClient : IDisposable
 /// <summary>The result of a code, which is either a session or a failure.</summary>
 internal sealed record Redemption(UserSession? Session, Failure? Failure)
 {
+    /// <summary>The Unix time at which the provider has last authenticated the user, or 0 if it is unknown.</summary>
+    public long LoggedInAt { get; init; }
+
     /// <summary>The time after which the same code can be presented again, or null if it is used up.</summary>
     public TimeSpan? RetryAfter { get; init; } =
         Failure?.Side == FaultSide.Upstream ? ProviderDiscovery.RetryInterval : null;

@@ -101,6 +101,12 @@ internal sealed partial class ProviderDiscovery(IdentityProviderRule rule, Provi
             ["prompt"] = prompt,
         });
 
+    /// <summary>Returns the URL of the provider's own sign-out, or null (RP-Initiated Logout, section 2).</summary>
+    /// <remarks>The proxy keeps no token for <c>id_token_hint</c>, so the provider asks the user to confirm.</remarks>
+    public string? FindSignOutUrl() => metadata?.EndSessionEndpoint is { } endpoint
+        ? QueryHelpers.AddQueryString(endpoint, "client_id", rule.ClientId)
+        : null;
+
     /// <summary>Matches the term in a sentence, but not the parameter in a link that repeats the request.</summary>
     [GeneratedRegex("redirect[_ ]ur[il](?![=%&])", RegexOptions.IgnoreCase)]
     private static partial Regex MentionsRedirectUri();

@@ -10,6 +10,9 @@ internal sealed record ProviderMetadata(
     string AuthorizationEndpoint, string TokenEndpoint, string JwksUri, string? UserInfoEndpoint, bool SendsIssuer,
     bool AcceptsBasicAuth)
 {
+    /// <summary>The endpoint of RP-Initiated Logout, or null.</summary>
+    public string? EndSessionEndpoint { get; init; }
+
     /// <exception cref="ProviderException">The document is invalid or belongs to another issuer.</exception>
     public static ProviderMetadata Read(JsonElement document, string issuer)
     {
@@ -26,17 +29,20 @@ internal sealed record ProviderMetadata(
             document.FindString("userinfo_endpoint") is null ? null : ReadUrl("userinfo_endpoint"),
             document.Find("authorization_response_iss_parameter_supported")?.ValueKind == JsonValueKind.True,
             methods is not { ValueKind: JsonValueKind.Array } list
-                || list.EnumerateArray().Any(method => method.ToString() == "client_secret_basic"));
-
-        string ReadUrl(string name)
+                || list.EnumerateArray().Any(method => method.ToString() == "client_secret_basic"))
         {
-            var text = document.FindString(name);
-            return Uri.TryCreate(text, UriKind.Absolute, out var url) && url is { Scheme: "https", Fragment: "" }
+            // Sign-ins work without this endpoint, so an invalid one only removes the link.
+            EndSessionEndpoint = FindUrl("end_session_endpoint"),
+        };
+
+        string? FindUrl(string name) => Uri.TryCreate(document.FindString(name), UriKind.Absolute, out var url)
+            && url is { Scheme: "https", Fragment: "" }
                 ? url.AbsoluteUri
-                : throw new ProviderException(
-                    $"Its discovery document has the {name} {UserText.QuoteUrl(text ?? "")}, which is not an HTTPS "
-                    + "URL. Correct the provider's public URL, or let it trust X-Forwarded-Proto.");
-        }
+                : null;
+
+        string ReadUrl(string name) => FindUrl(name) ?? throw new ProviderException(
+            $"Its discovery document has the {name} {UserText.QuoteUrl(document.FindString(name) ?? "")}, which is not "
+            + "an HTTPS URL. Correct the provider's public URL, or let it trust X-Forwarded-Proto.");
     }
 }
 

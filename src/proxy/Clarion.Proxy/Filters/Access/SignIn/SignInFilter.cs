@@ -80,6 +80,15 @@ internal sealed class SignInFilter(
         return next.RunAsync(exchange);
     }
 
+    private static Task ForbidStoringAsync(object exchange)
+    {
+        var headers = ((Exchange)exchange).Context.Response.Headers;
+        var forbidsChanges =
+            headers.CacheControl.ToString().Contains("no-transform", StringComparison.OrdinalIgnoreCase);
+        headers.CacheControl = forbidsChanges ? "no-store, no-transform" : "no-store";
+        return Task.CompletedTask;
+    }
+
     private Task RefuseAsync(Exchange exchange, UserSession session, SignInRule rule) =>
         session.UserInfoProblem is not null && Refusals.FindMissingClaims(session, rule.Allow).Count > 0
             ? FlowStarter.RepeatAsync(exchange, provider, claims, session, admission)
@@ -116,6 +125,9 @@ internal sealed class SignInFilter(
             authentication.TrustedHeaders.Add(header);
         }
 
+        // After a sign-out, the back button must not show the page. Its assets stay cacheable.
+        if (VisitorPage.IsShown(exchange))
+            exchange.Context.Response.OnStarting(ForbidStoringAsync, exchange);
         authentication.AddUser(provider.Name, user.FindFirst(UserClaims.Subject));
         authentication.Sessions = [.. authentication.Sessions, new VerifiedSession(provider.Name, provider.Rule, user)];
         // Either the review of a new snapshot sees the session, or ForwardFilter sees that snapshot.

@@ -29,6 +29,9 @@ internal sealed record SignInFlow(
     /// <summary>Whether no client can vary the redirect URI, so that its rejection is a fault to report.</summary>
     public bool HasFixedRedirectUri { get; init; }
 
+    /// <summary>Whether the provider is asked for a new login, because the user has signed out.</summary>
+    public bool ForcesLogin { get; init; }
+
     public static string CreateVerifier() => Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(VerifierBytes));
 
     /// <summary>Returns the challenge for the method S256.</summary>
@@ -42,6 +45,7 @@ internal sealed record SignInFlow(
         DateTimeOffset.FromUnixTimeSeconds(reader.ReadInt64()))
     {
         HasFixedRedirectUri = reader.ReadBoolean(),
+        ForcesLogin = reader.HasMore() && reader.ReadBoolean(),
     };
 
     public void Write(BinaryWriter writer)
@@ -53,5 +57,6 @@ internal sealed record SignInFlow(
         writer.WriteStrings(Claims);
         writer.Write(ExpiresAt.ToUnixTimeSeconds());
         writer.Write(HasFixedRedirectUri);
+        writer.Write(ForcesLogin);
     }
 }

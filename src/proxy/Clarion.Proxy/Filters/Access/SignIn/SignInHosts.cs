@@ -36,7 +36,7 @@ internal static class SignInHosts
     {
         var headers = exchange.Headers;
         if (headers[HeaderName.Cookie] is { Count: > 0 } cookies)
-            headers[HeaderName.Cookie] = SignInCookies.RemoveAll(cookies);
+            headers[HeaderName.Cookie] = CookieJar.RemoveAll(cookies);
         if (providers.ClaimHeaders is { Count: > 0 } claimHeaders && HasAny(headers, claimHeaders))
             RemoveClaimHeaders(exchange);
         if (!HasIdentityHeader(headers)

@@ -19,9 +19,10 @@ internal static class SignInPages
         HttpMethods.IsGet(exchange.Context.Request.Method) && VisitorPage.IsShown(exchange)
         && exchange.Upgrade is null && !exchange.ReceivedHeaders.ContainsKey("Sec-Purpose");
 
-    public static Task RedirectAsync(Exchange exchange, string url)
+    /// <param name="sendsOrigin">Whether the next request has the origin of the referring page.</param>
+    public static Task RedirectAsync(Exchange exchange, string url, bool sendsOrigin = false)
     {
-        SetPrivateHeaders(exchange);
+        SetPrivateHeaders(exchange, sendsOrigin ? "origin" : "no-referrer");
         exchange.Context.Response.Headers.Location = url;
         return exchange.FailAsync(Failure.SignIn);
     }
@@ -30,7 +31,8 @@ internal static class SignInPages
     public static Task SendNotAllowedAsync(Exchange exchange, string user, string hint)
     {
         var text = $"You are signed in as {user}. This account has no access to this page.{hint}";
-        var page = new VisitorPage("Access denied", text).WithLink("Sign out", SignInPaths.SignOut);
+        var url = SignInLinks.Create(SignInPaths.SignOut, SignInLinks.GetCurrentPage(exchange));
+        var page = new VisitorPage("Access denied", text).WithLink("Sign out", url, SignOutPages.SendsOrigin);
         return SendErrorAsync(exchange, Failure.UserNotAllowed, page);
     }
 
@@ -69,26 +71,18 @@ internal static class SignInPages
         new VisitorPage("Sign-in failed", ProviderFault)
             .WithLink("Continue to the identity provider", authorizationUrl));
 
-    public static Task SendSignedOutAsync(Exchange exchange) => SendSuccessAsync(
-        exchange, new VisitorPage("Signed out", "You have signed out of this site.").WithLink("Sign in", "/"));
-
-    public static Task SendSignOutPromptAsync(Exchange exchange) => SendSuccessAsync(
-        exchange,
-        new VisitorPage("Sign out?", "Confirm that you want to sign out of this site.")
-            .WithLink("Sign out", SignInPaths.SignOut));
-
-    private static void SetPrivateHeaders(Exchange exchange)
-    {
-        var headers = exchange.Context.Response.Headers;
-        headers.CacheControl = "no-store";
-        headers["Referrer-Policy"] = "no-referrer";
-    }
-
-    private static Task SendSuccessAsync(Exchange exchange, VisitorPage page)
+    public static Task SendSuccessAsync(Exchange exchange, VisitorPage page)
     {
         SetPrivateHeaders(exchange);
         exchange.SetLocalReply(Failure.SignIn, StatusCodes.Status200OK);
         return page.SendAsync(exchange);
+    }
+
+    private static void SetPrivateHeaders(Exchange exchange, string referrerPolicy = "no-referrer")
+    {
+        var headers = exchange.Context.Response.Headers;
+        headers.CacheControl = "no-store";
+        headers["Referrer-Policy"] = referrerPolicy;
     }
 
     private static Task SendErrorAsync(Exchange exchange, Failure failure, VisitorPage page)

@@ -19,13 +19,15 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
     /// <summary>The limit on a code. Those of Entra ID have about 2,000 characters.</summary>
     private const int MaxCodeLength = 4_096;
 
+    private readonly SignOutSteps signOut = new(providers);
+
     public Task InvokeAsync(Exchange exchange, FilterChain next)
     {
         var request = exchange.RoutableRequest;
         if (!exchange.Context.Request.IsHttps)
             return HttpsRedirectFilter.RedirectAsync(exchange);
         if (request.Path is SignInPaths.SignOut)
-            return SignOutAsync(exchange);
+            return signOut.ServeAsync(exchange);
         var path = request.Path.ToString();
         var owner = providers.FindByRedirectHost(request.Host)
             ?.FirstOrDefault(provider => provider.RedirectUrl!.AbsolutePath == path);
@@ -42,16 +44,6 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
         return owner is null
             ? CompleteAsync(exchange, provider, flow)
             : RelayAsync(exchange, provider, flow);
-    }
-
-    /// <summary>Another site or a prefetch only gets a page that offers the sign-out.</summary>
-    private static Task SignOutAsync(Exchange exchange)
-    {
-        var headers = exchange.ReceivedHeaders;
-        if (headers["Sec-Fetch-Site"] is ["cross-site" or "same-site"] || headers.ContainsKey("Sec-Purpose"))
-            return SignInPages.SendSignOutPromptAsync(exchange);
-        new SignInCookies(exchange).SignOut();
-        return SignInPages.SendSignedOutAsync(exchange);
     }
 
     /// <summary>Any client can forge an error, so it is not a fault of the site, and only its code is shown.</summary>
@@ -78,8 +70,11 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
         {
             await SignInPages.SendFailureAsync(exchange, Failure.SignInFailed.WithDetail(problem), flow.ReturnUrl);
         }
-        else if (await ReadResponseAsync(exchange, provider, flow) is { } code)
+        else if (await ReadResponseAsync(exchange, provider, flow) is { } text)
         {
+            var cookies = new RedirectHostCookies(exchange, provider);
+            cookies.AddSignIn(flow);
+            var code = new RelayedCode(text, flow.ForcesLogin ? 0 : cookies.SignedOutAt);
             var url = QueryHelpers.AddQueryString(flow.Origin + SignInPaths.Callback, new Dictionary<string, string?>
             {
                 ["state"] = FindParameter(exchange, "state"),
@@ -98,7 +93,7 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
             return;
         }
 
-        var verifier = new SignInCookies(exchange).FindVerifier(flow);
+        var verifier = provider.GetCookies(exchange).FindVerifier(flow);
         if (verifier is null || exchange.Time.GetUtcNow() >= flow.ExpiresAt)
         {
             // The back button repeats a callback, and another tab can have signed the user in.
@@ -109,8 +104,8 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
         }
         else if (provider.RedirectUrl is null)
         {
-            if (await ReadResponseAsync(exchange, provider, flow) is { } code)
-                await RedeemAsync(exchange, provider, flow, code, verifier);
+            if (await ReadResponseAsync(exchange, provider, flow) is { } text)
+                await RedeemAsync(exchange, provider, flow, new RelayedCode(text), verifier);
         }
         else if (provider.OpenCode(FindParameter(exchange, SealedCodeParameter) ?? "", flow) is { } code)
         {
@@ -157,15 +152,15 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
     }
 
     private async Task RedeemAsync(
-        Exchange exchange, IdentityProvider provider, SignInFlow flow, string code, string verifier)
+        Exchange exchange, IdentityProvider provider, SignInFlow flow, RelayedCode code, string verifier)
     {
         if (await GetMetadataAsync(exchange, provider, flow) is not { } metadata)
             return;
-        var grant = new CodeGrant(code, provider.GetRedirectUri(flow.Origin), verifier, flow);
+        var grant = new CodeGrant(code.Code, provider.GetRedirectUri(flow.Origin), verifier, flow);
         var result = await provider.Client.RedeemAsync(metadata, grant, LimitedClient.FromAddress(exchange.Client));
 
         // With the flow's cookie, a reload presents the code again.
-        var cookies = new SignInCookies(exchange);
+        var cookies = provider.GetCookies(exchange);
         if (result.RetryAfter is { } wait)
             RetryAfter.SetHeader(exchange, wait);
         else
@@ -173,6 +168,12 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
         if (result.Session is not { } user)
         {
             await SignInPages.SendFailureAsync(exchange, result.Failure!, flow.ReturnUrl);
+            return;
+        }
+
+        if (code.SignedOutAt != 0 && result.LoggedInAt <= code.SignedOutAt)
+        {
+            await FlowStarter.ForceLoginAsync(exchange, provider, flow);
             return;
         }
 

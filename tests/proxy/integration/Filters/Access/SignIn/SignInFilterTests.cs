@@ -160,15 +160,14 @@ public sealed class SignInFilterTests : SignInTest
     [Fact]
     public async Task Refused_user_sees_the_account_and_can_sign_out_and_in_as_another_user()
     {
-        var refusal = await VisitAsync(Shop, Bob);
+        var refusal = await VisitAsync($"{Shop}cart?id=7", Bob);
         Assert.Equal(403, refusal.Status);
         AssertContains("signed in as bob@partner.example", refusal.Body);
-        AssertContains("href=\"/.clarion/signout\"", refusal.Body);
 
-        Assert.Equal(200, (await Browser.OpenAsync($"{Shop}.clarion/signout")).Status);
+        var signIn = (await VisitAsync(refusal.GetLink("Sign out"))).GetLink("Sign in");
 
-        Assert.Equal("login", TestBrowser.GetParameters((await Browser.OpenAsync(Shop)).Location)["prompt"]);
-        Assert.Equal(200, (await VisitAsync(Shop, Ann)).Status);
+        Assert.Equal("login", TestBrowser.GetParameters((await Browser.OpenAsync(signIn)).Location)["prompt"]);
+        Assert.Equal("GET /cart?id=7 HTTP/1.1", (await VisitAsync(signIn, Ann)).Lines[0]);
     }
 
     [Fact]
@@ -314,7 +313,7 @@ public sealed class SignInFilterTests : SignInTest
         PutSite("a/shop", "group:admins", "/admin");
 
         Assert.Equal(200, (await VisitAsync($"{Shop}admin")).Status);
-        Assert.Equal(200, (await Browser.OpenAsync($"{Shop}.clarion/signout")).Status);
+        Assert.Equal(200, (await VisitAsync($"{Shop}.clarion/signout")).Status);
         Assert.False(await IsSignedInAsync($"{Shop}admin"));
     }
 
