@@ -18,6 +18,10 @@ namespace Clarion.Api.Policies;
 /// <param name="TrustEmail">
 /// Treats every email address of the provider as verified. Set it only if users cannot choose their own address.
 /// </param>
+/// <param name="SessionDomain">
+/// A domain whose sites share one session cookie. Every other server in the domain can steal the sessions. By default,
+/// each host has its own cookie.
+/// </param>
 public sealed record IdentityProviderPolicy(
     [property: Required, Length(1, 1_024), Rule(1, PolicyRules.HttpsUrl, PolicyRules.HttpsUrlMessage)]
     string Issuer = "",
@@ -29,7 +33,8 @@ public sealed record IdentityProviderPolicy(
     PolicyConfigMapReference? CaCertificateRef = null,
     [property: Length(1, 32), Rule(1, PolicyRules.Duration, PolicyRules.DurationMessage)]
     string? SessionDuration = null,
-    bool? TrustEmail = null);
+    bool? TrustEmail = null,
+    [property: Length(1, 253)] string? SessionDomain = null);
 
 /// <summary>The settings for signing in with an identity provider.</summary>
 /// <param name="Allow">The users who have access. A user must match at least one entry.</param>

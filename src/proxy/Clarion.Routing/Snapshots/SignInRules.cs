@@ -34,6 +34,9 @@ public sealed record IdentityProviderRule(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool TrustsEmail { get; init; }
 
+    /// <summary>The lowercase domain whose hosts share one session, or null if each host has its own.</summary>
+    public string? SessionDomain { get; init; }
+
     /// <summary>The previous, the current and the next key for cookies and states, in that order.</summary>
     public IReadOnlyList<SessionKey> Keys { get; init => field = value ?? []; } = [];
 

@@ -31,6 +31,11 @@ public sealed record Tenancy(IReadOnlyDictionary<string, IReadOnlyList<string>>?
     /// <param name="host">A value in the format of <see cref="GatewayListener.Hostname"/>.</param>
     public bool Allows(string ns, ReadOnlySpan<char> host) => !IsEnabled || FindNamespaces(host).Contains(ns);
 
+    /// <summary>Returns whether a namespace may serve all names below a domain, and its apex if assigned.</summary>
+    public bool AllowsWholeDomain(string ns, string domain) => Domains is null
+        || (Allows(ns, $"*.{domain}") && (Allows(ns, domain) || FindNamespaces(domain).Count == 0)
+            && Domains.Keys.All(name => !name.EndsWith($".{domain}", StringComparison.Ordinal) || Allows(ns, name)));
+
     /// <summary>Returns whether a wider assignment lets a namespace other than the given one take a hostname.</summary>
     public bool IsClaimableByOthers(string ns, string host) =>
         Domains?.ContainsKey(host) == false && FindNamespaces(host).Any(other => other != ns);

@@ -5,7 +5,7 @@ using Microsoft.Net.Http.Headers;
 
 namespace Clarion.Tests.Integration.Proxy.Support;
 
-/// <summary>Sends requests with a browser's headers, and keeps host-only cookies. It follows no redirect.</summary>
+/// <summary>Sends requests with a browser's headers, and keeps cookies. It follows no redirect.</summary>
 internal sealed class TestBrowser(
     Func<string, Action<HttpRequestMessage>, Task<HttpResponseMessage>> send, TimeProvider time)
 {
@@ -28,7 +28,7 @@ internal sealed class TestBrowser(
 
     /// <summary>Returns the value of the header <c>Cookie</c>.</summary>
     public string GetCookies(string host) => string.Join("; ", Cookies
-        .Where(cookie => cookie.Host == host && cookie.ExpiresAt > time.GetUtcNow())
+        .Where(cookie => cookie.IsSentTo(host) && cookie.ExpiresAt > time.GetUtcNow())
         .Select(cookie => $"{cookie.Name}={cookie.Value}"));
 
     /// <summary>Loads a page.</summary>
@@ -59,15 +59,26 @@ internal sealed class TestBrowser(
     private void Store(string host, SetCookieHeaderValue cookie)
     {
         Assert.InRange(cookie.Name.Length + cookie.Value.Length, 1, MaxCookieLength);
-        Assert.True(cookie is { Secure: true, HttpOnly: true, SameSite: SameSiteMode.Lax, Domain.Length: 0 });
-        Assert.Equal(("__Host-", "/"), (cookie.Name.Substring(0, 7), cookie.Path.Value));
+        Assert.True(cookie is { Secure: true, HttpOnly: true, SameSite: SameSiteMode.Lax, Path.Value: "/" });
+        Assert.Equal(cookie.Domain.HasValue ? "__Secure" : "__Host", cookie.Name.Value!.Split('-')[0]);
+        if (cookie.Domain.HasValue)
+        {
+            Assert.EndsWith($".{cookie.Domain}", $".{host}", StringComparison.Ordinal);
+            host = $".{cookie.Domain}";
+        }
+
         Cookies.RemoveAll(other => other.Host == host && other.Name == cookie.Name);
         if (cookie.MaxAge is { Ticks: > 0 } lifetime)
             Cookies.Add(new TestCookie(host, cookie.Name.Value!, cookie.Value.Value!, time.GetUtcNow() + lifetime));
     }
 }
 
-internal sealed record TestCookie(string Host, string Name, string Value, DateTimeOffset ExpiresAt);
+/// <param name="Host">The host, or a domain after a dot.</param>
+internal sealed record TestCookie(string Host, string Name, string Value, DateTimeOffset ExpiresAt)
+{
+    public bool IsSentTo(string host) =>
+        Host == host || (Host.StartsWith('.') && $".{host}".EndsWith(Host, StringComparison.Ordinal));
+}
 
 /// <summary>A response that a <see cref="TestBrowser"/> has received.</summary>
 internal sealed record TestPage(string Url, int Status, Dictionary<string, string[]> Headers, string Body)

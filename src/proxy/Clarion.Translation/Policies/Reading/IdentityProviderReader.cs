@@ -40,6 +40,7 @@ internal sealed class IdentityProviderReader(PolicyContext context, ObjectKey po
             CaCertificates = provider.CaCertificateRef is { } reference ? ReadCaCertificates(reference) : null,
             PrivateRanges = privateRanges,
             TrustsEmail = provider.TrustEmail == true,
+            SessionDomain = provider.SessionDomain is { } domain ? ReadSessionDomain(domain) : null,
             Keys = context.Objects.GetSessionKeys(policy.ToString(), issuer, clientId, clientSecret),
         };
     }
@@ -78,6 +79,25 @@ internal sealed class IdentityProviderReader(PolicyContext context, ObjectKey po
         {
             context.Reject(Name, $"is already used by the older TrafficPolicy {other}", "Use another host or path.");
         }
+    }
+
+    private string ReadSessionDomain(string text)
+    {
+        const string Name = $"{Field}.sessionDomain";
+        var domain = text.ToLowerInvariant();
+        if (!DnsName.IsSubdomain(domain) || domain.Split('.') is not [_, .., var last] || last.All(char.IsAsciiDigit))
+        {
+            context.RejectValue(Name, text, "Use a domain such as example.com, without a leading dot or *.");
+        }
+        else if (!context.Objects.Tenancy.AllowsWholeDomain(policy.Namespace, domain))
+        {
+            context.Reject(
+                Name, $"has the domain {domain}, of which not every name is assigned to namespace {policy.Namespace}",
+                $"Use a narrower domain, or ask the cluster operator to assign *.{domain} and all of its names in the "
+                    + "Helm value multiTenancy.domains.");
+        }
+
+        return domain;
     }
 
     /// <summary>Editors and <c>echo</c> add a line break or a byte order mark to the value.</summary>

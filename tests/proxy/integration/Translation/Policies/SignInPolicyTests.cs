@@ -79,6 +79,10 @@ public sealed class SignInPolicyTests : SignInTest
     [InlineData("ca.crt", "missing", "missing")]
     [InlineData("scopes: []", "scopes: ['email groups']", "separate entry")]
     [InlineData("scopes: []", "sessionDuration: 1s", "sessionDuration")]
+    [InlineData("scopes: []", "sessionDomain: .corp.example", "without a leading dot")]
+    [InlineData("scopes: []", "sessionDomain: example", "such as example.com")]
+    [InlineData("scopes: []", "sessionDomain: 192.0.2.1", "such as example.com")]
+    [InlineData("scopes: []", "sessionDomain: 'corp.example; SameSite=None'", "such as example.com")]
     [InlineData("scopes: []", "redirectURL: 'https://login.corp.example/?a=b'", "without a query")]
     [InlineData("scopes: []", "redirectURL: 'http://login.corp.example/'", "https://login.example.com/callback")]
     public async Task Invalid_provider_closes_only_the_sites_with_a_sign_in(string from, string to, string message)

@@ -10,27 +10,35 @@ namespace Clarion.Proxy.Filters.Access.SignIn;
 /// Reads Clarion's cookies from the headers as the client sent them, and sets them in the response. The names that it
 /// takes and returns have no prefix.
 /// </summary>
-internal readonly struct CookieJar(Exchange exchange)
+/// <param name="domain">The domain whose hosts share the cookies, or null for those of the request's host.</param>
+internal readonly struct CookieJar(Exchange exchange, string? domain = null)
 {
     /// <summary>The limit on the result of <see cref="FindNames"/>.</summary>
-    public const int MaxNames = 64;
+    private const int MaxNames = 64;
 
     /// <summary>Browsers let neither cleartext nor a sibling site set a cookie with this prefix.</summary>
-    private const string Prefix = "__Host-clarion-";
+    private const string HostPrefix = "__Host" + Infix;
+
+    /// <summary>Browsers let any HTTPS site of the domain set a cookie with this prefix.</summary>
+    private const string DomainPrefix = "__Secure" + Infix;
+
+    private const string Infix = "-clarion-";
 
     private const int TypicalHeaderLength = 256;
+
+    private string Prefix => domain is null ? HostPrefix : DomainPrefix;
 
     /// <summary>Returns the values of a <c>Cookie</c> header without Clarion's cookies.</summary>
     public static StringValues RemoveAll(StringValues header)
     {
         var text = header.Count == 1 ? header[0]! : string.Join("; ", (IEnumerable<string?>)header);
-        if (!text.Contains(Prefix, StringComparison.Ordinal))
+        if (!text.Contains(Infix, StringComparison.Ordinal))
             return header;
         var others = new DefaultInterpolatedStringHandler(0, 0, provider: null, stackalloc char[TypicalHeaderLength]);
         foreach (var range in text.AsSpan().Split(';'))
         {
             var cookie = text.AsSpan(range).Trim(' ');
-            if (cookie.IsEmpty || cookie.StartsWith(Prefix))
+            if (cookie.IsEmpty || cookie.StartsWith(HostPrefix) || cookie.StartsWith(DomainPrefix))
                 continue;
             others.AppendLiteral(others.Text.IsEmpty ? "" : "; ");
             others.AppendFormatted(cookie);
@@ -70,11 +78,13 @@ internal readonly struct CookieJar(Exchange exchange)
         ];
     }
 
-    public void Set(string name, string value, TimeSpan lifetime) => exchange.Context.Response.Headers.Append(
-        "Set-Cookie",
-        string.Create(
-            CultureInfo.InvariantCulture,
-            $"{Prefix}{name}={value}; Max-Age={(long)lifetime.TotalSeconds}; Path=/; Secure; HttpOnly; SameSite=Lax"));
+    public void Set(string name, string value, TimeSpan lifetime)
+    {
+        var seconds = ((long)lifetime.TotalSeconds).ToString(CultureInfo.InvariantCulture);
+        var scope = domain is null ? "Path=/" : $"Domain={domain}; Path=/";
+        exchange.Context.Response.Headers.Append(
+            "Set-Cookie", $"{Prefix}{name}={value}; Max-Age={seconds}; {scope}; Secure; HttpOnly; SameSite=Lax");
+    }
 
     public void Delete(string name) => Set(name, "", TimeSpan.Zero);
 }

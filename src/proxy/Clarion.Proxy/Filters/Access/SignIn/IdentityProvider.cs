@@ -17,6 +17,9 @@ internal sealed class IdentityProvider
     private readonly Sealer codes;
     private readonly Sealer signOuts;
 
+    /// <summary>The session domain after a dot, or null.</summary>
+    private readonly string? domainSuffix;
+
     /// <param name="name">The key in <see cref="RoutingSnapshot.Policies"/>.</param>
     /// <param name="rule">Settings that have at least one key.</param>
     public IdentityProvider(string name, IdentityProviderRule rule, ProviderClient client, SessionCache cache)
@@ -28,6 +31,7 @@ internal sealed class IdentityProvider
         Id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)), 0, IdBytes);
         CookieNames = [.. Enumerable.Range(0, SignInCookies.MaxSessionCookies).Select(i => $"{Id}-{i}")];
         RedirectUrl = rule.RedirectUrl is null ? null : new Uri(rule.RedirectUrl);
+        domainSuffix = rule.SessionDomain is null ? null : $".{rule.SessionDomain}";
         sessions = new Sealer(rule.Keys, "session");
         states = new Sealer(rule.Keys, "state");
         codes = new Sealer(rule.Keys, "code");
@@ -59,13 +63,17 @@ internal sealed class IdentityProvider
     public string GetRedirectUri(string origin) => Rule.RedirectUrl ?? origin + SignInPaths.Callback;
 
     /// <summary>Returns the cookies in which the request's host keeps the provider's session and flows.</summary>
-    public SignInCookies GetCookies(Exchange exchange) => new(new CookieJar(exchange));
+    public SignInCookies GetCookies(Exchange exchange) =>
+        new(new CookieJar(exchange, IsInSessionDomain(exchange.RoutableRequest.Host) ? Rule.SessionDomain : null));
+
+    public bool IsInSessionDomain(ReadOnlySpan<char> host) =>
+        domainSuffix is not null && (host.EndsWith(domainSuffix) || host.SequenceEqual(Rule.SessionDomain));
 
     /// <summary>Returns the request's session, or null if it has none that is valid now and on its host.</summary>
     public UserSession? FindSession(Exchange exchange)
     {
         var text = GetCookies(exchange).FindSession(this);
-        var session = cache.Open(sessions, exchange.RoutableRequest.Host, text);
+        var session = cache.Open(sessions, GetScope(exchange.RoutableRequest.Host), text);
         if (session is null || exchange.Time.GetUtcNow() - session.CreatedAt >= Rule.SessionDuration)
             return null;
         var hasEmail = session.Claims.FindFirst(UserClaims.Email) is not null;
@@ -74,7 +82,7 @@ internal sealed class IdentityProvider
     }
 
     public string SealSession(UserSession session, string host) =>
-        sessions.Seal(host, session.CreatedAt, session.Write);
+        sessions.Seal(GetScope(host), session.CreatedAt, session.Write);
 
     public string SealState(SignInFlow flow, DateTimeOffset now) => $"{Id}.{states.Seal("", now, flow.Write)}";
 
@@ -112,6 +120,9 @@ internal sealed class IdentityProvider
     }
 
     private static string GetContext(SignInFlow flow) => $"{flow.Origin} {flow.Challenge}";
+
+    /// <summary>Returns the text to which a host's sessions are bound.</summary>
+    private ReadOnlySpan<char> GetScope(ReadOnlySpan<char> host) => IsInSessionDomain(host) ? domainSuffix : host;
 
     private BinaryReader? Open(Sealer sealer, string state) =>
         state.Split('.', 2) is [var id, var text] && id == Id ? sealer.Open("", text) : null;

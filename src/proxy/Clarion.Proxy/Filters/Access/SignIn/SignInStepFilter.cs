@@ -19,6 +19,9 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
     /// <summary>The limit on a code. Those of Entra ID have about 2,000 characters.</summary>
     private const int MaxCodeLength = 4_096;
 
+    /// <summary>The link for a callback whose page is unknown.</summary>
+    private const string RestartUrl = SignInPaths.SignIn;
+
     private readonly SignOutSteps signOut = new(providers);
 
     public Task InvokeAsync(Exchange exchange, FilterChain next)
@@ -40,7 +43,7 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
         var state = FindParameter(exchange, "state") ?? "";
         var provider = owner ?? providers.FindByState(state);
         if (provider?.OpenState(state) is not { } flow || !HttpMethods.IsGet(request.Method))
-            return SignInPages.SendFailureAsync(exchange, Failure.SignInRejected, owner is null ? "/" : null);
+            return SignInPages.SendFailureAsync(exchange, Failure.SignInRejected, owner is null ? RestartUrl : null);
         return owner is null
             ? CompleteAsync(exchange, provider, flow)
             : RelayAsync(exchange, provider, flow);
@@ -63,25 +66,51 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
         return SignInPages.SendFailureAsync(exchange, failure, flow.ReturnUrl, text);
     }
 
+    /// <summary>Returns the verifier if the browser has started the flow, and the flow has not expired.</summary>
+    /// <returns>The verifier, or null if the response has been set.</returns>
+    private static async Task<string?> GetVerifierAsync(Exchange exchange, IdentityProvider provider, SignInFlow flow)
+    {
+        if (provider.GetCookies(exchange).FindVerifier(flow) is { } verifier
+            && exchange.Time.GetUtcNow() < flow.ExpiresAt)
+            return verifier;
+
+        // The back button repeats a callback, and another tab can have signed the user in.
+        var isSignedIn = provider.FindSession(exchange)?.Claims.Covers(flow.Claims) == true;
+        await (isSignedIn
+            ? SignInPages.RedirectAsync(exchange, flow.ReturnUrl)
+            : SignInPages.SendFailureAsync(exchange, Failure.SignInRejected, flow.ReturnUrl));
+        return null;
+    }
+
     /// <summary>Passes the code from a provider's <c>redirectURL</c> on to the site that the state names.</summary>
     private async Task RelayAsync(Exchange exchange, IdentityProvider provider, SignInFlow flow)
     {
         if (IdentityProviders.FindRedirectProblem(provider, exchange.Route.Snapshot) is { } problem)
         {
             await SignInPages.SendFailureAsync(exchange, Failure.SignInFailed.WithDetail(problem), flow.ReturnUrl);
+            return;
         }
-        else if (await ReadResponseAsync(exchange, provider, flow) is { } text)
+
+        if (await ReadResponseAsync(exchange, provider, flow) is not { } text)
+            return;
+        var cookies = new RedirectHostCookies(exchange, provider);
+        cookies.AddSignIn(flow);
+        var code = new RelayedCode(text, flow.ForcesLogin ? 0 : cookies.SignedOutAt);
+
+        // This host shares the site's cookies, so the flow needs no callback that a service worker could swallow.
+        if (provider.IsInSessionDomain(flow.Host) && provider.IsInSessionDomain(exchange.RoutableRequest.Host))
         {
-            var cookies = new RedirectHostCookies(exchange, provider);
-            cookies.AddSignIn(flow);
-            var code = new RelayedCode(text, flow.ForcesLogin ? 0 : cookies.SignedOutAt);
-            var url = QueryHelpers.AddQueryString(flow.Origin + SignInPaths.Callback, new Dictionary<string, string?>
-            {
-                ["state"] = FindParameter(exchange, "state"),
-                [SealedCodeParameter] = provider.SealCode(code, flow, exchange.Time.GetUtcNow()),
-            });
-            await SignInPages.RedirectAsync(exchange, url);
+            if (await GetVerifierAsync(exchange, provider, flow) is { } verifier)
+                await RedeemAsync(exchange, provider, flow, code, verifier);
+            return;
         }
+
+        var url = QueryHelpers.AddQueryString(flow.Origin + SignInPaths.Callback, new Dictionary<string, string?>
+        {
+            ["state"] = FindParameter(exchange, "state"),
+            [SealedCodeParameter] = provider.SealCode(code, flow, exchange.Time.GetUtcNow()),
+        });
+        await SignInPages.RedirectAsync(exchange, url);
     }
 
     /// <summary>Turns the code into a session, on the site and in the browser that started the flow.</summary>
@@ -89,20 +118,13 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
     {
         if (!exchange.RoutableRequest.Host.SequenceEqual(flow.Host))
         {
-            await SignInPages.SendFailureAsync(exchange, Failure.SignInRejected, "/");
+            await SignInPages.SendFailureAsync(exchange, Failure.SignInRejected, RestartUrl);
             return;
         }
 
-        var verifier = provider.GetCookies(exchange).FindVerifier(flow);
-        if (verifier is null || exchange.Time.GetUtcNow() >= flow.ExpiresAt)
-        {
-            // The back button repeats a callback, and another tab can have signed the user in.
-            var isSignedIn = provider.FindSession(exchange)?.Claims.Covers(flow.Claims) == true;
-            await (isSignedIn
-                ? SignInPages.RedirectAsync(exchange, flow.ReturnUrl)
-                : SignInPages.SendFailureAsync(exchange, Failure.SignInRejected, flow.ReturnUrl));
-        }
-        else if (provider.RedirectUrl is null)
+        if (await GetVerifierAsync(exchange, provider, flow) is not { } verifier)
+            return;
+        if (provider.RedirectUrl is null)
         {
             if (await ReadResponseAsync(exchange, provider, flow) is { } text)
                 await RedeemAsync(exchange, provider, flow, new RelayedCode(text), verifier);

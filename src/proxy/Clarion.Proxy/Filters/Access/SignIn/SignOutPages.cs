@@ -31,8 +31,11 @@ internal static class SignOutPages
     /// <summary>Sends the page for a sign-out that cannot reach the other sites.</summary>
     public static Task SendOnlySiteAsync(Exchange exchange, SignOutOrigin origin, IdentityProvider? provider)
     {
-        const string Text = "You have signed out of this site only. Sign out of any other sites separately.";
-        var page = AddSignIn(new VisitorPage(Title, Text), origin);
+        var sites = provider?.IsInSessionDomain(exchange.RoutableRequest.Host) == true
+            ? $"the sites in {provider.Rule.SessionDomain}"
+            : "this site";
+        var text = $"You have signed out of {sites} only. Sign out of any other sites separately.";
+        var page = AddSignIn(new VisitorPage(Title, text), origin);
         return SignInPages.SendSuccessAsync(exchange, AddProvider(page, provider));
     }
 

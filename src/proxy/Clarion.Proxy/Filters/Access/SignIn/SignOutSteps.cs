@@ -73,7 +73,14 @@ internal sealed class SignOutSteps(IdentityProviders providers)
     {
         var cookies = new SignInCookies(new CookieJar(exchange));
         cookies.EndAllSessions();
-        cookies.MarkSignedOut();
+        if (used.Count == 0)
+            cookies.MarkSignedOut();
+        foreach (var entry in used)
+        {
+            entry.Key.GetCookies(exchange).EndSession(entry.Key);
+            entry.Key.GetCookies(exchange).MarkSignedOut();
+        }
+
         var signIns = used.OrderBy(entry => entry.Key.FindSession(exchange) is null).FirstOrDefault();
 
         // The redirect host trusts the sealed site, so a client must not choose its host.
@@ -114,6 +121,9 @@ internal sealed class SignOutSteps(IdentityProviders providers)
             return SignOutPages.SendPromptAsync(exchange, origin is null ? SignInPaths.SignOut : CreateTarget(state));
         var cookies = new RedirectHostCookies(exchange, provider);
         cookies.AddSignOut();
+
+        // This host can have the cookie of the session domain.
+        provider.GetCookies(exchange).EndSession(provider);
         return SignOutPages.SendAllSitesAsync(exchange, origin, provider, cookies);
     }
 
