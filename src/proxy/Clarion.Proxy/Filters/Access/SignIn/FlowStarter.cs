@@ -101,7 +101,8 @@ internal static class FlowStarter
             exchange.RoutableRequest.Host.ToString(), GetOrigin(exchange), target, SignInFlow.GetChallenge(verifier),
             claims, exchange.Time.GetUtcNow() + SignInFlow.Lifetime)
         {
-            HasFixedRedirectUri = provider.RedirectUrl is not null || IsConfiguredOrigin(exchange, FindSite(exchange, rule)),
+            HasFixedRedirectUri =
+                provider.RedirectUrl is not null || IsConfiguredOrigin(exchange, FindSite(exchange, rule)),
             ForcesLogin = provider.GetCookies(exchange).IsSignedOut,
         };
         var redirectUri = flow.HasFixedRedirectUri ? provider.GetRedirectUri(flow.Origin) : null;

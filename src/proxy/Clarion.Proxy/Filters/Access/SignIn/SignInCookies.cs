@@ -30,7 +30,8 @@ internal readonly struct SignInCookies(CookieJar jar)
     public bool IsSignedOut => !jar.Find(SignedOutName).IsEmpty;
 
     /// <summary>The number of sign-ins that the browser has completed on the host in quick succession.</summary>
-    public int RecentSignIns => byte.TryParse(jar.Find(CountName), CultureInfo.InvariantCulture, out var count) ? count : 0;
+    public int RecentSignIns =>
+        byte.TryParse(jar.Find(CountName), CultureInfo.InvariantCulture, out var count) ? count : 0;
 
     /// <summary>The names of the cookies of unfinished flows. Browsers send the oldest first.</summary>
     public List<string> Flows => jar.FindNames(FlowPrefix);
