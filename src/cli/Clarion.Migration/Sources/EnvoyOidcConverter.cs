@@ -110,12 +110,12 @@ internal sealed class EnvoyOidcConverter(InputObject item)
             $"Users sign out at {SignInPaths.SignOut}.", "Change the application's link.", LossImpact.Setting),
         "cookieDomain" or "cookieConfig" => (
             "Each host has a separate session cookie with SameSite=Lax.",
-            "Check that no page embeds or calls another protected host.", LossImpact.Setting),
+            "If a page calls another host, set sessionDomain.", LossImpact.Setting),
         "denyRedirect" => (
             "Only browser navigations are redirected, and all other requests get 401.", "No action is needed.",
             LossImpact.Tuning),
         "provider.endSessionEndpoint" => (
-            "Signing out does not end the session at the provider.", "Link to the provider's sign-out page.",
+            "The sign-out page links to the endpoint of the discovery document.", "Check that the document has one.",
             LossImpact.Setting),
         "provider.backendRefs" or "provider.backendSettings" or "provider.tokenEndpoint" => (
             "The proxies use the endpoints in the issuer's discovery document.",

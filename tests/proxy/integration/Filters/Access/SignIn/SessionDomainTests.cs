@@ -77,14 +77,14 @@ public sealed class SessionDomainTests : SignInTest
     }
 
     [Theory]
-    [InlineData("*.corp.example=edge,a", 401)]
-    [InlineData("*.example=edge,a", 401)]
-    [InlineData("*.corp.example=edge,a evilcorp.example=b", 401)]
+    [InlineData("*.corp.example=edge+a", 401)]
+    [InlineData("*.example=edge+a", 401)]
+    [InlineData("*.corp.example=edge+a evilcorp.example=b", 401)]
     [InlineData("*.corp.example=a", 500)]
-    [InlineData("wiki.corp.example=edge,a", 500)]
-    [InlineData("*.corp.example=edge,a blog.corp.example=b", 500)]
-    [InlineData("*.corp.example=edge,a *.b.corp.example=b", 500)]
-    [InlineData("*.corp.example=edge,a corp.example=b", 500)]
+    [InlineData("wiki.corp.example=edge+a", 500)]
+    [InlineData("*.corp.example=edge+a blog.corp.example=b", 500)]
+    [InlineData("*.corp.example=edge+a *.b.corp.example=b", 500)]
+    [InlineData("*.corp.example=edge+a corp.example=b", 500)]
     public async Task Whole_domain_must_be_assigned_to_the_namespace_of_the_policy(string domains, int status)
     {
         PutDefaults(Domain);
