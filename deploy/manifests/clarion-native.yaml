@@ -2897,6 +2897,11 @@ spec:
                       maxLength: 256
                     description: "The scopes to request in addition to openid. Defaults to email and profile."
                     maxItems: 32
+                  sessionDomain:
+                    type: string
+                    description: "A domain whose sites share one session cookie. Every other server in the domain can steal the sessions. By default, each host has its own cookie."
+                    minLength: 1
+                    maxLength: 253
                   sessionDuration:
                     type: string
                     description: "How long a user stays signed in, from 1m to 720h. Defaults to 8h."
@@ -2905,6 +2910,9 @@ spec:
                     x-kubernetes-validations:
                     - rule: "self.matches('^(([0-9]+[.]?[0-9]*|[.][0-9]+)(ns|us|µs|ms|s|m|h))+$|^0$')"
                       message: "must be a duration such as 30s"
+                  trustEmail:
+                    type: boolean
+                    description: "Treats every email address of the provider as verified. Set it only if users cannot choose their own address."
                 required:
                 - clientRef
                 - issuer
@@ -3231,6 +3239,30 @@ spec:
                     description: "The users who have access. A user must match at least one entry."
                     minItems: 1
                     maxItems: 256
+                  claimsToHeaders:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        claim:
+                          type: string
+                          description: "The name of the claim."
+                          minLength: 1
+                          maxLength: 256
+                        header:
+                          type: string
+                          description: "The name of the request header."
+                          minLength: 1
+                          maxLength: 256
+                          x-kubernetes-validations:
+                          - rule: "self.matches('^[-A-Za-z0-9!#$%&*+.^_|~\\\\x27\\\\x60]+$')"
+                            message: "must be an HTTP header name"
+                      required:
+                      - claim
+                      - header
+                    description: "The claims that are copied to further request headers."
+                    minItems: 1
+                    maxItems: 16
                   skipSourceRanges:
                     type: array
                     items:
