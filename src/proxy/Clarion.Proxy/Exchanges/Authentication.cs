@@ -26,7 +26,7 @@ internal sealed class Authentication
     public string? SkipObstacle { get; set; }
 
     /// <summary>The verified user whom an allow list has refused, or null.</summary>
-    public UserRefusal? Refusal { get; set; }
+    public DeniedUser? DeniedUser { get; set; }
 
     /// <summary>
     /// Counts a refused request against the rate limits that follow the logins, and returns whether it has rejected the
@@ -55,17 +55,17 @@ internal readonly record struct VerifiedUser(string Policy, string Name);
 
 /// <summary>A verified user who matches no entry of an allow list.</summary>
 /// <param name="Detail">The sentences for the operator, with the unmet list and any known cause.</param>
-internal sealed record UserRefusal(string User, string Detail)
+internal sealed record DeniedUser(string Name, string Detail)
 {
     /// <summary>The limit on the entries that the detail names.</summary>
     private const int MaxEntries = 4;
 
     /// <param name="cause">A sentence that starts with a space, or an empty text.</param>
-    public static UserRefusal Create(string user, IReadOnlyList<AllowedUser> allow, string cause = "")
+    public static DeniedUser Create(string user, IReadOnlyList<AllowedUser> allow, string cause = "")
     {
         var entries = string.Join(", ", allow.Take(MaxEntries));
         var more = allow.Count > MaxEntries ? $" and {allow.Count - MaxEntries} more" : "";
-        return new UserRefusal(user, $"{UserText.Quote(user)} matches no entry of {entries}{more}.{cause}");
+        return new DeniedUser(user, $"{UserText.Quote(user)} matches no entry of {entries}{more}.{cause}");
     }
 }
 

@@ -163,8 +163,9 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// <summary>The results of the authentication filters, or null if there are none.</summary>
     public Authentication? Authentication { get; private set; }
 
-    /// <summary>The user whose refusal is the response, or null.</summary>
-    public UserRefusal? Refusal => Reason == LocalReplyReason.UserNotAllowed ? Authentication?.Refusal : null;
+    /// <summary>The user whom the response refuses, or null.</summary>
+    public DeniedUser? DeniedUser =>
+        Reason == LocalReplyReason.UserNotAllowed ? Authentication?.DeniedUser : null;
 
     /// <summary>The protocol upgrade that the client requests, or null for an ordinary request.</summary>
     public ProtocolUpgrade? Upgrade { get; set; }

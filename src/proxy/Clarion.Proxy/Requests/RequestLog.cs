@@ -27,7 +27,7 @@ internal static class RequestLog
             Target = GetTarget(exchange, log.Settings),
             Duration = exchange.Elapsed,
             Client = exchange.Client.Text,
-            User = exchange.Refusal?.User ?? FindUser(exchange.Authentication),
+            User = exchange.DeniedUser?.Name ?? FindUser(exchange.Authentication),
             UserAgent = GetFirst(received.UserAgent),
             Referer = log.Settings.HasQueries ? referer : RemoveQuery(referer),
             BytesIn = exchange.BodyBytesRead + exchange.Transfer.RelayedUploadBytes,

@@ -29,8 +29,8 @@ internal sealed class RequestRecorder(RequestStatistics statistics, ILogger logg
         RecordDroppedHeader(exchange);
         if (exchange is { Authentication.SkipObstacle: { } obstacle, Rule: { } rule })
             statistics.UnskippedLogins.Record(NullLogger.Instance, CreateKey(rule), endpoint: null, obstacle);
-        if (exchange is { Refusal: { } refusal, Rule: { } refusingRule })
-            statistics.RefusedUsers.Record(NullLogger.Instance, CreateKey(refusingRule), null, refusal.Detail);
+        if (exchange is { DeniedUser: { } denied, Rule: { } deniedRule })
+            statistics.RefusedUsers.Record(NullLogger.Instance, CreateKey(deniedRule), endpoint: null, denied.Detail);
         if (accessLog is not null && exchange.Rule is not { IsUnlogged: true })
             RequestLog.Write(accessLog, exchange);
     }

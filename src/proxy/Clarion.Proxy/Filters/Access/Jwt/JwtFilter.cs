@@ -72,6 +72,7 @@ internal sealed class JwtFilter(List<(JwtRule Rule, TokenVerifier Verifier)> pol
             {
                 exchange.Context.Response.Headers.WWWAuthenticate =
                     $"{AuthHeaders.CreateChallenge(Scheme, rule.Issuer)}, error=\"insufficient_scope\"";
+                exchange.BeginAuthentication().DeniedUser = DeniedUser.Create(token.Subject ?? "", rule.Allow!);
                 exchange.Fail(Failure.UserNotAllowed);
                 return;
             }

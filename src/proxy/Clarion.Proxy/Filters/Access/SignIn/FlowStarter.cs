@@ -47,9 +47,13 @@ internal static class FlowStarter
         // Among several providers, only the rule of the target can choose.
         if (SignInHosts.FindProviders(exchange, providers) is not [var signIns])
             return SignInPages.RedirectAsync(exchange, GetOrigin(exchange) + target);
-        var claims = UserSession.GetExtraClaims(signIns.Select(entry => entry.SignIn.Rule)).Take(MaxKeptClaims);
+        string[] claims =
+        [
+            .. UserSession.GetExtraClaims(signIns.Select(entry => entry.SignIn.Rule)).Take(MaxKeptClaims)
+                .Union(DomainClaims.Find(exchange, signIns.Key)),
+        ];
         var session = signIns.Key.FindSession(exchange);
-        return session is { UserInfoProblem: null }
+        return session is { UserInfoProblem: null } && session.Claims.Covers(claims)
             ? SignInPages.RedirectAsync(exchange, GetOrigin(exchange) + target)
             : StartAsync(
                 exchange, signIns.Key, signIns.First().Rule, target, AddKeptClaims(claims, session), admission);
@@ -99,7 +103,7 @@ internal static class FlowStarter
         var verifier = SignInFlow.CreateVerifier();
         var flow = new SignInFlow(
             exchange.RoutableRequest.Host.ToString(), GetOrigin(exchange), target, SignInFlow.GetChallenge(verifier),
-            claims, exchange.Time.GetUtcNow() + SignInFlow.Lifetime)
+            [.. claims.Union(DomainClaims.Find(exchange, provider))], exchange.Time.GetUtcNow() + SignInFlow.Lifetime)
         {
             HasFixedRedirectUri =
                 provider.RedirectUrl is not null || IsConfiguredOrigin(exchange, FindSite(exchange, rule)),

@@ -116,7 +116,9 @@ internal sealed class IdentityProvider
     public RelayedCode? OpenCode(string text, SignInFlow flow)
     {
         using var reader = codes.Open(GetContext(flow), text);
-        return reader is null ? null : new RelayedCode(reader.ReadString(), reader.HasMore() ? reader.ReadInt64() : 0);
+        if (reader is null)
+            return null;
+        return new RelayedCode(reader.ReadString(), reader.HasMore() ? reader.ReadInt64() : 0);
     }
 
     private static string GetContext(SignInFlow flow) => $"{flow.Origin} {flow.Challenge}";

@@ -90,9 +90,9 @@ internal sealed class SignInFilter(
     }
 
     private Task RefuseAsync(Exchange exchange, UserSession session, SignInRule rule) =>
-        session.UserInfoProblem is not null && Refusals.FindMissingClaims(session, rule.Allow).Count > 0
+        session.UserInfoProblem is not null && DeniedUsers.FindMissingClaims(session, rule.Allow).Count > 0
             ? FlowStarter.RepeatAsync(exchange, provider, claims, session, admission)
-            : Refusals.SendAsync(exchange, session, rule.Allow);
+            : DeniedUsers.SendAsync(exchange, session, rule.Allow);
 
     private bool LacksClaimForHeader(UserSession session) =>
         Array.Exists(claimHeaders, entry => session.Claims.FindFirst(entry.Claim) is null);

@@ -13,6 +13,7 @@ public sealed class SessionDomainTests : SignInTest
     {
         PutDefaults(fields);
         PutSite("a/owners", "group:owners");
+        PutSite("a/shop", "claim:department=sales");
 
         await VisitAsync(Wiki);
         Assert.True(await IsSignedInAsync(Shop));

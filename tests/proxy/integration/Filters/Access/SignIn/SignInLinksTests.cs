@@ -19,6 +19,10 @@ public sealed class SignInLinksTests : SignInTest
         Assert.Equal("GET /cart?item=%C3%A9 HTTP/1.1", page.Lines[0]);
         Assert.True(await IsSignedInAsync($"{Shop}api"));
         Assert.Equal(Shop, (await Browser.OpenAsync(SignIn)).Location);
+
+        PutSite("a/shop", "group:admins, claim:region=north", "/api");
+        await VisitAsync(SignIn);
+        Assert.True(await IsSignedInAsync($"{Shop}api"));
     }
 
     [Theory]

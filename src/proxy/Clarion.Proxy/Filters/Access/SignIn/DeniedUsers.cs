@@ -4,13 +4,13 @@ using Clarion.Proxy.Exchanges;
 namespace Clarion.Proxy.Filters.Access.SignIn;
 
 /// <summary>Explains to the user and to the operator why a session does not match an allow list.</summary>
-internal static class Refusals
+internal static class DeniedUsers
 {
     public static Task SendAsync(Exchange exchange, UserSession session, IReadOnlyList<AllowedUser> allow)
     {
         var (hint, cause) = FindCause(session, allow);
         var user = session.Claims.DisplayName;
-        exchange.BeginAuthentication().Refusal = UserRefusal.Create(user, allow, cause);
+        exchange.BeginAuthentication().DeniedUser = DeniedUser.Create(user, allow, cause);
         return SignInPages.SendNotAllowedAsync(exchange, user, hint);
     }
 
