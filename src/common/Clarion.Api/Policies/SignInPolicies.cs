@@ -15,6 +15,13 @@ namespace Clarion.Api.Policies;
 /// The ConfigMap entry with the CA certificates of the provider. By default, the public CAs are trusted.
 /// </param>
 /// <param name="SessionDuration">How long a user stays signed in, from 1m to 720h. Defaults to 8h.</param>
+/// <param name="TrustEmail">
+/// Treats every email address of the provider as verified. Set it only if users cannot choose their own address.
+/// </param>
+/// <param name="SessionDomain">
+/// A domain whose sites share one session cookie. Every other server in the domain can steal the sessions. By default,
+/// each host has its own cookie.
+/// </param>
 public sealed record IdentityProviderPolicy(
     [property: Required, Length(1, 1_024), Rule(1, PolicyRules.HttpsUrl, PolicyRules.HttpsUrlMessage)]
     string Issuer = "",
@@ -25,15 +32,19 @@ public sealed record IdentityProviderPolicy(
     [property: Items(0, 32, MaxItemLength = 256)] IReadOnlyList<string>? Scopes = null,
     PolicyConfigMapReference? CaCertificateRef = null,
     [property: Length(1, 32), Rule(1, PolicyRules.Duration, PolicyRules.DurationMessage)]
-    string? SessionDuration = null);
+    string? SessionDuration = null,
+    bool? TrustEmail = null,
+    [property: Length(1, 253)] string? SessionDomain = null);
 
 /// <summary>The settings for signing in with an identity provider.</summary>
 /// <param name="Allow">The users who have access. A user must match at least one entry.</param>
 /// <param name="SkipSourceRanges">The CIDRs of the clients that need not sign in.</param>
+/// <param name="ClaimsToHeaders">The claims that are copied to further request headers.</param>
 public sealed record SignInPolicy(
     [property: Required, Items(1, AllowedUser.MaxEntries)] IReadOnlyList<AllowedUser>? Allow = null,
     [property: Items(1, 1_024, MaxItemLength = 49), Rule(1, PolicyRules.Cidr, PolicyRules.CidrMessage)]
-    IReadOnlyList<string>? SkipSourceRanges = null);
+    IReadOnlyList<string>? SkipSourceRanges = null,
+    [property: Items(1, 16)] IReadOnlyList<JwtClaimToHeader>? ClaimsToHeaders = null);
 
 /// <summary>A condition that admits a user.</summary>
 /// <param name="Group">A value of the claim groups.</param>

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Clarion.Api.Policies;
 
 namespace Clarion.Routing.Snapshots;
@@ -29,6 +30,13 @@ public sealed record IdentityProviderRule(
     /// <summary>The ranges in which the provider's endpoints may have private addresses, or null for none.</summary>
     public IReadOnlyList<Prefix>? PrivateRanges { get; init; }
 
+    /// <summary>Whether an email address counts as verified without the claim <c>email_verified</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool TrustsEmail { get; init; }
+
+    /// <summary>The lowercase domain whose hosts share one session, or null if each host has its own.</summary>
+    public string? SessionDomain { get; init; }
+
     /// <summary>The previous, the current and the next key for cookies and states, in that order.</summary>
     public IReadOnlyList<SessionKey> Keys { get; init => field = value ?? []; } = [];
 
@@ -49,6 +57,11 @@ public sealed record SessionKey(DateTimeOffset NotBefore, string Secret)
 public sealed record SignInRule(IReadOnlyList<AllowedUser> Allow, LoginSkip? Skip = null) : ILoginRule
 {
     LoginKind ILoginRule.Kind => LoginKind.SignIn;
+
+    IEnumerable<string> ILoginRule.IdentityHeaders => (ClaimsToHeaders ?? []).Select(claim => claim.Header);
+
+    /// <summary>The claims that are copied to further request headers, or null if there are none.</summary>
+    public IReadOnlyList<JwtClaimHeader>? ClaimsToHeaders { get; init; }
 }
 
 /// <summary>The clients that skip a login.</summary>
@@ -82,7 +95,11 @@ public sealed record BoundSignIn(string Name, SignInRule Rule, string? ProviderN
 /// <summary>The paths that the proxy serves itself on every host with a sign-in.</summary>
 public static class SignInPaths
 {
-    public const string Callback = "/.clarion/callback";
+    public const string Prefix = "/.clarion/";
 
-    public const string SignOut = "/.clarion/signout";
+    public const string Callback = Prefix + "callback";
+
+    public const string SignIn = Prefix + "signin";
+
+    public const string SignOut = Prefix + "signout";
 }

@@ -44,6 +44,9 @@ internal sealed class ScriptedProvider(string host, TimeProvider time) : IAsyncD
     /// <summary>The registered redirect URIs, or null to accept all.</summary>
     public string[]? RedirectUris { get; set; }
 
+    /// <summary>The task for which the token endpoint waits.</summary>
+    public Task TokenDelay { get; set; } = Task.CompletedTask;
+
     public TestIssuer PublishedKey { get; set; } = TestIssuer.Rsa;
 
     /// <summary>The key that signs ID tokens, or null for <see cref="PublishedKey"/>.</summary>
@@ -143,6 +146,7 @@ internal sealed class ScriptedProvider(string host, TimeProvider time) : IAsyncD
             ["authorization_endpoint"] = $"{Issuer}/authorize",
             ["token_endpoint"] = $"{Issuer}/token",
             ["userinfo_endpoint"] = $"{Issuer}/userinfo",
+            ["end_session_endpoint"] = $"{Issuer}/logout",
             ["jwks_uri"] = $"{Issuer}/keys",
             ["authorization_response_iss_parameter_supported"] = true,
         },
@@ -150,6 +154,7 @@ internal sealed class ScriptedProvider(string host, TimeProvider time) : IAsyncD
 
     private async Task RedeemAsync(HttpContext context)
     {
+        await TokenDelay;
         var form = await context.Request.ReadFormAsync(context.RequestAborted);
         if (form["code"].ToString() is var code && code.StartsWith("code-", StringComparison.Ordinal))
             PresentedCodes.Enqueue(code);

@@ -49,7 +49,7 @@ public sealed class SignInPolicyTests : SignInTest
     public async Task Session_of_another_policy_with_the_same_issuer_and_client_is_not_accepted()
     {
         await VisitAsync(Wiki);
-        var session = Browser.Cookies[0];
+        var session = Browser.Cookies.First(cookie => cookie.Host == "wiki.corp.example");
         PutClient("a", ScriptedProvider.ClientSecret);
         Cluster.PutNamedConfigMap("a/ca", "ca.crt", Authority.CertificatePem);
         Cluster.PutPolicy("a/provider", "wiki", Declare(Provider));
@@ -79,6 +79,10 @@ public sealed class SignInPolicyTests : SignInTest
     [InlineData("ca.crt", "missing", "missing")]
     [InlineData("scopes: []", "scopes: ['email groups']", "separate entry")]
     [InlineData("scopes: []", "sessionDuration: 1s", "sessionDuration")]
+    [InlineData("scopes: []", "sessionDomain: .corp.example", "without a leading dot")]
+    [InlineData("scopes: []", "sessionDomain: example", "such as example.com")]
+    [InlineData("scopes: []", "sessionDomain: 192.0.2.1", "such as example.com")]
+    [InlineData("scopes: []", "sessionDomain: 'corp.example; SameSite=None'", "such as example.com")]
     [InlineData("scopes: []", "redirectURL: 'https://login.corp.example/?a=b'", "without a query")]
     [InlineData("scopes: []", "redirectURL: 'http://login.corp.example/'", "https://login.example.com/callback")]
     public async Task Invalid_provider_closes_only_the_sites_with_a_sign_in(string from, string to, string message)
@@ -132,6 +136,8 @@ public sealed class SignInPolicyTests : SignInTest
     [InlineData("{allow: [{anyUser: false}]}")]
     [InlineData("{allow: [{group: a, email: ann@corp.example}]}")]
     [InlineData("{allow: [{claim: a}]}")]
+    [InlineData("{allow: [{anyUser: true}], claimsToHeaders: [{claim: sub, header: Host}]}")]
+    [InlineData("{allow: [{anyUser: true}], claimsToHeaders: [{claim: sub, header: cookie}]}")]
     [InlineData("{allow: [{emailDomain: '*.corp.example'}]}")]
     [InlineData("{allow: [{anyUser: true}], skipSourceRanges: [lan]}")]
     public async Task Invalid_sign_in_fails_closed(string signIn)

@@ -1,4 +1,5 @@
 using Clarion.Proxy.Exchanges;
+using Clarion.Proxy.Protocols.Http;
 using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 
@@ -22,8 +23,14 @@ internal sealed class SignInFilter(
     IdentityProvider provider, SignInRule[] rules, CorsFilter? cors, RequestAdmission admission) : IFilter
 {
     /// <summary>The claims that the rules name and that not every session has.</summary>
-    private readonly string[] claims =
-        [.. UserClaims.GetNames(rules.SelectMany(rule => rule.Allow)).Except(UserSession.StandardClaims)];
+    private readonly string[] claims = UserSession.GetExtraClaims(rules);
+
+    /// <summary>No claim can replace a header that affects routing or framing.</summary>
+    private readonly JwtClaimHeader[] claimHeaders =
+    [
+        .. rules.SelectMany(rule => rule.ClaimsToHeaders ?? [])
+            .Where(claim => HeaderRules.IsAccessibleToAuthServer(claim.Header)),
+    ];
 
     private readonly bool hasSkips = Array.Exists(rules, rule => rule.Skip is not null);
 
@@ -68,16 +75,28 @@ internal sealed class SignInFilter(
                 return RefuseAsync(exchange, session, rule);
         }
 
+        if (session.UserInfoProblem is not null && LacksClaimForHeader(session))
+            return FlowStarter.RepeatAsync(exchange, provider, claims, session, admission);
         Accept(exchange, session);
         return next.RunAsync(exchange);
     }
 
-    private static Task RefuseAsync(Exchange exchange, UserSession session, SignInRule rule)
+    private static Task ForbidStoringAsync(object exchange)
     {
-        var admitsGroup = rule.Allow.Any(entry => entry.Group is not null);
-        var hasNoGroups = session.Claims.Find(UserClaims.Groups) is [];
-        return SignInPages.SendNotAllowedAsync(exchange, session, lacksGroups: admitsGroup && hasNoGroups);
+        var headers = ((Exchange)exchange).Context.Response.Headers;
+        var forbidsChanges =
+            headers.CacheControl.ToString().Contains("no-transform", StringComparison.OrdinalIgnoreCase);
+        headers.CacheControl = forbidsChanges ? "no-store, no-transform" : "no-store";
+        return Task.CompletedTask;
     }
+
+    private Task RefuseAsync(Exchange exchange, UserSession session, SignInRule rule) =>
+        session.UserInfoProblem is not null && DeniedUsers.FindMissingClaims(session, rule.Allow).Count > 0
+            ? FlowStarter.RepeatAsync(exchange, provider, claims, session, admission)
+            : DeniedUsers.SendAsync(exchange, session, rule.Allow);
+
+    private bool LacksClaimForHeader(UserSession session) =>
+        Array.Exists(claimHeaders, entry => session.Claims.FindFirst(entry.Claim) is null);
 
     private SignInRule[] RemoveSkipped(Exchange exchange) =>
         Array.FindAll(rules, rule => !LoginSkips.Applies(exchange, rule.Skip));
@@ -101,6 +120,15 @@ internal sealed class SignInFilter(
                 authentication.TrustedHeaders.Add(header.Text);
         }
 
+        foreach (var (claim, header) in claimHeaders)
+        {
+            exchange.Headers[header] = session.Format(claim);
+            authentication.TrustedHeaders.Add(header);
+        }
+
+        // After a sign-out, the back button must not show the page. Its assets stay cacheable.
+        if (VisitorPage.IsShown(exchange))
+            exchange.Context.Response.OnStarting(ForbidStoringAsync, exchange);
         authentication.AddUser(provider.Name, user.FindFirst(UserClaims.Subject));
         authentication.Sessions = [.. authentication.Sessions, new VerifiedSession(provider.Name, provider.Rule, user)];
         // Either the review of a new snapshot sees the session, or ForwardFilter sees that snapshot.

@@ -1,5 +1,6 @@
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Protocols.Http;
+using Clarion.Routing.Matching;
 using Clarion.Routing.Snapshots;
 
 namespace Clarion.Proxy.Filters.Access.SignIn;
@@ -21,7 +22,10 @@ internal sealed class SignInLogin : ILogin
         && session.Claims.Matches(login.SignIn.Rule.Allow);
 
     public string? FindHeaderOwner(BoundLogin login, string header) =>
-        HeaderName.Get(header).IsSignInIdentity ? login.SignIn!.ProviderName : null;
+        HeaderName.Get(header).IsSignInIdentity
+        || login.Rule.IdentityHeaders.Contains(header, CanonicalHeaderName.Comparer)
+            ? login.SignIn!.ProviderName
+            : null;
 
     public bool IsStillAccepted(Authentication? verified, BoundLogin required, List<BoundLogin> passed)
     {
@@ -31,6 +35,6 @@ internal sealed class SignInLogin : ILogin
         var before = session.Provider;
         var now = signIn.Provider!;
         return before.Issuer == now.Issuer && before.ClientId == now.ClientId && before.ClientSecret == now.ClientSecret
-            && session.Claims.Matches(signIn.Rule.Allow);
+            && (now.TrustsEmail || !before.TrustsEmail) && session.Claims.Matches(signIn.Rule.Allow);
     }
 }

@@ -3,13 +3,12 @@ using Clarion.Proxy.Telemetry;
 using Clarion.Routing.Snapshots;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
-using Microsoft.Extensions.Primitives;
-using Query = System.Collections.Generic.Dictionary<string, Microsoft.Extensions.Primitives.StringValues>;
+using static Clarion.Proxy.Filters.Access.SignIn.SignInLinks;
 
 namespace Clarion.Proxy.Filters.Access.SignIn;
 
 /// <summary>
-/// Serves the URLs of a sign-in: a provider's <c>redirectURL</c>, and the callback and sign-out paths of a site.
+/// Serves the URLs of a sign-in: a provider's <c>redirectURL</c>, and the <see cref="SignInPaths"/> of a site.
 /// <see cref="SignInFilter"/> shows their order.
 /// </summary>
 internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmission admission) : IFilter
@@ -20,42 +19,34 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
     /// <summary>The limit on a code. Those of Entra ID have about 2,000 characters.</summary>
     private const int MaxCodeLength = 4_096;
 
+    /// <summary>The link for a callback whose page is unknown.</summary>
+    private const string RestartUrl = SignInPaths.SignIn;
+
+    private readonly SignOutSteps signOut = new(providers);
+
     public Task InvokeAsync(Exchange exchange, FilterChain next)
     {
         var request = exchange.RoutableRequest;
         if (!exchange.Context.Request.IsHttps)
             return HttpsRedirectFilter.RedirectAsync(exchange);
         if (request.Path is SignInPaths.SignOut)
-            return SignOutAsync(exchange);
+            return signOut.ServeAsync(exchange);
         var path = request.Path.ToString();
         var owner = providers.FindByRedirectHost(request.Host)
             ?.FirstOrDefault(provider => provider.RedirectUrl!.AbsolutePath == path);
+        if (owner is null && path == SignInPaths.SignIn)
+            return FlowStarter.StartOnRequestAsync(exchange, providers, admission);
         if (owner is null && path != SignInPaths.Callback)
             return exchange.FailAsync(Failure.NoRoute);
 
         // A redirectURL rejects the states of other providers, which prevents a mix-up (RFC 9700, section 4.4).
-        var query = QueryHelpers.ParseQuery(exchange.RawTarget.Split('?', 2).ElementAtOrDefault(1));
-        var state = Find(query, "state") ?? "";
+        var state = FindParameter(exchange, "state") ?? "";
         var provider = owner ?? providers.FindByState(state);
         if (provider?.OpenState(state) is not { } flow || !HttpMethods.IsGet(request.Method))
-            return SignInPages.SendFailureAsync(exchange, Failure.SignInRejected, owner is null ? "/" : null);
+            return SignInPages.SendFailureAsync(exchange, Failure.SignInRejected, owner is null ? RestartUrl : null);
         return owner is null
-            ? CompleteAsync(exchange, provider, flow, query)
-            : RelayAsync(exchange, provider, flow, query);
-    }
-
-    /// <summary>Returns a parameter, or null if it is missing, empty or repeated (RFC 6749, section 3.1).</summary>
-    private static string? Find(Query query, string name) =>
-        query.GetValueOrDefault(name, StringValues.Empty) is [{ Length: > 0 } value] ? value : null;
-
-    /// <summary>Another site or a prefetch only gets a page that offers the sign-out.</summary>
-    private static Task SignOutAsync(Exchange exchange)
-    {
-        var headers = exchange.ReceivedHeaders;
-        if (headers["Sec-Fetch-Site"] is ["cross-site" or "same-site"] || headers.ContainsKey("Sec-Purpose"))
-            return SignInPages.SendSignOutPromptAsync(exchange);
-        new SignInCookies(exchange).SignOut();
-        return SignInPages.SendSignedOutAsync(exchange);
+            ? CompleteAsync(exchange, provider, flow)
+            : RelayAsync(exchange, provider, flow);
     }
 
     /// <summary>Any client can forge an error, so it is not a fault of the site, and only its code is shown.</summary>
@@ -68,51 +59,77 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
             : Failure.SignInRejected.WithDetail(
                 $"The identity provider of TrafficPolicy {provider.Client.Policy} returned the error {code}. {fix}");
         var text = $"The identity provider has declined the sign-in with the error {code}.";
+
+        // RFC 6749, section 4.1.2.1, has these errors in place of the status codes 500 and 503.
+        if (code is "server_error" or "temporarily_unavailable")
+            failure = Failure.SignInFailed.WithDetail(failure.Detail);
         return SignInPages.SendFailureAsync(exchange, failure, flow.ReturnUrl, text);
     }
 
+    /// <summary>Returns the verifier if the browser has started the flow, and the flow has not expired.</summary>
+    /// <returns>The verifier, or null if the response has been set.</returns>
+    private static async Task<string?> GetVerifierAsync(Exchange exchange, IdentityProvider provider, SignInFlow flow)
+    {
+        if (provider.GetCookies(exchange).FindVerifier(flow) is { } verifier
+            && exchange.Time.GetUtcNow() < flow.ExpiresAt)
+            return verifier;
+
+        // The back button repeats a callback, and another tab can have signed the user in.
+        var isSignedIn = provider.FindSession(exchange)?.Claims.Covers(flow.Claims) == true;
+        await (isSignedIn
+            ? SignInPages.RedirectAsync(exchange, flow.ReturnUrl)
+            : SignInPages.SendFailureAsync(exchange, Failure.SignInRejected, flow.ReturnUrl));
+        return null;
+    }
+
     /// <summary>Passes the code from a provider's <c>redirectURL</c> on to the site that the state names.</summary>
-    private async Task RelayAsync(Exchange exchange, IdentityProvider provider, SignInFlow flow, Query query)
+    private async Task RelayAsync(Exchange exchange, IdentityProvider provider, SignInFlow flow)
     {
         if (IdentityProviders.FindRedirectProblem(provider, exchange.Route.Snapshot) is { } problem)
         {
             await SignInPages.SendFailureAsync(exchange, Failure.SignInFailed.WithDetail(problem), flow.ReturnUrl);
-        }
-        else if (await ReadResponseAsync(exchange, provider, flow, query) is { } code)
-        {
-            var url = QueryHelpers.AddQueryString(flow.Origin + SignInPaths.Callback, new Dictionary<string, string?>
-            {
-                ["state"] = Find(query, "state"),
-                [SealedCodeParameter] = provider.SealCode(code, flow, exchange.Time.GetUtcNow()),
-            });
-            await SignInPages.RedirectAsync(exchange, url);
-        }
-    }
-
-    /// <summary>Turns the code into a session, on the site and in the browser that started the flow.</summary>
-    private async Task CompleteAsync(Exchange exchange, IdentityProvider provider, SignInFlow flow, Query query)
-    {
-        if (!exchange.RoutableRequest.Host.SequenceEqual(flow.Host))
-        {
-            await SignInPages.SendFailureAsync(exchange, Failure.SignInRejected, "/");
             return;
         }
 
-        var verifier = new SignInCookies(exchange).EndFlow(flow);
-        if (verifier is null || exchange.Time.GetUtcNow() >= flow.ExpiresAt)
+        if (await ReadResponseAsync(exchange, provider, flow) is not { } text)
+            return;
+        var cookies = new RedirectHostCookies(exchange, provider);
+        cookies.AddSignIn(flow);
+        var code = new RelayedCode(text, flow.ForcesLogin ? 0 : cookies.SignedOutAt);
+
+        // This host shares the site's cookies, so the flow needs no callback that a service worker could swallow.
+        if (provider.IsInSessionDomain(flow.Host) && provider.IsInSessionDomain(exchange.RoutableRequest.Host))
         {
-            // The back button repeats a callback, and another tab can have signed the user in.
-            var isSignedIn = provider.FindSession(exchange)?.Claims.Covers(flow.Claims) == true;
-            await (isSignedIn
-                ? SignInPages.RedirectAsync(exchange, flow.ReturnUrl)
-                : SignInPages.SendFailureAsync(exchange, Failure.SignInRejected, flow.ReturnUrl));
-        }
-        else if (provider.RedirectUrl is null)
-        {
-            if (await ReadResponseAsync(exchange, provider, flow, query) is { } code)
+            if (await GetVerifierAsync(exchange, provider, flow) is { } verifier)
                 await RedeemAsync(exchange, provider, flow, code, verifier);
+            return;
         }
-        else if (provider.OpenCode(Find(query, SealedCodeParameter) ?? "", flow) is { } code)
+
+        var url = QueryHelpers.AddQueryString(flow.Origin + SignInPaths.Callback, new Dictionary<string, string?>
+        {
+            ["state"] = FindParameter(exchange, "state"),
+            [SealedCodeParameter] = provider.SealCode(code, flow, exchange.Time.GetUtcNow()),
+        });
+        await SignInPages.RedirectAsync(exchange, url);
+    }
+
+    /// <summary>Turns the code into a session, on the site and in the browser that started the flow.</summary>
+    private async Task CompleteAsync(Exchange exchange, IdentityProvider provider, SignInFlow flow)
+    {
+        if (!exchange.RoutableRequest.Host.SequenceEqual(flow.Host))
+        {
+            await SignInPages.SendFailureAsync(exchange, Failure.SignInRejected, RestartUrl);
+            return;
+        }
+
+        if (await GetVerifierAsync(exchange, provider, flow) is not { } verifier)
+            return;
+        if (provider.RedirectUrl is null)
+        {
+            if (await ReadResponseAsync(exchange, provider, flow) is { } text)
+                await RedeemAsync(exchange, provider, flow, new RelayedCode(text), verifier);
+        }
+        else if (provider.OpenCode(FindParameter(exchange, SealedCodeParameter) ?? "", flow) is { } code)
         {
             await RedeemAsync(exchange, provider, flow, code, verifier);
         }
@@ -124,16 +141,15 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
 
     /// <summary>Validates the provider's authorization response (RFC 6749, section 4.1.2; RFC 9207).</summary>
     /// <returns>The code, or null if the response has been set.</returns>
-    private async Task<string?> ReadResponseAsync(
-        Exchange exchange, IdentityProvider provider, SignInFlow flow, Query query)
+    private async Task<string?> ReadResponseAsync(Exchange exchange, IdentityProvider provider, SignInFlow flow)
     {
         if (await GetMetadataAsync(exchange, provider, flow) is not { } metadata)
             return null;
-        var hasIssuer = metadata.SendsIssuer || query.ContainsKey("iss");
-        var isFromProvider = !hasIssuer || Find(query, "iss") == provider.Rule.Issuer;
-        if (isFromProvider && Find(query, "error") is { } error)
+        var hasIssuer = metadata.SendsIssuer || HasParameter(exchange, "iss");
+        var isFromProvider = !hasIssuer || FindParameter(exchange, "iss") == provider.Rule.Issuer;
+        if (isFromProvider && FindParameter(exchange, "error") is { } error)
             await SendDeclinedAsync(exchange, provider, flow, error);
-        else if (isFromProvider && Find(query, "code") is { Length: <= MaxCodeLength } code)
+        else if (isFromProvider && FindParameter(exchange, "code") is { Length: <= MaxCodeLength } code)
             return code;
         else
             await SignInPages.SendFailureAsync(exchange, Failure.SignInRejected, flow.ReturnUrl);
@@ -158,30 +174,43 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
     }
 
     private async Task RedeemAsync(
-        Exchange exchange, IdentityProvider provider, SignInFlow flow, string code, string verifier)
+        Exchange exchange, IdentityProvider provider, SignInFlow flow, RelayedCode code, string verifier)
     {
         if (await GetMetadataAsync(exchange, provider, flow) is not { } metadata)
             return;
-        var grant = new CodeGrant(code, provider.GetRedirectUri(flow.Origin), verifier, flow);
-        var (claims, failure) =
-            await provider.Client.RedeemAsync(metadata, grant, LimitedClient.FromAddress(exchange.Client));
-        if (failure is not null)
+        var grant = new CodeGrant(code.Code, provider.GetRedirectUri(flow.Origin), verifier, flow);
+        var result = await provider.Client.RedeemAsync(metadata, grant, LimitedClient.FromAddress(exchange.Client));
+
+        // With the flow's cookie, a reload presents the code again.
+        var cookies = provider.GetCookies(exchange);
+        if (result.RetryAfter is { } wait)
+            RetryAfter.SetHeader(exchange, wait);
+        else
+            cookies.EndFlow(flow);
+        if (result.Session is not { } user)
         {
-            await SignInPages.SendFailureAsync(exchange, failure, flow.ReturnUrl);
+            await SignInPages.SendFailureAsync(exchange, result.Failure!, flow.ReturnUrl);
+            return;
+        }
+
+        if (code.SignedOutAt != 0 && result.LoggedInAt <= code.SignedOutAt)
+        {
+            await FlowStarter.ForceLoginAsync(exchange, provider, flow);
             return;
         }
 
         // The cookies can take half of the room for headers. Beyond that, every request of the user would get 431.
-        var session = provider.SealSession(new UserSession(exchange.Time.GetUtcNow(), claims!), flow.Host);
+        var session = provider.SealSession(user, flow.Host);
         var room = exchange.Route.Port.MaxHeaderBytes / 2 ?? int.MaxValue;
-        if (new SignInCookies(exchange).TrySetSession(provider, session, room))
+        if (cookies.TrySetSession(provider, session, room))
         {
             await SignInPages.RedirectAsync(exchange, flow.ReturnUrl);
             return;
         }
 
-        var detail = $"A session with {claims!.Find(UserClaims.Groups)!.Length} groups needs {session.Length} bytes of "
-            + "cookies, which exceeds the limit. Let the identity provider send only the groups that the sites use.";
+        var groups = user.Claims.Find(UserClaims.Groups)!.Length;
+        var detail = $"A session with {groups} groups needs {session.Length} bytes of cookies, which exceeds the "
+            + "limit. Let the identity provider send only the groups that the sites use.";
         await SignInPages.SendFailureAsync(
             exchange, Failure.SignInRejected.WithDetail(detail), retryUrl: null,
             "Your account has too many groups for the session's cookies. Give the request ID to the administrator.");

@@ -1,5 +1,6 @@
 using Clarion.Proxy.Exchanges;
 using Clarion.Proxy.Protocols.Http;
+using Clarion.Routing.Snapshots;
 
 namespace Clarion.Proxy.Filters.Access.SignIn;
 
@@ -18,9 +19,25 @@ internal sealed record UserSession(DateTimeOffset CreatedAt, UserClaims Claims)
     public static string[] StandardClaims { get; } =
         [UserClaims.Subject, UserClaims.Email, UserClaims.Groups, UserClaims.PreferredUsername];
 
+    /// <summary>
+    /// Whether the provider has sent an address without verifying it. The claims have that address only if the provider
+    /// was trusted for it.
+    /// </summary>
+    public bool HasUnverifiedEmail { get; init; }
+
+    /// <summary>Why the claims that the ID token lacks are unknown, or null if the claims are complete.</summary>
+    public string? UserInfoProblem { get; init; }
+
     /// <summary>The headers for the backend. One without a value must be absent.</summary>
     public (HeaderName Header, string? Value)[] Headers =>
-        field ??= [.. IdentityHeaders.Select(entry => (entry.Header, Format(entry.Claim, Claims.Find(entry.Claim)!)))];
+        field ??= [.. IdentityHeaders.Select(entry => (entry.Header, Format(entry.Claim)))];
+
+    /// <summary>Returns the claims that some sign-ins need and that not every session has.</summary>
+    public static string[] GetExtraClaims(IEnumerable<SignInRule> rules) =>
+    [
+        .. rules.SelectMany(rule => UserClaims.GetNames(rule.Allow)
+            .Concat(rule.ClaimsToHeaders?.Select(entry => entry.Claim) ?? [])).Except(StandardClaims),
+    ];
 
     public static UserSession Read(BinaryReader reader)
     {
@@ -28,7 +45,11 @@ internal sealed record UserSession(DateTimeOffset CreatedAt, UserClaims Claims)
         var claims = new (string, string[])[reader.Read7BitEncodedInt()];
         for (var i = 0; i < claims.Length; i++)
             claims[i] = (i < StandardClaims.Length ? StandardClaims[i] : reader.ReadString(), reader.ReadStrings());
-        return new UserSession(createdAt, new UserClaims(claims));
+        return new UserSession(createdAt, new UserClaims(claims))
+        {
+            HasUnverifiedEmail = reader.HasMore() && reader.ReadBoolean(),
+            UserInfoProblem = reader.HasMore() && reader.ReadString() is { Length: > 0 } problem ? problem : null,
+        };
     }
 
     /// <summary>Writes the session, whose claims must start with <see cref="StandardClaims"/>.</summary>
@@ -42,13 +63,18 @@ internal sealed record UserSession(DateTimeOffset CreatedAt, UserClaims Claims)
                 writer.Write(name);
             writer.WriteStrings(values);
         }
+
+        writer.Write(HasUnverifiedEmail);
+        writer.Write(UserInfoProblem ?? "");
     }
 
     /// <summary>Commas separate the groups, so a group such as <c>a,admins</c> must not look like two.</summary>
     /// <returns>The header value, or null if there is no value that a header can carry.</returns>
-    private static string? Format(string claim, string[] values)
+    public string? Format(string claim)
     {
-        if (claim != UserClaims.Groups)
+        var values = Claims.Find(claim) ?? [];
+        var isList = claim == UserClaims.Groups || (values.Length > 1 && !StandardClaims.Contains(claim));
+        if (!isList)
             return values is [var value, ..] && IsPrintable(value) ? AuthHeaders.EncodeUtf8(value) : null;
         var groups = values.Where(IsPrintable).Select(group => group.Replace(",", "%2C", StringComparison.Ordinal));
         return string.Join(',', groups) is { Length: > 0 } list ? AuthHeaders.EncodeUtf8(list) : null;
@@ -61,9 +87,12 @@ internal sealed record UserSession(DateTimeOffset CreatedAt, UserClaims Claims)
     }
 }
 
-/// <summary>Encodes the lists in sealed values.</summary>
-internal static class StringLists
+/// <summary>Encodes the parts of sealed values.</summary>
+internal static class SealedFields
 {
+    /// <summary>New fields follow the others, so that proxies of different versions read each other's values.</summary>
+    public static bool HasMore(this BinaryReader reader) => reader.BaseStream.Position < reader.BaseStream.Length;
+
     public static string[] ReadStrings(this BinaryReader reader)
     {
         var values = new string[reader.Read7BitEncodedInt()];

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.RegularExpressions;
 using Clarion.Proxy.Filters.Access.SignIn;
 using static Clarion.Tests.Integration.Proxy.Support.IngressCluster;
 
@@ -51,6 +52,9 @@ public sealed class SignInFilterTests : SignInTest
     [InlineData("claim:department=sales", 200, 403)]
     [InlineData(" group:admins ,email:bob@partner.example, ", 200, 200)]
     [InlineData("anyUser", 200, 200)]
+    [InlineData("group:\"admins\"", 200, 403)]
+    [InlineData("group: ''admins''", 200, 403)]
+    [InlineData("claim:department=\"sales\", email:\"bob@partner.example\"", 200, 200)]
     public async Task Any_entry_of_the_annotation_admits(string annotation, int ann, int bob)
     {
         PutSite("a/shop", annotation);
@@ -70,6 +74,60 @@ public sealed class SignInFilterTests : SignInTest
         var page = await VisitAsync(Wiki, user);
         Assert.Equal(200, page.Status);
         Assert.DoesNotContain("eve@", page.Body, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData(""", "email_verified": false""")]
+    public async Task Unverified_address_is_explained_and_admitted_only_while_the_provider_is_trusted(string claim)
+    {
+        var user = $$"""{"sub": "e", "preferred_username": "eve", "email": "eve@corp.example"{{claim}}}""";
+        PutSite("a/shop", "emailDomain:corp.example");
+        AssertContains("not verified", (await VisitAsync(Shop, user)).Body);
+
+        PutDefaults("trustEmail: true");
+        Assert.Contains("X-Auth-Request-Email: eve@corp.example", (await VisitAsync(Shop, user)).Lines);
+
+        PutDefaults(provider: "");
+        Assert.False(await IsSignedInAsync(Shop));
+        var refusal = Assert.Single(Statistics.RefusedUsers.GetRecent(["Ingress/a/shop (Ingress)"]).Failures!);
+        Assert.Matches("eve.* no entry of emailDomain:corp.example.*not verified.*trustEmail", refusal.Detail);
+        Assert.Contains(Logs.Lines, line => Regex.IsMatch(line, " 403 .*reason UserNotAllowed.* user eve,"));
+    }
+
+    [Theory]
+    [InlineData("""{"editor": {"1": "corp.example"}}""", 200)]
+    [InlineData("""[{"editor": {"1": "corp.example"}}]""", 200)]
+    [InlineData("""{"editor": true}""", 200)]
+    [InlineData("""{"editor": false}""", 403)]
+    [InlineData("""{"viewer": {"editor": {}}}""", 403)]
+    public async Task Key_of_an_object_is_a_role(string roles, int status)
+    {
+        const string Claim = "urn:zitadel:iam:org:project:roles";
+        PutSite("a/shop", $"claim:{Claim}=editor");
+
+        Assert.Equal(status, await GetStatusAsync(Shop, $$"""{"sub": "u", "{{Claim}}": {{roles}} }"""));
+    }
+
+    [Theory]
+    [InlineData("group:staff group:owners", true)]
+    [InlineData("group:staff;group:owners", true)]
+    [InlineData("group:staff or email:bob@partner.example", true)]
+    [InlineData("group:staff # all", true)]
+    [InlineData("group:\"staff", true)]
+    [InlineData("group:\"staff\" \"owners\"", true)]
+    [InlineData("claim:groups=[staff]", true)]
+    [InlineData("group:Domain Users", false)]
+    [InlineData("group:C# and R&D (EU)", false)]
+    [InlineData("claim:sub=auth0|123", false)]
+    [InlineData("group:\"Team #1\"", false)]
+    public async Task Name_that_resembles_syntax_is_reported_and_changes_no_access(string entry, bool isReported)
+    {
+        PutSite("a/shop", $"group:admins, {entry}");
+
+        Assert.Equal((200, 403), (await GetStatusAsync(Shop, Ann), await GetStatusAsync(Shop, Bob)));
+        var problems = string.Join('\n', Cluster.GetProblems("a/shop"));
+        Assert.Equal(isReported, problems.Contains("is read as one name", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -102,15 +160,25 @@ public sealed class SignInFilterTests : SignInTest
     [Fact]
     public async Task Refused_user_sees_the_account_and_can_sign_out_and_in_as_another_user()
     {
-        var refusal = await VisitAsync(Shop, Bob);
+        var refusal = await VisitAsync($"{Shop}cart?id=7", Bob);
         Assert.Equal(403, refusal.Status);
         AssertContains("signed in as bob@partner.example", refusal.Body);
-        AssertContains("href=\"/.clarion/signout\"", refusal.Body);
 
-        Assert.Equal(200, (await Browser.OpenAsync($"{Shop}.clarion/signout")).Status);
+        var signIn = (await VisitAsync(refusal.GetLink("Sign out"))).GetLink("Sign in");
 
-        Assert.Equal("login", TestBrowser.GetParameters((await Browser.OpenAsync(Shop)).Location)["prompt"]);
-        Assert.Equal(200, (await VisitAsync(Shop, Ann)).Status);
+        Assert.Equal("login", TestBrowser.GetParameters((await Browser.OpenAsync(signIn)).Location)["prompt"]);
+        Assert.Equal("GET /cart?id=7 HTTP/1.1", (await VisitAsync(signIn, Ann)).Lines[0]);
+    }
+
+    [Fact]
+    public async Task Custom_page_replaces_other_errors_but_not_the_refusal_that_a_browser_shows()
+    {
+        PutDefaults(others: "compression: {}, errorPages: [{statusCodes: [403, 404], body: {inline: Sorry}}]");
+        await VisitAsync(Shop, Bob);
+
+        AssertContains("Sign out", (await Browser.OpenAsync(Shop)).Body);
+        Assert.Equal("Sorry", (await Browser.SendAsync(HttpMethod.Get, Shop)).Body);
+        Assert.Equal("Sorry", (await Browser.OpenAsync("https://unknown.corp.example/")).Body);
     }
 
     [Theory]
@@ -175,6 +243,26 @@ public sealed class SignInFilterTests : SignInTest
     }
 
     [Fact]
+    public async Task Claims_reach_further_headers_which_no_rule_of_the_host_accepts_from_a_client()
+    {
+        Cluster.PutPolicy("a/headers", "wiki", """
+            signIn: {allow: [{anyUser: true}], claimsToHeaders: [{claim: preferred_username, header: X-User},
+              {claim: groups, header: X-Groups}, {claim: roles, header: X-Roles}, {claim: name, header: X-Name}]}
+            """.ReplaceLineEndings(" "));
+        PutSite("a/public", null, "/public", "wiki.corp.example");
+        PutSite("a/blog", null);
+        string[] forged = ["X-User: root", "x_groups: root", "X-Name: root"];
+        await VisitAsync(Wiki, """{"sub": "u", "preferred_username": "ann", "roles": ["a,b", "c"]}""");
+
+        var page = await Browser.OpenAsync(Wiki, forged);
+
+        Assert.Contains("X-User: ann", page.Lines);
+        Assert.Contains("X-Roles: a%2Cb,c", page.Lines);
+        Assert.DoesNotMatch("root", page.Body + (await Browser.OpenAsync($"{Wiki}public", forged)).Body);
+        Assert.Contains("X-User: root", (await Browser.OpenAsync("https://blog.corp.example/", forged)).Lines);
+    }
+
+    [Fact]
     public async Task Public_rule_receives_no_session_while_the_provider_is_invalid()
     {
         PutSite("a/public", null, "/public", "wiki.corp.example");
@@ -228,7 +316,7 @@ public sealed class SignInFilterTests : SignInTest
         PutSite("a/shop", "group:admins", "/admin");
 
         Assert.Equal(200, (await VisitAsync($"{Shop}admin")).Status);
-        Assert.Equal(200, (await Browser.OpenAsync($"{Shop}.clarion/signout")).Status);
+        Assert.Equal(200, (await VisitAsync($"{Shop}.clarion/signout")).Status);
         Assert.False(await IsSignedInAsync($"{Shop}admin"));
     }
 
@@ -327,7 +415,7 @@ public sealed class SignInFilterTests : SignInTest
     [Fact]
     public async Task Long_target_loses_its_query_instead_of_failing_at_the_provider()
     {
-        var page = await VisitAsync($"{Wiki}page?{new string('x', FlowStarter.MaxTargetLength)}");
+        var page = await VisitAsync($"{Wiki}page?{new string('x', SignInLinks.MaxTargetLength)}");
 
         Assert.Equal("GET /page HTTP/1.1", page.Lines[0]);
     }
