@@ -20,7 +20,7 @@ public static class SnapshotFormat
     private static readonly (string Name, int Format)[] OptionalFields =
     [
         ("failoverAfter", 1), ("failoverAttempts", 1), ("hidesClientIP", 2), ("isUnlogged", 3), ("substitution", 4),
-        ("locationRewrite", 4), ("authServices", 5),
+        ("locationRewrite", 4), ("authServices", 5), ("loginGroup", 5),
     ];
 
     /// <summary>The fields of an HTTP rule, with the first format of each.</summary>

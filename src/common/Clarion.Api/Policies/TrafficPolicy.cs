@@ -23,9 +23,9 @@ public sealed record TrafficPolicy : ApiObject
 /// <summary>The targets and settings of a TrafficPolicy.</summary>
 [NeedsMoreThan("targetRefs", "must have a setting if it has targetRefs. The API server drops misspelled fields, so "
     + "check their spelling and case, as in signIn, or delete the policy")]
-[Rule(1, "!has(self.satisfy) || self.satisfy == 'All' || [has(self.signIn), has(self.basicAuth), has(self.jwt), "
-    + "has(self.externalAuth)].filter(isSet, isSet).size() > 1",
-    "satisfy Any requires at least two of signIn, basicAuth, jwt and externalAuth in the same policy")]
+[Rule(1, "!has(self.satisfy) || [has(self.signIn), has(self.basicAuth), has(self.jwt), has(self.externalAuth)]"
+    + ".filter(isSet, isSet).size() > (self.satisfy == 'All' ? 0 : 1)",
+    "satisfy Any requires at least two of signIn, basicAuth, jwt and externalAuth in the same policy, and All one")]
 public sealed record TrafficPolicySpec
 {
     /// <summary>

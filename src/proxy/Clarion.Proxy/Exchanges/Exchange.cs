@@ -37,6 +37,9 @@ internal sealed class Exchange(RequestChannel channel, TimeProvider time) : IReq
     /// <summary>The headers as the client sent them. Rules and filters must use <see cref="Headers"/>.</summary>
     public IHeaderDictionary ReceivedHeaders { get; } = channel.Request.Headers;
 
+    /// <summary>The cookies as the client sent them. <see cref="ReceivedHeaders"/> loses Clarion's own.</summary>
+    public StringValues ReceivedCookies { get; } = channel.Request.Headers.Cookie;
+
     /// <summary>The sanitized headers. They replace the received headers in <see cref="Context"/>.</summary>
     public RequestHeaders Headers
     {

@@ -82,8 +82,9 @@ public sealed class EffectivePolicy
     /// <summary>Returns these policies with the access controls of others that they do not already imply.</summary>
     /// <param name="others">The policies of another rule, from the lowest precedence to the highest.</param>
     /// <remarks>
-    /// The controls get the lowest precedence, and each sign-in brings its provider. Neither side can therefore
-    /// override a control of the other, or supply its provider.
+    /// The logins come last, so that a tenant's server follows those of the class, and each sign-in brings its
+    /// provider. The other controls get the lowest precedence. Neither side can therefore override a control of the
+    /// other, or supply its provider.
     /// </remarks>
     public EffectivePolicy AddControls(IEnumerable<(string Name, ProxyPolicy Policy)> others)
     {
@@ -108,7 +109,13 @@ public sealed class EffectivePolicy
         var added = controls.GroupBy(control => control.Group, control => control.Entry)
             .Where(entries => !Protection.Covers(Protection.Create(entries.Select(entry => entry.Policy))))
             .SelectMany(entries => entries).ToList();
-        return added.Count == 0 ? this : new EffectivePolicy([.. added, .. Policies]);
+        if (added.Count == 0)
+            return this;
+        var logins = added.Select(entry => (entry.Name, Policy: entry.Policy.GetLoginSettings()));
+        var rest = added.Select(entry => (entry.Name, Policy: entry.Policy.WithoutLoginSettings()));
+        return new EffectivePolicy([.. rest.Where(HasSettings), .. Policies, .. logins.Where(HasSettings)]);
+
+        static bool HasSettings((string Name, ProxyPolicy Policy) entry) => entry.Policy != new ProxyPolicy();
     }
 
     /// <summary>Returns the policies without the allow lists that an Ingress may replace.</summary>

@@ -107,19 +107,30 @@ public sealed record ProxyPolicy
     {
         const string Authorization = "Authorization";
         var hidesPassword = BasicAuth is not null && RequestHeaders?.Remove?.Contains(Authorization) == true;
-        return new ProxyPolicy
+        return GetLoginSettings() with
         {
+            IdentityProvider = null,
             DeniesAll = DeniesAll,
             SourceRanges = SourceRanges,
-            BasicAuth = BasicAuth,
-            Jwt = Jwt,
-            SignIn = SignIn,
-            ExternalAuth = ExternalAuth,
-            LoginGroup = LoginGroup,
             DirectResponse = DirectResponse?.StatusCode >= 400 ? DirectResponse : null,
             RequestHeaders = hidesPassword ? new HttpHeaderFilter { Remove = [Authorization] } : null,
         };
     }
+
+    /// <summary>Returns only the logins, their group and the identity provider.</summary>
+    internal ProxyPolicy GetLoginSettings() => new()
+    {
+        BasicAuth = BasicAuth,
+        Jwt = Jwt,
+        SignIn = SignIn,
+        ExternalAuth = ExternalAuth,
+        LoginGroup = LoginGroup,
+        IdentityProvider = IdentityProvider,
+    };
+
+    /// <summary>Returns what <see cref="GetLoginSettings"/> leaves out.</summary>
+    internal ProxyPolicy WithoutLoginSettings() =>
+        WithoutLogins(_ => true) with { LoginGroup = null, IdentityProvider = null };
 
     /// <summary>Returns the logins in the order in which a request passes them.</summary>
     public IEnumerable<ILoginRule> GetLogins() =>

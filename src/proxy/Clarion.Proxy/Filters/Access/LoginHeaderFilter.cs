@@ -14,12 +14,9 @@ internal sealed class LoginHeaderFilter(HeaderName[] names) : IFilter
 {
     public static LoginHeaderFilter? Create(EffectivePolicy policy, HttpRule? rule)
     {
-        // A login can need the client's value of a header that it then replaces, such as a token or a cookie.
-        var servers = GetLogins(policy, rule).OfType<AuthServer>().ToList();
-        var names = GetNames(policy, rule)
-            .Where(name => HeaderRules.IsAccessibleToAuthServer(name)
-                && !CanonicalHeaderName.Comparer.Equals(name, "Authorization")
-                && !servers.Exists(server => HttpAuth.NeedsClientValue(server, name)))
+        var names = GetLogins(policy, rule)
+            .SelectMany(login => login.IdentityHeaders.Where(name => !IsCredential(login, name)))
+            .Where(HeaderRules.IsAccessibleToAuthServer).Distinct(CanonicalHeaderName.Comparer)
             .Select(HeaderName.Get).ToArray();
         return names.Length > 0 ? new LoginHeaderFilter(names) : null;
     }
@@ -40,6 +37,11 @@ internal sealed class LoginHeaderFilter(HeaderName[] names) : IFilter
 
         return next.RunAsync(exchange);
     }
+
+    /// <summary>A login can need the client's value of a header that it then replaces, such as a token.</summary>
+    private static bool IsCredential(ILoginRule login, string name) =>
+        CanonicalHeaderName.Comparer.Equals(name, "Authorization")
+        || (login is AuthServer server && HttpAuth.NeedsClientValue(server, name));
 
     private static IEnumerable<ILoginRule> GetLogins(EffectivePolicy policy, HttpRule? rule) =>
         policy.Logins.Select(login => login.Rule)

@@ -121,6 +121,22 @@ public sealed class AnyLoginFilterTests : SignInTest
     }
 
     [Fact]
+    public async Task Server_of_the_class_receives_no_forged_header_that_a_later_login_sets()
+    {
+        var received = new List<string>();
+        await StartServiceAsync("edge/auth", handler: context =>
+        {
+            received.Add(context.Request.Headers["X-Client"].ToString());
+            return Task.CompletedTask;
+        });
+        PutDefaults(others: "externalAuth: {backendRef: {name: auth, port: 80}, requestHeaders: [X-Client]}");
+        Protect(Any, Tokens, Passwords);
+
+        Assert.Equal(200, await CallAsync(Token, "X-Client: forged"));
+        Assert.DoesNotContain("forged", Assert.Single(received), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Server_is_queried_only_without_other_credentials_and_its_refusal_leads_to_the_other_logins()
     {
         Protect(Any, Admins, Passwords, Server);

@@ -16,13 +16,15 @@ public sealed class EffectivePolicyTests
         ["admins"] = new ProxyPolicy { SignIn = new SignInRule([new AllowedUser("admins")]) },
         ["class-ranges"] = CreateRanges("10.0.0.0/8") with { Overridable = OverridableControls.AllowList },
         ["own-ranges"] = CreateRanges("192.0.2.0/24") with { Overrides = OverridableControls.AllowList },
+        ["either"] = CreateLogin("A", "bob") with { Jwt = new JwtRule("https://id.example"), LoginGroup = "g" },
+        ["other-either"] = CreateLogin("A", "eve") with { Jwt = new JwtRule("https://b.example"), LoginGroup = "g" },
         ["login"] = CreateLogin("A", "ann"),
         ["same-login"] = CreateLogin("B", "ann") with { MaxBodyBytes = 1 },
     };
 
     [Theory]
-    [InlineData("own-provider staff", "admins", "admins class-provider, staff own-provider")]
-    [InlineData("staff", "own-provider admins", "admins own-provider, staff class-provider")]
+    [InlineData("own-provider staff", "admins", "staff own-provider, admins class-provider")]
+    [InlineData("staff", "own-provider admins", "staff class-provider, admins own-provider")]
     public void Each_sign_in_keeps_its_provider(string selected, string hidden, string expected)
     {
         var signIns = Combine("class-provider", selected, hidden).SignIns;
@@ -43,6 +45,22 @@ public sealed class EffectivePolicyTests
             ["class-ranges", "login"],
             Combine("class-ranges", "login", "same-login").Policies.Select(entry => entry.Name));
         Assert.Null(Combine("class-provider", "staff", "same-login").Find(policy => policy.MaxBodyBytes));
+    }
+
+    [Fact]
+    public void Logins_of_a_hidden_rule_follow_those_of_the_class() =>
+        Assert.Equal(
+            ["either", "either", "login"], Combine("either", "own-ranges", "login").Logins.Select(login => login.Name));
+
+    [Theory]
+    [InlineData("either", "either either")]
+    [InlineData("other-either", "either either, other-either other-either")]
+    public void Alternatives_of_a_hidden_rule_stay_a_separate_requirement(string hidden, string expected)
+    {
+        var requirements = BoundLogin.GetRequirements(Combine("class-ranges", "either", hidden).Logins);
+
+        Assert.Equal(
+            expected, string.Join(", ", requirements.Select(logins => string.Join(' ', logins.Select(l => l.Name)))));
     }
 
     private static ProxyPolicy CreateProvider(string issuer) =>

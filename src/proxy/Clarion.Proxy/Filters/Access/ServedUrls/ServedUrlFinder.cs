@@ -47,7 +47,8 @@ internal sealed class ServedUrlFinder(string ns, bool mayUseAnyAddress, string? 
     /// <summary>The request bypasses the rule's filters, so none may decide the result.</summary>
     private static string? FindFilterObstacle(RequestRoute route, EffectivePolicy policy, WeightedBackend backend)
     {
-        var protection = Protection.Create(route.Snapshot.Policies, route.Port, route.Listener, route.Rule!);
+        var protection = Protection.Create(route.Snapshot.Policies, route.Port, route.Listener, route.Rule!)
+            .And(route.Hidden?.Protection ?? Protection.Open);
         if (protection.IsClosed)
             return "its rule rejects all requests";
         if (protection.RequiresIdentity)
@@ -79,7 +80,7 @@ internal sealed class ServedUrlFinder(string ns, bool mayUseAnyAddress, string? 
         var selection = route.Table.Select(request, route.Snapshot.Policies, meter);
         if (selection.Rule is not { } rule)
             return default;
-        route = route with { Rule = rule };
+        route = route with { Rule = rule, Hidden = selection.Hidden };
         var backend = WeightedPicker.Choose(rule.Backends);
         var isListed = backend?.Name?.Service is { IsEmpty: false } service
             && route.Port.AuthServices?.Contains($"{service.Namespace}/{service.Name}") == true;

@@ -50,7 +50,7 @@ internal readonly struct CookieJar(Exchange exchange, string? domain = null)
     /// <summary>Returns the value of a cookie, or an empty span.</summary>
     public ReadOnlySpan<char> Find(string name)
     {
-        foreach (var line in exchange.ReceivedHeaders.Cookie)
+        foreach (var line in exchange.ReceivedCookies)
         {
             foreach (var range in line.AsSpan().Split(';'))
             {
@@ -70,7 +70,7 @@ internal readonly struct CookieJar(Exchange exchange, string? domain = null)
         var prefix = Prefix;
         return
         [
-            .. exchange.ReceivedHeaders.Cookie.SelectMany(line => line!.Split(';'))
+            .. exchange.ReceivedCookies.SelectMany(line => line!.Split(';'))
                 .Select(cookie => cookie.Split('=')[0].Trim(' '))
                 .Where(name => name.StartsWith(prefix + start, StringComparison.Ordinal))
                 .Where(name => HttpToken.IsUnreserved(name))

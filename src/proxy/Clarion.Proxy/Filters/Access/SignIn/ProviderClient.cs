@@ -81,6 +81,7 @@ internal sealed partial class ProviderClient : IDisposable
         if (!await limits.TryEnterAsync(client))
             return RefuseCode(client);
         var outcome = CodeOutcome.Error;
+        var isCodeUsed = false;
         try
         {
             var response =
@@ -92,6 +93,7 @@ internal sealed partial class ProviderClient : IDisposable
                 return new Redemption(null, DescribeRejection(response, grant));
             }
 
+            isCodeUsed = true;
             var tokens = response.ReadObject("See the provider's log.");
             if (await ReadIdTokenAsync(metadata, tokens, grant, client) is not { } idToken)
             {
@@ -109,7 +111,8 @@ internal sealed partial class ProviderClient : IDisposable
         }
         catch (Exception exception) when (exception is ProviderException || TokenClaims.IsEncodingError(exception))
         {
-            return new Redemption(null, ReportFailure(exception.Message));
+            var failed = new Redemption(null, ReportFailure(exception.Message));
+            return isCodeUsed ? failed with { RetryAfter = null } : failed;
         }
         finally
         {

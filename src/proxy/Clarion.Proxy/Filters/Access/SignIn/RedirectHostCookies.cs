@@ -46,7 +46,7 @@ internal sealed class RedirectHostCookies(Exchange exchange, IdentityProvider pr
             jar.Set(name, flow.Origin["https://".Length..], lifetime);
         else
             jar.Set(overflowName, "1", lifetime);
-        if (flow.ForcesLogin && SignedOutAt != 0)
+        if (flow.ForcesLogin && SignedOutAt != 0 && exchange.ReceivedHeaders["Sec-Fetch-Dest"] is [] or ["document"])
             jar.Delete(signedOutName);
     }
 

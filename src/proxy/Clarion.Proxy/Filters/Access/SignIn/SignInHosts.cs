@@ -30,13 +30,18 @@ internal static class SignInHosts
 
     /// <summary>
     /// Removes Clarion's cookies, and the client's identity headers on every rule of a host that has a sign-in. No
-    /// backend, mirror or authorization server receives them.
+    /// backend, mirror or authorization server receives them, and no condition of a rule can test the cookies.
     /// </summary>
     public static void RemoveCredentials(Exchange exchange, IdentityProviders providers)
     {
         var headers = exchange.Headers;
-        if (headers[HeaderName.Cookie] is { Count: > 0 } cookies)
-            headers[HeaderName.Cookie] = CookieJar.RemoveAll(cookies);
+        if (headers[HeaderName.Cookie] is { Count: > 0 } cookies && CookieJar.RemoveAll(cookies) is var others
+            && others != cookies)
+        {
+            headers[HeaderName.Cookie] = others;
+            exchange.ReceivedHeaders.Cookie = others;
+        }
+
         if (providers.ClaimHeaders is { Count: > 0 } claimHeaders && HasAny(headers, claimHeaders))
             RemoveClaimHeaders(exchange);
         if (!HasIdentityHeader(headers)

@@ -94,7 +94,10 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
         if (await ReadResponseAsync(exchange, provider, flow) is not { } text)
             return;
         var cookies = new RedirectHostCookies(exchange, provider);
-        cookies.AddSignIn(flow);
+
+        // Any page can embed this URL with a state of its own.
+        if (VisitorPage.IsShown(exchange) && exchange.Time.GetUtcNow() < flow.ExpiresAt)
+            cookies.AddSignIn(flow);
         var code = new RelayedCode(text, flow.ForcesLogin ? 0 : cookies.SignedOutAt);
 
         // This host shares the site's cookies, so the flow needs no callback that a service worker could swallow.

@@ -46,7 +46,9 @@ internal static class SignOutPages
         var page = origin is null
             ? new VisitorPage(Title, "This page ends the sessions of this browser.")
             : AddSignIn(new VisitorPage(Title, $"You have signed out of {GetName(origin.Origin)}."), origin);
-        var items = cookies.Sites.Where(site => site != origin?.Origin).Select(CreateItem).ToList();
+
+        // The user can return to this page after another sign-in, so the first site is called too.
+        var items = cookies.Sites.ConvertAll(CreateItem);
         if (items.Count > 0)
         {
             var more = cookies.HasMoreSites
@@ -54,7 +56,7 @@ internal static class SignOutPages
                 : "";
             page = page with
             {
-                Html = $"{page.Html}<h2>Other sites</h2><ul>{string.Concat(items)}</ul>{more}",
+                Html = $"{page.Html}<h2>Sites</h2><ul>{string.Concat(items)}</ul>{more}",
                 Script = Script,
             };
         }

@@ -146,6 +146,20 @@ public sealed class ProviderClientTests : SignInTest
         Assert.Equal(200, (await VisitAsync(callback)).Status);
     }
 
+    [Fact]
+    public async Task Reload_does_not_present_a_code_that_the_provider_has_redeemed()
+    {
+        var callback = await GetCallbackAsync(Wiki);
+        Provider.Overrides["/keys"] = context => Respond(context, 503, "");
+        AllowsProxyErrors = true;
+        Assert.Equal(503, (await Browser.OpenAsync(callback)).Status);
+        Provider.Requests.Clear();
+
+        await Browser.OpenAsync(callback);
+
+        Assert.DoesNotContain("/token", Provider.Requests);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

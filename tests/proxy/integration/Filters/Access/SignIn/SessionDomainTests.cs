@@ -48,6 +48,25 @@ public sealed class SessionDomainTests : SignInTest
         Assert.All(pages, page => Assert.DoesNotContain("Cookie", page.Body, StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("clarion", 200)]
+    [InlineData("theme=dark", 403)]
+    public async Task No_condition_of_a_snippet_can_test_the_cookie(string pattern, int status)
+    {
+        const string Blog = "https://blog.corp.example/";
+        PutDefaults(DomainWithRedirect);
+        var snippet = $"if ($http_cookie ~ \"{pattern}\") {{ return 403; }}";
+        PutSite("b/blog", null, annotations: $"nginx.ingress.kubernetes.io/configuration-snippet: '{snippet}'");
+        await VisitAsync(Wiki);
+        Browser.Cookies.Add(Browser.Cookies.First(cookie => cookie.Host[0] == '.') with
+        {
+            Name = "theme",
+            Value = "dark",
+        });
+
+        Assert.Equal(status, (await Browser.OpenAsync(Blog)).Status);
+    }
+
     [Fact]
     public async Task Host_that_only_resembles_the_domain_keeps_its_own_session()
     {

@@ -44,11 +44,39 @@ public sealed class SignOutStepsTests : SignInTest
         Browser.Cookies.AddRange(tab.Cookies);
 
         var page = await VisitAsync(Wiki + Path);
-        var call = await Browser.SendAsync(HttpMethod.Post, page.GetLink("Sign out there"), $"Origin: {Login}");
+        var call = await Browser.SendAsync(HttpMethod.Post, Shop + Path, $"Origin: {Login}");
 
+        AssertContains($"href=\"{Shop}{Path}\"", page.Body);
         Assert.Equal((204, Login), (call.Status, Assert.Single(call.Headers["Access-Control-Allow-Origin"])));
         Assert.Equal((false, false), (await IsSignedInAsync(Wiki), await IsSignedInAsync(Shop)));
         Assert.Equal($"{Provider.Issuer}/logout?client_id=clarion", page.GetLink("Sign out at the identity provider"));
+    }
+
+    [Fact]
+    public async Task Page_also_calls_the_first_site_in_case_it_is_opened_again_later()
+    {
+        await VisitAsync(Wiki);
+        var url = (await Browser.OpenAsync(Wiki + Path)).Location;
+        await VisitAsync(Wiki);
+
+        Assert.Equal(Wiki + Path, (await Browser.OpenAsync(url)).GetLink("Sign out there"));
+    }
+
+    [Theory]
+    [InlineData("no-cors", "image")]
+    [InlineData("navigate", "iframe")]
+    public async Task Embedded_callback_does_not_undo_a_sign_out(string mode, string destination)
+    {
+        var other = CreateBrowser();
+        await VisitAsync(Wiki + Path, Ann, other);
+        var forged = await LogInAsync(Wiki, Bob, other);
+        await VisitAsync(Wiki);
+        await VisitAsync(Wiki + Path);
+
+        await Browser.SendAsync(HttpMethod.Get, forged, $"Sec-Fetch-Mode: {mode}", $"Sec-Fetch-Dest: {destination}");
+
+        var next = (await Browser.OpenAsync(await GetCallbackAsync(Shop))).Location;
+        Assert.Equal("login", TestBrowser.GetParameters(next).GetValueOrDefault("prompt"));
     }
 
     [Theory]
