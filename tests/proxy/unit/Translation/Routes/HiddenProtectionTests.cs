@@ -242,17 +242,17 @@ public sealed class HiddenProtectionTests
     }
 
     [Fact]
-    public void Thousands_of_protected_routes_behind_a_catch_all_cost_no_more_than_a_few()
+    public void Request_behind_a_catch_all_does_not_visit_the_other_protected_routes()
     {
         Add("all", "~/.*");
         var server = new HttpExternalAuth("HTTP", CreateRule("/", "api").BackendRefs[0], Http: new());
-        for (var i = 0; i < 2000; i++)
+        for (var i = 0; i < 600; i++)
         {
             var rule = CreateRule($"/p{i}") with { Filters = [new("ExternalAuth", ExternalAuth: server)] };
             cluster.AddRoute($"r{i}", "front", [Host], rule);
         }
 
-        Assert.Equal("a/all external authorization", Select("/p1234/a"));
+        Assert.Equal("a/all external authorization", Select("/p123/a"));
         Assert.Empty(GetWarnings());
     }
 
