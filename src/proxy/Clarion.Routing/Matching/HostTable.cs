@@ -38,7 +38,7 @@ internal sealed class HostTable<T>
 
         exact = (previous?.exact ?? NoEntries).Update(exactChanges);
         suffixes = (previous?.suffixes ?? NoEntries).Update(suffixChanges);
-        HasWildcards = catchAll is not null || suffixes.Any();
+        HasWildcards = catchAll is not null || suffixes.Count > 0;
     }
 
     /// <summary>Whether any hostname is a wildcard or empty.</summary>

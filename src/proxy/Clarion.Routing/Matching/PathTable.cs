@@ -121,7 +121,7 @@ internal sealed class PathTable
                 end++;
             if (end == index + 1)
                 continue;
-            var lowest = lowestRanks[(index + 1)..end].Min();
+            var lowest = lowestRanks.Take((index + 1)..end).Min();
             result.UnionWith(group.Where(match => match.Scope.IsCatchAll && match.PathRank.CompareTo(lowest) >= 0));
         }
 

@@ -95,7 +95,7 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
             return;
         var cookies = new RedirectHostCookies(exchange, provider);
 
-        // Any page can embed this URL with a state of its own.
+        // Any page can embed this URL with a state that its author has obtained.
         if (VisitorPage.IsShown(exchange) && exchange.Time.GetUtcNow() < flow.ExpiresAt)
             cookies.AddSignIn(flow);
         var code = new RelayedCode(text, flow.ForcesLogin ? 0 : cookies.SignedOutAt);
