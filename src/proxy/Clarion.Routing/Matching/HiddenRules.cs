@@ -28,5 +28,5 @@ public sealed class HiddenRules : IEquatable<HiddenRules>
     public override bool Equals(object? obj) => Equals(obj as HiddenRules);
 
     public override int GetHashCode() =>
-        entries.Aggregate(0, (hash, entry) => HashCode.Combine(hash, RuntimeHelpers.GetHashCode(entry.Rule)));
+        entries.Aggregate(0, (hash, entry) => hash ^ RuntimeHelpers.GetHashCode(entry.Rule));
 }

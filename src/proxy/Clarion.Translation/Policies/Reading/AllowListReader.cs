@@ -58,7 +58,7 @@ internal static partial class AllowListReader
 
     [GeneratedRegex(
         """^['\[{]|'$|["“”‘;]|\s[#|]|&&|[\s&+|](groups?|email|emailDomain|claim):|\sanyUser$""",
-        RegexOptions.IgnoreCase)]
+        RegexOptions.IgnoreCase, Timeout.Infinite)]
     private static partial Regex ResemblesSyntax();
 
     private static string Unquote(string text) =>

@@ -64,7 +64,7 @@ internal sealed class IdentityProvider
 
     /// <summary>Returns the cookies in which the request's host keeps the provider's session and flows.</summary>
     public SignInCookies GetCookies(Exchange exchange) =>
-        new(new CookieJar(exchange, IsInSessionDomain(exchange.RoutableRequest.Host) ? Rule.SessionDomain : null));
+        new(new ProxyCookies(exchange, IsInSessionDomain(exchange.RoutableRequest.Host) ? Rule.SessionDomain : null));
 
     public bool IsInSessionDomain(ReadOnlySpan<char> host) =>
         domainSuffix is not null && (host.EndsWith(domainSuffix) || host.SequenceEqual(Rule.SessionDomain));

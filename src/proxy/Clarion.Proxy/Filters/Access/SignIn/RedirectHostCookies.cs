@@ -17,7 +17,7 @@ internal sealed class RedirectHostCookies(Exchange exchange, IdentityProvider pr
     /// <summary>The bytes of an origin's hash that name its cookie.</summary>
     private const int SiteIdBytes = 8;
 
-    private readonly CookieJar jar = new(exchange);
+    private readonly ProxyCookies jar = new(exchange);
     private readonly string sitePrefix = $"{provider.Id}-site-";
     private readonly string overflowName = $"{provider.Id}-more-sites";
     private readonly string signedOutName = $"{provider.Id}-signed-out";

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Clarion.Proxy.Filters.Access.SignIn;
 
 /// <summary>Reads and sets the sessions and the flows of a site.</summary>
-internal readonly struct SignInCookies(CookieJar jar)
+internal readonly struct SignInCookies(ProxyCookies jar)
 {
     /// <summary>The limit on the cookies of one session, which then holds about 22 KB of claims.</summary>
     public const int MaxSessionCookies = 8;

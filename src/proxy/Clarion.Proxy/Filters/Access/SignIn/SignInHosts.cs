@@ -35,7 +35,7 @@ internal static class SignInHosts
     public static void RemoveCredentials(Exchange exchange, IdentityProviders providers)
     {
         var headers = exchange.Headers;
-        if (headers[HeaderName.Cookie] is { Count: > 0 } cookies && CookieJar.RemoveAll(cookies) is var others
+        if (headers[HeaderName.Cookie] is { Count: > 0 } cookies && ProxyCookies.RemoveAll(cookies) is var others
             && others != cookies)
         {
             headers[HeaderName.Cookie] = others;

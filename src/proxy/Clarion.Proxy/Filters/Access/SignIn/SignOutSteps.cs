@@ -71,7 +71,7 @@ internal sealed class SignOutSteps(IdentityProviders providers)
     private static Task SignOutAsync(
         Exchange exchange, SignOutOrigin origin, List<IGrouping<IdentityProvider, HostSignIn>> used)
     {
-        var cookies = new SignInCookies(new CookieJar(exchange));
+        var cookies = new SignInCookies(new ProxyCookies(exchange));
         cookies.EndAllSessions();
         if (used.Count == 0)
             cookies.MarkSignedOut();

@@ -11,7 +11,7 @@ namespace Clarion.Proxy.Filters.Access.SignIn;
 /// takes and returns have no prefix.
 /// </summary>
 /// <param name="domain">The domain whose hosts share the cookies, or null for those of the request's host.</param>
-internal readonly struct CookieJar(Exchange exchange, string? domain = null)
+internal readonly struct ProxyCookies(Exchange exchange, string? domain = null)
 {
     /// <summary>The limit on the result of <see cref="FindNames"/>.</summary>
     private const int MaxNames = 64;
