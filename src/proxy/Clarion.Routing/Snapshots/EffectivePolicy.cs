@@ -111,6 +111,10 @@ public sealed class EffectivePolicy
             .SelectMany(entries => entries).ToList();
         if (added.Count == 0)
             return this;
+
+        // The result can be added to further policies, which needs each login together with its header changes.
+        if (Policies.IsEmpty)
+            return new EffectivePolicy([.. added]);
         var logins = added.Select(entry => (entry.Name, Policy: entry.Policy.GetLoginSettings()));
         var rest = added.Select(entry => (entry.Name, Policy: entry.Policy.WithoutLoginSettings()));
         return new EffectivePolicy([.. rest.Where(HasSettings), .. Policies, .. logins.Where(HasSettings)]);

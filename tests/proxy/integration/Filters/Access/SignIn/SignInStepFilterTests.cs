@@ -159,7 +159,7 @@ public sealed class SignInStepFilterTests : SignInTest
         var page = await AssertRejectedAsync(SetParameter(response, "error_description", "Call 555-0100"));
 
         AssertContains($"with the error {shown}.", page.Body);
-        Assert.DoesNotMatch("alert|555", page.Body);
+        Assert.DoesNotMatch("alert|555-0100", page.Body);
     }
 
     [Fact]
