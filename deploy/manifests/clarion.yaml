@@ -3192,7 +3192,7 @@ spec:
                 description: "Replaces the path of each request that matches a regular expression."
               satisfy:
                 type: string
-                description: "With Any, a request needs only one of signIn, basicAuth, jwt and externalAuth of this policy. Its other access controls and all other policies still apply. Defaults to All."
+                description: "Selects the required logins. With Any, one of signIn, basicAuth, jwt and externalAuth is enough. Other access controls and all other policies still apply. Defaults to All."
                 enum:
                 - All
                 - Any

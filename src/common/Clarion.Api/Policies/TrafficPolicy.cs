@@ -61,7 +61,7 @@ public sealed record TrafficPolicySpec
     public ExternalAuthPolicy? ExternalAuth { get; init; }
 
     /// <summary>
-    /// With Any, a request needs only one of signIn, basicAuth, jwt and externalAuth of this policy. Its other access
+    /// Selects the required logins. With Any, one of signIn, basicAuth, jwt and externalAuth is enough. Other access
     /// controls and all other policies still apply. Defaults to All.
     /// </summary>
     [OneOf("All", "Any")]
