@@ -40,16 +40,15 @@ internal static class SignInPages
     public static Task SendSignInRequiredAsync(Exchange exchange)
     {
         var url = SignInLinks.Create(SignInPaths.SignIn, SignInLinks.GetCurrentPage(exchange));
-        var text = "Your session has ended, so the request was not sent. Sign in, and then repeat it.";
-        var page = new VisitorPage("Sign-in required", text).WithLink("Sign in", url);
+        const string Title = "Sign-in required";
+        const string Cause = "Your session has ended, so the request was not sent.";
 
         // The page must not invite the user to send the form of another site.
-        if (exchange.Framing.HasBody && exchange.ReceivedHeaders["Sec-Fetch-Site"] == "same-origin")
-        {
-            text += " To keep what you have entered, use a new tab for that, and then reload this page.";
-            page = page.WithLink("Use a new tab", url, " target=\"_blank\"") with { Text = text };
-        }
-
+        var page = exchange.Framing.HasBody && exchange.ReceivedHeaders["Sec-Fetch-Site"] == "same-origin"
+            ? new VisitorPage(Title, $"{Cause} Sign in with a new tab, and then reload this page to send it.")
+                .WithLink("Sign in with a new tab", url, " target=\"_blank\"")
+                .WithLink("Start again without your input", url)
+            : new VisitorPage(Title, $"{Cause} Sign in, and then repeat it.").WithLink("Sign in", url);
         return SendErrorAsync(exchange, Failure.Unauthenticated, page);
     }
 

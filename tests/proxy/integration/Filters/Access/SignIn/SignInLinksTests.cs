@@ -76,4 +76,21 @@ public sealed class SignInLinksTests : SignInTest
 
         Assert.Equal($"GET {target} HTTP/1.1", (await VisitAsync(page.GetLink("Sign in"))).Lines[0]);
     }
+
+    [Theory]
+    [InlineData("same-origin", true)]
+    [InlineData("cross-site", false)]
+    public async Task Only_a_form_of_the_site_can_be_sent_again_after_a_sign_in_with_a_new_tab(string site, bool isKept)
+    {
+        using var response = await SendAsync(Shop, request =>
+        {
+            request.Method = HttpMethod.Post;
+            request.Content = new StringContent("note=draft");
+            request.Headers.Add("Sec-Fetch-Mode", "navigate");
+            request.Headers.Add("Sec-Fetch-Site", site);
+        });
+
+        var firstLink = (await response.Content.ReadAsStringAsync(Cancellation)).Split("<a ")[1];
+        Assert.Equal(isKept, firstLink.Contains("target=\"_blank\"", StringComparison.Ordinal));
+    }
 }
