@@ -85,7 +85,10 @@ public sealed class IngressTests(ClusterFixture fixture) : InstalledClusterTest(
         Assert.Equal(Requests, Regex.Count(lines, $"{client} +GET /burst  web/page:80  \"burst-agent\""));
         Assert.Matches("reach(es)? back to", lines);
         Assert.DoesNotMatch("secret|are missing|another format|is off", lines);
-        var followed = await RunShell($"timeout 5 clarion logs {Host} -f 2>&1 || true");
+        var followed = await Eventually.WaitUntilAsync(
+            "clarion logs prints within its time limit", TimeSpan.FromSeconds(120),
+            _ => RunShell($"timeout 5 clarion logs {Host} -f 2>&1 || true"),
+            text => text.Contains("GET /burst", StringComparison.Ordinal), Cancellation);
         Assert.Equal(10, Regex.Count(followed, "GET /burst"));
         Assert.Contains("Following", followed, StringComparison.Ordinal);
     }
