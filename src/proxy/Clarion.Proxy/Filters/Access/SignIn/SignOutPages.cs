@@ -43,12 +43,14 @@ internal static class SignOutPages
     public static Task SendAllSitesAsync(
         Exchange exchange, SignOutOrigin? origin, IdentityProvider provider, RedirectHostCookies cookies)
     {
-        var page = origin is null
-            ? new VisitorPage(Title, "This page ends the sessions of this browser.")
-            : AddSignIn(new VisitorPage(Title, $"You have signed out of {GetName(origin.Origin)}."), origin);
-
         // The user can return to this page after another sign-in, so the first site is called too.
         var items = cookies.Sites.ConvertAll(CreateItem);
+        var text = items.Count > 0
+            ? "This page signs you out of all sites in the list. If a site is not confirmed, use its link."
+            : "You have signed out. This browser has no recent sign-in to another site.";
+        var page = new VisitorPage(Title, text);
+        if (origin is not null)
+            page = AddSignIn(page, origin);
         if (items.Count > 0)
         {
             var more = cookies.HasMoreSites
