@@ -16,6 +16,7 @@ internal sealed class IdentityProvider
     private readonly Sealer states;
     private readonly Sealer codes;
     private readonly Sealer signOuts;
+    private readonly Sealer receipts;
 
     /// <summary>The session domain after a dot, or null.</summary>
     private readonly string? domainSuffix;
@@ -36,6 +37,7 @@ internal sealed class IdentityProvider
         states = new Sealer(rule.Keys, "state");
         codes = new Sealer(rule.Keys, "code");
         signOuts = new Sealer(rule.Keys, "sign-out");
+        receipts = new Sealer(rule.Keys, "receipt");
     }
 
     /// <summary>The key in <see cref="RoutingSnapshot.Policies"/>.</summary>
@@ -102,6 +104,15 @@ internal sealed class IdentityProvider
         return reader?.ReadStrings() is [var origin, var target] ? new SignOutOrigin(origin, target) : null;
     }
 
+    public string SealReceipt(LoginReceipt receipt, DateTimeOffset now) =>
+        receipts.Seal("", now, writer => writer.WriteStrings([receipt.SignOutId, receipt.ReturnUrl]));
+
+    public LoginReceipt? OpenReceipt(string text)
+    {
+        using var reader = receipts.Open("", text);
+        return reader?.ReadStrings() is [var signOutId, var returnUrl] ? new LoginReceipt(signOutId, returnUrl) : null;
+    }
+
     /// <summary>
     /// Seals an authorization code for one flow of one site. A site can read the URL of its callback, and could
     /// otherwise redeem a visitor's code at another site that shares the redirect URI.
@@ -111,6 +122,7 @@ internal sealed class IdentityProvider
         {
             writer.Write(code.Code);
             writer.Write(code.SignedOutAt);
+            writer.Write(code.SignOutId);
         });
 
     public RelayedCode? OpenCode(string text, SignInFlow flow)
@@ -118,7 +130,10 @@ internal sealed class IdentityProvider
         using var reader = codes.Open(GetContext(flow), text);
         if (reader is null)
             return null;
-        return new RelayedCode(reader.ReadString(), reader.HasMore() ? reader.ReadInt64() : 0);
+        return new RelayedCode(
+            reader.ReadString(),
+            reader.HasMore() ? reader.ReadInt64() : 0,
+            reader.HasMore() ? reader.ReadString() : "");
     }
 
     private static string GetContext(SignInFlow flow) => $"{flow.Origin} {flow.Challenge}";
@@ -132,7 +147,12 @@ internal sealed class IdentityProvider
 
 /// <summary>An authorization code with what the host of a <c>redirectURL</c> knows about the browser.</summary>
 /// <param name="SignedOutAt">The Unix time after which the user must have logged in at the provider, or 0.</param>
-internal sealed record RelayedCode(string Code, long SignedOutAt = 0)
+/// <param name="SignOutId">The sign-out that ends when this code has become a session, or an empty text.</param>
+internal sealed record RelayedCode(string Code, long SignedOutAt = 0, string SignOutId = "")
 {
     public override string ToString() => "***";
 }
+
+/// <summary>Proves to the host of a <c>redirectURL</c> that a forced login has ended with a session.</summary>
+/// <param name="SignOutId">The <see cref="RedirectHostCookies.SignOutId"/> of the browser that has logged in.</param>
+internal sealed record LoginReceipt(string SignOutId, string ReturnUrl);

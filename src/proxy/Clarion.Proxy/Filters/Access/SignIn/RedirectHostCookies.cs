@@ -17,6 +17,9 @@ internal sealed class RedirectHostCookies(Exchange exchange, IdentityProvider pr
     /// <summary>The bytes of an origin's hash that name its cookie.</summary>
     private const int SiteIdBytes = 8;
 
+    /// <summary>The random characters that tell apart the sign-outs of two browsers in the same second.</summary>
+    private const int SignOutIdLength = 32;
+
     private readonly ProxyCookies jar = new(exchange);
     private readonly string sitePrefix = $"{provider.Id}-site-";
     private readonly string overflowName = $"{provider.Id}-more-sites";
@@ -32,9 +35,12 @@ internal sealed class RedirectHostCookies(Exchange exchange, IdentityProvider pr
     /// <summary>Whether a site that can have a session is missing from <see cref="Sites"/>.</summary>
     public bool HasMoreSites => !jar.Find(overflowName).IsEmpty;
 
-    /// <summary>The Unix time of a sign-out that no forced login has followed, or 0.</summary>
+    /// <summary>The sign-out that no forced login has followed, as <c>TIME.RANDOM</c>, or an empty text.</summary>
+    public string SignOutId => jar.Find(signedOutName).ToString();
+
+    /// <summary>The Unix time of <see cref="SignOutId"/>, or 0.</summary>
     public long SignedOutAt =>
-        long.TryParse(jar.Find(signedOutName), CultureInfo.InvariantCulture, out var time) ? time : 0;
+        long.TryParse(SignOutId.Split('.')[0], CultureInfo.InvariantCulture, out var time) ? time : 0;
 
     /// <summary>Remembers the site of a flow. Each site has its own cookie, so parallel tabs lose none.</summary>
     public void AddSignIn(SignInFlow flow)
@@ -46,12 +52,18 @@ internal sealed class RedirectHostCookies(Exchange exchange, IdentityProvider pr
             jar.Set(name, flow.Origin["https://".Length..], lifetime);
         else
             jar.Set(overflowName, "1", lifetime);
-        if (flow.ForcesLogin && SignedOutAt != 0 && exchange.ReceivedHeaders["Sec-Fetch-Dest"] is [] or ["document"])
-            jar.Delete(signedOutName);
     }
 
-    /// <summary>Sets <see cref="SignedOutAt"/>. The sites stay, so that a repeated sign-out calls them again.</summary>
+    /// <summary>Sets <see cref="SignOutId"/>. The sites stay, so that a repeated sign-out calls them again.</summary>
     public void AddSignOut() => jar.Set(
-        signedOutName, exchange.Time.GetUtcNow().ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture),
+        signedOutName,
+        $"{exchange.Time.GetUtcNow().ToUnixTimeSeconds()}.{RandomNumberGenerator.GetHexString(SignOutIdLength)}",
         SignInCookies.SignedOutLifetime);
+
+    /// <summary>Forgets a sign-out that a login has followed. That of another browser has no effect.</summary>
+    public void EndSignOut(string id)
+    {
+        if (id == SignOutId)
+            jar.Delete(signedOutName);
+    }
 }

@@ -16,6 +16,9 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
     /// <summary>The parameter in which a <c>redirectURL</c> passes the sealed code to a site.</summary>
     private const string SealedCodeParameter = "sealed_code";
 
+    /// <summary>The parameter in which a site passes a <see cref="LoginReceipt"/> to a <c>redirectURL</c>.</summary>
+    private const string ReceiptParameter = "sealed_receipt";
+
     /// <summary>The limit on a code. Those of Entra ID have about 2,000 characters.</summary>
     private const int MaxCodeLength = 4_096;
 
@@ -38,6 +41,11 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
             return FlowStarter.StartOnRequestAsync(exchange, providers, admission);
         if (owner is null && path != SignInPaths.Callback)
             return exchange.FailAsync(Failure.NoRoute);
+        if (owner?.OpenReceipt(FindParameter(exchange, ReceiptParameter) ?? "") is { } receipt)
+        {
+            new RedirectHostCookies(exchange, owner).EndSignOut(receipt.SignOutId);
+            return SignInPages.RedirectAsync(exchange, receipt.ReturnUrl);
+        }
 
         // A redirectURL rejects the states of other providers, which prevents a mix-up (RFC 9700, section 4.4).
         var state = FindParameter(exchange, "state") ?? "";
@@ -82,6 +90,15 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
         return null;
     }
 
+    /// <summary>Returns the URL that follows a sign-in. Only the redirect host can forget a sign-out.</summary>
+    private static string GetNextUrl(Exchange exchange, IdentityProvider provider, SignInFlow flow, RelayedCode code)
+    {
+        if (code.SignOutId.Length == 0)
+            return flow.ReturnUrl;
+        var receipt = provider.SealReceipt(new LoginReceipt(code.SignOutId, flow.ReturnUrl), exchange.Time.GetUtcNow());
+        return QueryHelpers.AddQueryString(provider.GetRedirectUri(flow.Origin), ReceiptParameter, receipt);
+    }
+
     /// <summary>Passes the code from a provider's <c>redirectURL</c> on to the site that the state names.</summary>
     private async Task RelayAsync(Exchange exchange, IdentityProvider provider, SignInFlow flow)
     {
@@ -98,7 +115,9 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
         // Any page can embed this URL with a state that its author has obtained.
         if (VisitorPage.IsShown(exchange) && exchange.Time.GetUtcNow() < flow.ExpiresAt)
             cookies.AddSignIn(flow);
-        var code = new RelayedCode(text, flow.ForcesLogin ? 0 : cookies.SignedOutAt);
+        var code = flow.ForcesLogin
+            ? new RelayedCode(text, SignOutId: cookies.SignOutId)
+            : new RelayedCode(text, cookies.SignedOutAt);
 
         // This host shares the site's cookies, so the flow needs no callback that a service worker could swallow.
         if (provider.IsInSessionDomain(flow.Host) && provider.IsInSessionDomain(exchange.RoutableRequest.Host))
@@ -207,7 +226,7 @@ internal sealed class SignInStepFilter(IdentityProviders providers, RequestAdmis
         var room = exchange.Route.Port.MaxHeaderBytes / 2 ?? int.MaxValue;
         if (cookies.TrySetSession(provider, session, room))
         {
-            await SignInPages.RedirectAsync(exchange, flow.ReturnUrl);
+            await SignInPages.RedirectAsync(exchange, GetNextUrl(exchange, provider, flow, code));
             return;
         }
 

@@ -46,6 +46,7 @@ public sealed class SignOutStepsTests : SignInTest
         var page = await VisitAsync(Wiki + Path);
         var call = await Browser.SendAsync(HttpMethod.Post, Shop + Path, $"Origin: {Login}");
 
+        AssertContains("signs you out of all sites", page.Body);
         AssertContains($"href=\"{Shop}{Path}\"", page.Body);
         Assert.Equal((204, Login), (call.Status, Assert.Single(call.Headers["Access-Control-Allow-Origin"])));
         Assert.Equal((false, false), (await IsSignedInAsync(Wiki), await IsSignedInAsync(Shop)));
@@ -65,7 +66,8 @@ public sealed class SignOutStepsTests : SignInTest
     [Theory]
     [InlineData("no-cors", "image")]
     [InlineData("navigate", "iframe")]
-    public async Task Embedded_callback_does_not_undo_a_sign_out(string mode, string destination)
+    [InlineData("navigate", "document")]
+    public async Task Callback_of_another_browser_does_not_undo_a_sign_out(string mode, string destination)
     {
         var other = CreateBrowser();
         await VisitAsync(Wiki + Path, Ann, other);
@@ -75,8 +77,30 @@ public sealed class SignOutStepsTests : SignInTest
 
         await Browser.SendAsync(HttpMethod.Get, forged, $"Sec-Fetch-Mode: {mode}", $"Sec-Fetch-Dest: {destination}");
 
-        var next = (await Browser.OpenAsync(await GetCallbackAsync(Shop))).Location;
-        Assert.Equal("login", TestBrowser.GetParameters(next).GetValueOrDefault("prompt"));
+        await AssertNeedsLoginAsync(Shop);
+    }
+
+    [Fact]
+    public async Task Last_redirect_of_another_browser_does_not_undo_a_sign_out()
+    {
+        var other = CreateBrowser();
+        await VisitAsync(Wiki + Path, Ann, other);
+        await VisitAsync(Wiki + Path);
+        var forged = (await other.OpenAsync(await GetCallbackAsync(Wiki, Bob, other))).Location;
+
+        await Browser.OpenAsync(forged);
+
+        await AssertNeedsLoginAsync(Shop);
+    }
+
+    [Fact]
+    public async Task Unfinished_sign_in_does_not_undo_a_sign_out()
+    {
+        await VisitAsync(Wiki + Path);
+
+        await Browser.OpenAsync(await LogInAsync(Wiki));
+
+        await AssertNeedsLoginAsync(Shop);
     }
 
     [Theory]
@@ -195,5 +219,11 @@ public sealed class SignOutStepsTests : SignInTest
 
         Assert.Equal(["no-store"], page.Headers["Cache-Control"]);
         Assert.Equal(["max-age=60"], asset.Headers["Cache-Control"]);
+    }
+
+    private async Task AssertNeedsLoginAsync(string site)
+    {
+        var next = (await Browser.OpenAsync(await GetCallbackAsync(site))).Location;
+        Assert.Equal("login", TestBrowser.GetParameters(next).GetValueOrDefault("prompt"));
     }
 }
