@@ -109,7 +109,7 @@ internal sealed class HiddenRuleSearch
             var controls = GetControls(match.Rule);
             if (!context.Meter.TrySpend(ComparisonSteps + applied.Size + controls.Protection.Size))
                 return;
-            if (applied.Covers(controls.Protection))
+            if (applied.CoversWithHeaders(controls.Protection))
                 continue;
             applied = applied.And(controls.Protection);
             found.Add((match.Rule, controls));

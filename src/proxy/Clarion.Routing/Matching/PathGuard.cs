@@ -58,7 +58,7 @@ internal readonly struct PathGuard(
             && !ListenerRewrites.DeniesPath(guard.Context, listener);
     }
 
-    /// <summary>Returns whether the selected rule admits a client that another rule does not admit.</summary>
+    /// <summary>Returns whether the selected rule admits a client or a header that another rule does not.</summary>
     public bool AvoidsProtection(HttpRule rule)
     {
         if (ReferenceEquals(rule, selected.Rule) || (IsBackendPath && LeadsElsewhere(rule, selected.Rule)))
@@ -68,9 +68,7 @@ internal readonly struct PathGuard(
         if (listener.Rewrites is not null && rule.Route != selected.Rule.Route
             && ListenerRewrites.IsDeniedBy(rule.Route, context, listener))
             return true;
-        var applied = protections.Get(listener, selected.Rule);
-        var required = protections.Get(listener, rule);
-        return !context.Meter.TrySpend(LookupSteps + applied.Size + required.Size) || !applied.Covers(required);
+        return !Covers(protections.Get(listener, selected.Rule), protections.Get(listener, rule));
     }
 
     private static HttpRule? GetRoutedRule(PathSearchResult result) =>
@@ -228,11 +226,12 @@ internal readonly struct PathGuard(
     }
 
     /// <summary>Returns whether the selected rule and the rules that it hides lack one of some requirements.</summary>
-    private bool Avoids(Protection required)
-    {
-        var applied = protections.Get(listener, selected.Rule).And(Hidden?.Rules?.Protection ?? Protection.Open);
-        return !context.Meter.TrySpend(LookupSteps + applied.Size + required.Size) || !applied.Covers(required);
-    }
+    private bool Avoids(Protection required) =>
+        !Covers(protections.Get(listener, selected.Rule).And(Hidden?.Rules?.Protection ?? Protection.Open), required);
+
+    /// <summary>The result is false if the meter is exhausted.</summary>
+    private bool Covers(Protection applied, Protection required) =>
+        context.Meter.TrySpend(LookupSteps + applied.Size + required.Size) && applied.CoversWithHeaders(required);
 
     /// <summary>Returns whether a path is one of the <see cref="NearMisses"/> of a hidden rule.</summary>
     private bool IsNearMiss(ReadOnlySpan<char> path, HiddenRuleSearch? search)

@@ -100,14 +100,12 @@ public sealed class EffectivePolicy
             var group = policy.LoginGroup ?? name;
             if (policy.SignIn is not null && provider is { } nearest)
                 controls.Add((group, nearest));
-
-            // The logins must not become alternatives to those of an equally named group among these policies.
-            var separateGroup = policy.LoginGroup is null ? null : $"{group} {Policies.Length}";
-            controls.Add((group, (name, policy.GetAccessControls() with { LoginGroup = separateGroup })));
+            var loginGroup = policy.LoginGroup is null ? null : GetUnusedGroupName(group);
+            controls.Add((group, (name, policy.GetAccessControls() with { LoginGroup = loginGroup })));
         }
 
         var added = controls.GroupBy(control => control.Group, control => control.Entry)
-            .Where(entries => !Protection.Covers(Protection.Create(entries.Select(entry => entry.Policy))))
+            .Where(entries => !Protection.CoversWithHeaders(Protection.Create(entries.Select(entry => entry.Policy))))
             .SelectMany(entries => entries).ToList();
         if (added.Count == 0)
             return this;
@@ -174,5 +172,13 @@ public sealed class EffectivePolicy
         if (controls.HasFlag(OverridableControls.Logins))
             policy = policy.WithoutLogins(_ => true);
         return policy;
+    }
+
+    /// <summary>Renames a group that these policies also have, because a request needs a login of each.</summary>
+    private string GetUnusedGroupName(string name)
+    {
+        while (Policies.Any(entry => entry.Policy.LoginGroup == name))
+            name = $"hidden {name}";
+        return name;
     }
 }

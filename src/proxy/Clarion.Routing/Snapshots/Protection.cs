@@ -23,14 +23,19 @@ public sealed class Protection : IEquatable<Protection>
 
     private readonly AddressSet deniedClients;
 
+    /// <summary>The keys of <see cref="VerifiedHeaders"/>. Only <see cref="CoversWithHeaders"/> reads them.</summary>
+    private readonly HashSet<string> headers;
+
     private Protection(
-        IEnumerable<(string Kind, string Digest)> identities, AddressSet deniedClients, Protection[][]? choices = null)
+        IEnumerable<(string Kind, string Digest)> identities, AddressSet deniedClients, Protection[][]? choices = null,
+        IEnumerable<string>? headers = null)
     {
         IsClosed = deniedClients.Contains(AddressSet.All);
         this.identities = IsClosed ? [] : [.. identities];
         this.choices = IsClosed ? [] : choices ?? [];
         this.deniedClients = deniedClients;
-        Size = this.identities.Count + deniedClients.IntervalCount
+        this.headers = new HashSet<string>(IsClosed ? [] : headers ?? [], StringComparer.OrdinalIgnoreCase);
+        Size = this.identities.Count + this.headers.Count + deniedClients.IntervalCount
             + this.choices.Sum(choice => choice.Sum(login => login.Size));
     }
 
@@ -100,7 +105,9 @@ public sealed class Protection : IEquatable<Protection>
             overrides |= policy.Overrides;
         }
 
-        return result.And(Combine(BoundLogin.GetRequirements(BoundLogin.FindAll(effective)).Select(CreateForAny)));
+        var logins = BoundLogin.FindAll(effective);
+        return result.And(Combine(BoundLogin.GetRequirements(logins).Select(CreateForAny)))
+            .AddHeaders(logins.SelectMany(VerifiedHeaders.GetKeys));
     }
 
     /// <param name="validation">The settings for client certificates, or null if there are none.</param>
@@ -108,7 +115,8 @@ public sealed class Protection : IEquatable<Protection>
 
     /// <param name="servers">The servers that must all allow a request, or null if there are none.</param>
     public static Protection CreateForServers(IEnumerable<AuthServer>? servers) =>
-        Combine((servers ?? []).Select(server => GetOrCreate(server, CreateForServer)));
+        Combine((servers ?? []).Select(
+            server => GetOrCreate(server, CreateForServer).AddHeaders(VerifiedHeaders.GetKeys(server))));
 
     /// <summary>Returns the protection that has the requirements of all values.</summary>
     public static Protection Combine(IEnumerable<Protection> values) =>
@@ -124,7 +132,7 @@ public sealed class Protection : IEquatable<Protection>
             return other;
         return new Protection(
             identities.Concat(other.identities), deniedClients.Union(other.deniedClients),
-            [.. choices, .. other.choices]);
+            [.. choices, .. other.choices], headers.Concat(other.headers));
     }
 
     /// <summary>Returns whether another protection admits every client that this one admits.</summary>
@@ -135,6 +143,12 @@ public sealed class Protection : IEquatable<Protection>
             || (other.identities.IsSubsetOf(identities) && deniedClients.Contains(other.deniedClients)
                 && CoversChoices(other));
     }
+
+    /// <summary>
+    /// Returns whether this protection can take the place of another: it <see cref="Covers"/> it, and lets no client
+    /// forge a header that the other's logins verify.
+    /// </summary>
+    public bool CoversWithHeaders(Protection other) => Covers(other) && (IsClosed || other.headers.IsSubsetOf(headers));
 
     public bool Equals(Protection? other) => other is not null && Covers(other) && other.Covers(this);
 
@@ -277,6 +291,9 @@ public sealed class Protection : IEquatable<Protection>
     /// <summary>Prefixes each value with its length, so that different lists have different results.</summary>
     private static string Encode(IEnumerable<string?> values) =>
         string.Concat(values.Select(value => $"{value?.Length}:{value}"));
+
+    private Protection AddHeaders(IEnumerable<string> keys) =>
+        RequiresIdentity ? new Protection(identities, deniedClients, choices, headers.Concat(keys)) : this;
 
     /// <summary>A choice is weaker than each of its logins, and than a choice among fewer or stricter logins.</summary>
     private bool CoversChoices(Protection other)

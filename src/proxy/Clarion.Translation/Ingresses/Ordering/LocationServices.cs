@@ -2,7 +2,6 @@ using Clarion.Api.Gateways;
 using Clarion.Api.Meta;
 using Clarion.Routing.Matching;
 using Clarion.Routing.Patterns;
-using Clarion.Routing.Snapshots;
 using Clarion.Translation.Ingresses.Parsing;
 
 namespace Clarion.Translation.Ingresses.Ordering;
@@ -17,14 +16,15 @@ internal sealed class LocationServices(MergedHost host)
 
     /// <summary>The identical locations that are not served but have further access controls, by winner.</summary>
     public ILookup<PathSpec, Location> Duplicates => field ??= host.Conflicts
-        .Where(conflict => SharesService(conflict) && host.LosesProtection(conflict))
+        .Where(conflict => SharesService(conflict)
+            && !host.GetProtection(conflict.Winner.Ingress).CoversWithHeaders(conflict.Loser.Ingress.Protection))
         .ToLookup(conflict => conflict.Winner.Path, conflict => conflict.Loser);
 
     /// <summary>The Services of the Ingress whose <c>server-snippet</c> applies.</summary>
     private ObjectKey[] SnippetServices => field ??=
     [
         .. host.Snippets.Owner!.GetPaths(host.Snippets.Owner.GetSpec(host.Name)).Where(path => !path.LeadsToSolver)
-            .Select(path => path.Service).OfType<ObjectKey>().Distinct().Take(HttpRule.MaxDeclaredServices),
+            .Select(path => path.Service).OfType<ObjectKey>().Distinct(),
     ];
 
     private HashSet<PathSpec> ServedPaths => field ??= [.. host.Locations.Select(location => location.Path)];

@@ -93,6 +93,8 @@ internal sealed class MergedHost
         conflict.Winner.Kind == LocationKind.Backend && !Covers(conflict.Winner.Ingress, conflict.Loser.Ingress);
 
     /// <summary>Returns whether an Ingress rejects every client on this host that another one rejects.</summary>
-    public bool Covers(IngressState ingress, IngressState other) =>
-        Snippets.GetProtection(ingress).And(ClientProtection).Covers(other.Protection);
+    public bool Covers(IngressState ingress, IngressState other) => GetProtection(ingress).Covers(other.Protection);
+
+    /// <summary>Returns the protection of an Ingress, including what it inherits on this host.</summary>
+    public Protection GetProtection(IngressState ingress) => Snippets.GetProtection(ingress).And(ClientProtection);
 }

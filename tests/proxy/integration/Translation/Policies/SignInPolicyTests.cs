@@ -197,7 +197,7 @@ public sealed class SignInPolicyTests : SignInTest
         AssertContains("TrafficPolicy for the HTTPRoute", DiagnosticText.Format(Assert.Single(report.Diagnostics)));
 
         PutRoute("");
-        PutRoutingPolicy("a", "kind: HTTPRoute, name: blog", "signIn: {allow: [{group: admins}]}");
+        PutRoutingPolicy("a", "login", "kind: HTTPRoute, name: blog", "signIn: {allow: [{group: admins}]}");
         Assert.Equal((200, 403), (await GetStatusAsync(Blog, Ann), await GetStatusAsync(Blog, Bob)));
     }
 
@@ -265,32 +265,6 @@ public sealed class SignInPolicyTests : SignInTest
         Assert.NotEqual("a/web", await GetOutcomeAsync(Blog));
         AssertContains("ssl-passthrough", string.Join('\n', Cluster.GetProblems("a/blog")));
     }
-
-    /// <summary>Replaces the class with a Gateway.</summary>
-    /// <param name="listeners">Further listeners in YAML flow style, each after a comma.</param>
-    private void PutGateway(string listeners = "")
-    {
-        Delete(Cluster.Informers.Ingress.Classes, "/clarion");
-        Delete(Cluster.Informers.TrafficPolicies, "edge/defaults");
-        Cluster.Put(
-            Cluster.Informers.Classes, "metadata: {name: own}\nspec: {controllerName: clarion-lb.dev/gateway}");
-        Cluster.Put(Cluster.Informers.Gateways, $$"""
-            metadata: {namespace: edge, name: front}
-            spec:
-              gatewayClassName: own
-              listeners: [
-                {name: http, port: 80, protocol: HTTP},
-                {name: https, hostname: "*.corp.example", port: 443, protocol: HTTPS,
-                 tls: {certificateRefs: [{name: cert}]}, allowedRoutes: {namespaces: {from: All} } }{{listeners}}]
-            """);
-    }
-
-    private void PutGatewayPolicy(string fields) => PutRoutingPolicy("edge", "kind: Gateway, name: front", fields);
-
-    private void PutRoutingPolicy(string ns, string target, string fields) => Cluster.Put(
-        Cluster.Informers.TrafficPolicies,
-        $"metadata: {{namespace: {ns}, name: login}}\n"
-            + $"spec: {{targetRefs: [{{group: gateway.networking.k8s.io, {target}}}], {fields}}}");
 
     private void PutRoute(string annotations) => Cluster.Put(Cluster.Informers.HttpRoutes, $$"""
         metadata: {namespace: a, name: blog, annotations: { {{annotations}} } }

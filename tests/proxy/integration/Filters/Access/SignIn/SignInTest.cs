@@ -118,6 +118,33 @@ public abstract class SignInTest : IngressProxyTest
             signIn is null ? annotations : $"clarion-lb.dev/signin: '{signIn}', {annotations}");
     }
 
+    /// <summary>Replaces the class with a Gateway.</summary>
+    /// <param name="listeners">Further listeners in YAML flow style, each after a comma.</param>
+    protected void PutGateway(string listeners = "")
+    {
+        Delete(Cluster.Informers.Ingress.Classes, "/clarion");
+        Delete(Cluster.Informers.TrafficPolicies, "edge/defaults");
+        Cluster.Put(
+            Cluster.Informers.Classes, "metadata: {name: own}\nspec: {controllerName: clarion-lb.dev/gateway}");
+        Cluster.Put(Cluster.Informers.Gateways, $$"""
+            metadata: {namespace: edge, name: front}
+            spec:
+              gatewayClassName: own
+              listeners: [
+                {name: http, port: 80, protocol: HTTP},
+                {name: https, hostname: "*.corp.example", port: 443, protocol: HTTPS,
+                 tls: {certificateRefs: [{name: cert}]}, allowedRoutes: {namespaces: {from: All} } }{{listeners}}]
+            """);
+    }
+
+    protected void PutGatewayPolicy(string fields) =>
+        PutRoutingPolicy("edge", "login", "kind: Gateway, name: front", fields);
+
+    protected void PutRoutingPolicy(string ns, string name, string target, string fields) => Cluster.Put(
+        Cluster.Informers.TrafficPolicies,
+        $"metadata: {{namespace: {ns}, name: {name}}}\n"
+            + $"spec: {{targetRefs: [{{group: gateway.networking.k8s.io, {target}}}], {fields}}}");
+
     /// <summary>Gives the proxy the test's DNS server. By default, loopback counts as a public address.</summary>
     protected void ResolveNames(DestinationKind loopback = DestinationKind.Public) => Proxy.DnsBackends.Resolver =
         new AddressResolver(dns.Settings with { Classify = Classify(loopback) }, TimeProvider.System);
