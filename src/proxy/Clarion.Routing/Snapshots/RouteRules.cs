@@ -28,9 +28,6 @@ public sealed record HttpRule(
     IReadOnlyList<HttpRouteFilter> Filters,
     IReadOnlyList<WeightedBackend> Backends) : IRouteRule
 {
-    /// <summary>The limit for <see cref="DeclaredServices"/>, which is Gateway API's limit for backends.</summary>
-    public const int MaxDeclaredServices = 16;
-
     /// <summary>The policies of the route and the rule, in the format of <see cref="GatewayPort.Policies"/>.</summary>
     public IReadOnlyList<string>? Policies { get; init; }
 

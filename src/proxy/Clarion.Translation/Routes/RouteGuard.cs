@@ -42,8 +42,7 @@ internal static class RouteGuard
         return
         [
             .. rule.BackendRefs.Where(backend => backend.Kind is null or "Service")
-                .Select(backend => BackendId.ForService(backend.Namespace ?? ns, backend.Name, null))
-                .Distinct().Take(HttpRule.MaxDeclaredServices),
+                .Select(backend => BackendId.ForService(backend.Namespace ?? ns, backend.Name, null)).Distinct(),
         ];
     }
 

@@ -40,14 +40,16 @@ internal static class HiddenPaths
                 problems.Add(CreateUncheckedWarning(host, location.Ingress));
         }
 
-        return [.. problems, .. FindHiddenSnippets(host, steps, enforced)];
+        problems.AddRange(FindHiddenSnippets(host, steps, enforced));
+        if (steps.IsExhausted && GetSnippetPrefixes(host).Any(location => location.Snippet!.Rule.IsDenial))
+            problems.Add(CreateUncheckedWarning(host, host.Snippets.Owner!));
+        return problems;
     }
 
     /// <summary>Finds the prefixes of snippets that lose to a path, as they do in nginx.</summary>
     private static IEnumerable<IngressProblem> FindHiddenSnippets(
         MergedHost host, MatchMeter steps, HashSet<LocationConflict> enforced) =>
-        from location in host.Locations
-        where location is { Snippet.IsScoped: false, IsExpression: false }
+        from location in GetSnippetPrefixes(host)
         where location.IsUnreachable || IsHiddenSnippet(host, location, steps, enforced)
         select new IngressProblem(
             location.Ingress,
@@ -55,6 +57,9 @@ internal static class HiddenPaths
             $"As in ingress-nginx, the paths of the Ingresses on {host.Description} take precedence over location "
                 + $"{UserText.Quote(location.LiteralStart)} of the server-snippet.",
             "Make the location a regular expression, or remove the path that equals it.");
+
+    private static IEnumerable<Location> GetSnippetPrefixes(MergedHost host) =>
+        host.Locations.Where(location => location is { Snippet.IsScoped: false, IsExpression: false });
 
     private static bool IsHiddenSnippet(
         MergedHost host, Location snippet, MatchMeter steps, HashSet<LocationConflict> enforced)

@@ -181,6 +181,16 @@ public sealed class MergedHostTests : AnnotationTest
         Assert.Empty(GetCodes("a/admin"));
     }
 
+    [Fact]
+    public void Denied_location_that_is_too_expensive_to_check_is_reported_as_not_checked()
+    {
+        Cluster.ConfigureClass("nginx-compatible=true");
+        Put("a/site", "Prefix / web", $"server-snippet=location /{new string('a', 200)} {{ deny all; }}");
+        Put("b/slow", $"Prefix /(.*){{200}}{new string('b', 200)} web", UseRegex);
+
+        Assert.Equal(["ProtectionNotChecked"], GetCodes("a/site"));
+    }
+
     private List<string> GetCodes(string ingress) =>
         Cluster.GetProblems(ingress).ConvertAll(problem => problem.Split(':')[0]);
 }

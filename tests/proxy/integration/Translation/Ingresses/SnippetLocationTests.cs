@@ -203,6 +203,17 @@ public sealed class SnippetLocationTests : AnnotationTest
     }
 
     [Fact]
+    public async Task Prefix_that_loses_to_the_expressions_denies_for_any_number_of_Services()
+    {
+        string[] paths = [.. Enumerable.Range(0, 40).Select(i => $"Prefix /p{i} s{i}"), "Prefix /(.*) web"];
+        Cluster.PutIngress(
+            "a/site", $"rules: [{Rule("shop.example", paths)}]",
+            Nginx("use-regex=true", "server-snippet=location /admin { deny all; }"));
+
+        await AssertOutcomesAsync($"{Url}/admin/users -> 403", $"{Url}/cart -> a/web");
+    }
+
+    [Fact]
     public async Task Rewritten_path_is_not_an_authorization_server()
     {
         Put("a/login", "Prefix /check api", "server-snippet=rewrite ^/check$ /check/real;");

@@ -139,6 +139,17 @@ public sealed class HiddenProtectionTests
     }
 
     [Fact]
+    public void Broken_rule_denies_for_any_number_of_Services()
+    {
+        Add("all", "~/.*");
+        var rule = CreateRule("/admin") with { Filters = [new HttpRouteFilter("ExtensionRef")] };
+        var others = Enumerable.Range(0, 16).Select(i => new BackendReference($"s{i}", Port: 80));
+        cluster.AddRoute("login", "front", [Host], rule with { BackendRefs = [.. others, .. rule.BackendRefs] });
+
+        Assert.Equal($"a/all {Closed}", Select("/admin"));
+    }
+
+    [Fact]
     public void Controls_of_all_hidden_rules_add_to_those_of_the_winner()
     {
         Add("all", "~^/(.*)$", "'sourceRanges': {'deny': ['10.1.0.1/32']}");
